@@ -1,12 +1,12 @@
 package dev.balsa.node.engine;
 
 /**
- * The access statistics behind OBJECT IDLETIME, OBJECT FREQ and eviction: 24 bits a key. They belong to this replica
- * and are no part of the state, so the chance that the frequency counter needs may come from a generator of its own.
- * Owned by the engine thread.
+ * The access statistics for OBJECT IDLETIME, OBJECT FREQ and eviction: 24 bits per key. They are local to this replica
+ * and not part of the replicated state, so the frequency counter may use its own random generator. Owned by the engine
+ * thread.
  *
- * <p>The counter's arithmetic is Redis' (LFU with log factor, decay by time, start at 5), so that the numbers mean the
- * same.
+ * <p>The counter uses Redis' arithmetic (LFU with a log factor, time-based decay, initial value 5), so that its values
+ * have the same meaning.
  */
 final class AccessClock {
     static final int LOG_FACTOR = 10;
@@ -35,9 +35,10 @@ final class AccessClock {
     }
 
     /**
-     * A command begins. As in Redis it uses a key once, however often it looks at it or changes it.
+     * Called at the start of a command. As in Redis, a command counts as one access to a key, however often it reads or
+     * changes the key.
      *
-     * @param noTrace whether what it changes is not to count as used
+     * @param noTrace whether the command's changes do not count as accesses
      */
     void begin(boolean noTrace) {
         counted = noTrace;
@@ -68,7 +69,7 @@ final class AccessClock {
         };
     }
 
-    /** Seconds since the last access; under FREQUENCY since the last minute it was counted in. */
+    /** Seconds since the last access; under FREQUENCY, since the minute in which the last access was counted. */
     long idleSeconds(int clock, long nowMillis) {
         return switch (policy) {
             case RECENCY -> (seconds(nowMillis) - clock) & SECONDS_MASK;
@@ -85,12 +86,12 @@ final class AccessClock {
         return Math.max(0, (clock & 0xff) - (decayMinutes == 0 ? 0 : quietMinutes / decayMinutes));
     }
 
-    /** The clock of a key that was last used {@code seconds} ago; -1 when recency is not kept. */
+    /** The clock of a key last accessed {@code seconds} ago; -1 if recency is not tracked. */
     int idle(long seconds, long nowMillis) {
         return policy == AccessPolicy.RECENCY ? (int) (seconds(nowMillis) - seconds) & SECONDS_MASK : -1;
     }
 
-    /** The clock of a key with that counter; -1 when frequency is not kept. */
+    /** The clock of a key with the given counter; -1 if frequency is not tracked. */
     int counted(int frequency, long nowMillis) {
         return policy == AccessPolicy.FREQUENCY ? (minutes(nowMillis) << 8) | (frequency & 0xff) : -1;
     }

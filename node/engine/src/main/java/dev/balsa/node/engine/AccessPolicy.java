@@ -1,6 +1,6 @@
 package dev.balsa.node.engine;
 
-/** What the three bytes of access statistics of a key mean. */
+/** The meaning of a key's three bytes of access statistics. */
 public enum AccessPolicy {
     /** The second of the last access, modulo 2^24 (194 days). */
     RECENCY,

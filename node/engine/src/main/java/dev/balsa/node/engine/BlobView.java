@@ -3,7 +3,7 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 
-/** The reused view of one blob. Owned by one thread. */
+/** A reusable view of one blob. Owned by one thread. */
 final class BlobView implements EntryView {
     private final Blobs blobs;
     private final LargeValues.View large;
@@ -14,7 +14,7 @@ final class BlobView implements EntryView {
         this.large = large;
     }
 
-    /** Looks at the blob at a byte offset. */
+    /** Positions the view at the blob with the given byte offset. */
     BlobView moveTo(long at) {
         this.at = at;
         return this;

@@ -8,41 +8,41 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /*
- * The problem: a key, its value and their bookkeeping in as few bytes as possible, one cache miss away.
+ * The problem: store a key, its value and their metadata in as few bytes as possible, reachable with one cache miss.
  *
  *     byte 0      1 2 3        | 4 ........ 11   12 .. 15      |  1 or 4     1 or 4
- *     flags       access clock | deadline        expiry entry  |  key length value length | key | value
+ *     flags       access clock | expiry time     expiry entry  |  key length value length | key | value
  *                              | only with DEADLINE            |             not with INT
  *
  *     flags: bits 0-2 type, 3-4 form, 5 DEADLINE, 6 WIDE_KEY (4-byte length), 7 WIDE_VALUE (4-byte length)
  *
- * The value is a string's bytes, a number (INT), a packed collection (LISTPACK, INTSET, TIMED), or the number under
- * which LargeValues keeps a large one (LARGE). Type and form together are a blob's kind.
+ * The value is the bytes of a string, an integer (INT), a packed collection (LISTPACK, INTSET, TIMED), or the ID of a
+ * large value in LargeValues (LARGE). Type and form together are the blob's kind.
  *
- * A key of 16 bytes with a value of 64 has a header of 6 bytes and takes 88; Redis 7 takes a dictEntry, two sds
+ * A 16-byte key with a 64-byte value has a 6-byte header and occupies 88 bytes; Redis 7 needs a dictEntry, two sds
  * headers and a robj for it.
  *
- * Two threads: the engine thread writes, a snapshot's thread may read a blob that is sealed. Sealed blobs are never
- * changed but in the access clock and the expiry entry, which the snapshot does not read; both lie in bytes of their
- * own, so no write tears a neighbour.
+ * Threads: the engine thread writes, and a snapshot thread may read sealed blobs. In a sealed blob only the access
+ * clock and the expiry entry change. The snapshot reads neither, and both occupy separate bytes, so a write never tears
+ * an adjacent field.
  */
 
-/** Reads and writes the blobs of keys and values. Immutable: it holds the memory and no state. */
+/** Reads and writes the blobs of keys and values. Immutable: it holds only the memory segment. */
 final class Blobs implements SlotTable.Names {
-    // Forms: of strings the first three, of collections the last three.
+    // Forms: the first three apply to strings, the last three to collections.
     static final int INT = 0;
     static final int EMBSTR = 1;
     static final int RAW = 2;
     static final int LISTPACK = 1;
     static final int INTSET = 2;
-    /** Of a hash: its fields have deadlines; see {@link FieldExpiry}. */
+    /** The form of a hash whose fields have TTLs; see {@link FieldExpiry}. */
     static final int TIMED = 2;
     static final int LARGE = 3;
 
-    /** Bytes of a large value's number. */
+    /** Size of a large value's ID. */
     static final int LARGE_BYTES = 4;
 
-    /** Bytes of the key's own deadline: before the fields of a TIMED hash, behind the number of a large one. */
+    /** Size of the key's own expiry time, stored before the fields of a TIMED hash or after the ID of a large one. */
     static final int OWN_DEADLINE_BYTES = 8;
 
     private static final int TYPE_MASK = 0x07;
@@ -90,7 +90,7 @@ final class Blobs implements SlotTable.Names {
                 | (!isInteger(kind) && valueLength > NARROW_MAX ? WIDE_VALUE : 0);
     }
 
-    /** Bytes of a blob. */
+    /** The size of a blob in bytes. */
     static long bytes(int flags, int keyLength, int valueLength) {
         return valueStart(flags, keyLength) + (isInteger(flags) ? Long.BYTES : (long) valueLength);
     }
@@ -146,26 +146,26 @@ final class Blobs implements SlotTable.Names {
     }
 
     /**
-     * When there is something to do about the key: it dies, or a field of its hash does ({@link FieldExpiry}).
-     * Milliseconds since 1970, 0 = none.
+     * The next time at which the key or a field of its hash expires ({@link FieldExpiry}), in Unix milliseconds; 0 =
+     * none.
      */
     long expireAt(long at) {
         return hasExpiry(flags(at)) ? memory.get(LONG, at + AT_DEADLINE) : 0;
     }
 
-    /** Whether fields of the hash have deadlines, or had. */
+    /** True if fields of the hash have or had TTLs. */
     boolean hasFieldExpiry(long at) {
         int flags = flags(at);
         return type(flags) == ValueType.HASH.ordinal()
                 && (form(flags) == TIMED || (form(flags) == LARGE && valueLength(at) > LARGE_BYTES));
     }
 
-    /** When the key itself dies, 0 = never. */
+    /** The expiry time of the key itself; 0 = none. */
     long ownExpiry(long at) {
         return hasFieldExpiry(at) ? memory.get(LONG, ownExpiryOffset(at)) : expireAt(at);
     }
 
-    /** Sets what {@link #ownExpiry} says of a hash whose fields have deadlines. */
+    /** Sets the {@link #ownExpiry} of a hash whose fields have TTLs. */
     void writeOwnExpiry(long at, long deadlineMillis) {
         memory.set(LONG, ownExpiryOffset(at), deadlineMillis);
     }
@@ -210,7 +210,7 @@ final class Blobs implements SlotTable.Names {
         return memory.get(LONG, valueOffset(at));
     }
 
-    /** The number of a large value. */
+    /** The ID of a large value. */
     int largeId(long at) {
         return memory.get(INT_LAYOUT, valueOffset(at));
     }
@@ -269,7 +269,7 @@ final class Blobs implements SlotTable.Names {
 
     // -- writing ------------------------------------------------------------------------------------------------
 
-    /** Writes everything but access clock, deadline and value. */
+    /** Writes everything except the access clock, the expiry time and the value. */
     void writeHead(long at, int flags, byte[] key, int offset, int length, int valueLength) {
         memory.set(ValueLayout.JAVA_BYTE, at, (byte) flags);
         if ((flags & WIDE_KEY) != 0) {
@@ -288,7 +288,7 @@ final class Blobs implements SlotTable.Names {
         }
     }
 
-    /** Sets the length of a string; its width must stay as it is. */
+    /** Sets the length of a string; the width of the length field must not change. */
     void writeValueLength(long at, int flags, int valueLength) {
         if ((flags & WIDE_VALUE) != 0) {
             memory.set(INT_LAYOUT, at + valueLengthStart(flags), valueLength);

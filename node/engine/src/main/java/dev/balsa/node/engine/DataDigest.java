@@ -84,7 +84,7 @@ public record DataDigest(long high, long low, long keys) {
             keys++;
         }
 
-        /** Dead fields may be there or not: removing them is housekeeping. */
+        /** Skips expired fields: their removal is local housekeeping, so they may or may not be present. */
         private long liveFields(long before, EntryView entry) {
             state = before;
             if (entry.isLarge()) {

@@ -10,14 +10,14 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database of a keyspace. Keys are given as a slice of a byte array. A lookup answers with a reference (an int,
- * never 0) that is valid until the next change of any database of the keyspace. Owned by the engine thread.
+ * One database of a keyspace. Keys are passed as slices of byte arrays. A lookup returns a reference (a nonzero int)
+ * that is valid until the next change to any database of the keyspace. Owned by the engine thread.
  */
 public final class Database extends KeyPlaces {
-    /** Longest string that Redis keeps in one piece with its object (OBJECT ENCODING embstr). */
+    /** The longest string that Redis embeds in its object (OBJECT ENCODING embstr). */
     private static final int EMBSTR_MAX_BYTES = 44;
 
-    /** Up to here a growing string doubles, above it grows by a quarter. */
+    /** A growing string doubles its capacity up to this size, and grows by a quarter above it. */
     private static final int DOUBLING_MAX_BYTES = 1 << 20;
 
     private static final int NUMBER = Blobs.kind(ValueType.STRING, Blobs.INT);
@@ -33,8 +33,8 @@ public final class Database extends KeyPlaces {
     // -- lookup -------------------------------------------------------------------------------------------------
 
     /**
-     * Reference of a live key, or {@link Keyspace#MISSING}. Changes nothing (for the access statistics see {@link
-     * #touch}).
+     * Returns the reference of a live key, or {@link Keyspace#MISSING}. Has no side effects (for the access statistics
+     * see {@link #touch}).
      */
     public int find(byte[] key, int offset, int length) {
         int ref = locate(key, offset, length);
@@ -46,19 +46,19 @@ public final class Database extends KeyPlaces {
         return table == null ? 0 : table.size() - hiddenKeys(table);
     }
 
-    /** A key will soon be looked up. */
+    /** Prefetches a key that is about to be looked up. */
     public void prefetch(Prefetch with, byte[] key, int offset, int length) {
         if (table != null) {
             with.add(table, KeyHash.slot(key, offset, length), KeyHash.hash(key, offset, length), blobs.memory());
         }
     }
 
-    /** Number of keys with a deadline of their own. */
+    /** Number of keys that have their own TTL. */
     public long sizeWithExpiry() {
         return expiry == null ? 0 : expiry.size() - expiry.ofFieldsOnly();
     }
 
-    /** Number of hashes of which a field has a deadline. */
+    /** Number of hashes with at least one field TTL. */
     public long sizeWithFieldExpiry() {
         return expiry == null ? 0 : expiry.ofFields();
     }
@@ -71,10 +71,10 @@ public final class Database extends KeyPlaces {
     // -- change -------------------------------------------------------------------------------------------------
 
     /**
-     * Sets a string, replacing whatever was there. Text of an integer that prints back the same (Redis' rule, at
-     * most 20 characters) is kept as a number.
+     * Sets a string, replacing any existing value. A canonical integer (Redis' rule: it prints back the same and has at
+     * most 20 characters) is stored as a number.
      *
-     * @param deadlineMillis 0 = none
+     * @param deadlineMillis the expiry time; 0 = none
      */
     public void setString(
             byte[] key, int offset, int length, byte[] value, int valueOffset, int valueLength, long deadlineMillis) {
@@ -89,16 +89,16 @@ public final class Database extends KeyPlaces {
         MemorySegment.copy(value, valueOffset, blobs.memory(), ValueLayout.JAVA_BYTE, to, valueLength);
     }
 
-    /** Sets a number; the deadline as given. */
+    /** Sets an integer value with the given expiry time. */
     public void setInteger(byte[] key, int offset, int length, long value, long deadlineMillis) {
         int ref = put(locateForWrite(key, offset, length), NUMBER, 0, deadlineMillis);
         blobs.writeInteger(Slabs.offset(ref), value);
     }
 
     /**
-     * Overwrites {@code value} at byte {@code at} of a string, growing it (zero bytes between) if needed; creates it if
-     * it is missing. Keeps the deadline; the encoding becomes raw. Appending again and again is cheap (the room grows
-     * geometrically). Returns the new length.
+     * Writes {@code value} at byte {@code at} of a string, zero-padding the string if needed and creating it if it is
+     * missing. Keeps the TTL; the encoding becomes raw. Repeated appends are cheap, because the capacity grows
+     * geometrically. Returns the new length.
      */
     public int setRange(byte[] key, int offset, int length, int at, byte[] value, int valueOffset, int valueLength) {
         int old = locateForWrite(key, offset, length);
@@ -143,11 +143,11 @@ public final class Database extends KeyPlaces {
     // -- packed and large values --------------------------------------------------------------------------------
 
     /**
-     * Replaces whatever the key holds by a packed value of {@code bytes} bytes, which the caller writes to {@link
-     * #valueOffset} of the reference returned.
+     * Replaces the key's value with a packed value of {@code bytes} bytes, which the caller writes at
+     * {@link #valueOffset} of the returned reference.
      *
      * @param intset whether a set's bytes are an intset; otherwise a listpack or PackedFields
-     * @param deadlineMillis 0 = none
+     * @param deadlineMillis the expiry time; 0 = none
      */
     public int putPacked(
             byte[] key, int offset, int length, ValueType type, boolean intset, int bytes, long deadlineMillis) {
@@ -156,15 +156,15 @@ public final class Database extends KeyPlaces {
     }
 
     /**
-     * Gives the packed value of a live key room for {@code bytes} bytes and has it ready to be changed in place: its
-     * first bytes are what they were, as far as they fit. Keeps the deadline. Call it before every change, also
-     * when the length stays. Returns the reference.
+     * Resizes the packed value of a live key to {@code bytes} bytes and makes it writable in place. Keeps the TTL and
+     * as many of the leading bytes as fit. Must be called before every change, even if the length stays the same.
+     * Returns the reference.
      */
     public int resizePacked(byte[] key, int offset, int length, int bytes) {
         return resizeLocated(locateForWrite(key, offset, length), bytes);
     }
 
-    /** Replaces whatever the key holds by a large value, which is the keyspace's from now on; returns the reference. */
+    /** Replaces the key's value with a large value, which the keyspace then owns; returns the reference. */
     public int putLarge(byte[] key, int offset, int length, ValueType type, LargeValue value, long deadlineMillis) {
         int kind = Blobs.kind(type, Blobs.LARGE);
         int ref = put(locateForWrite(key, offset, length), kind, Blobs.LARGE_BYTES, deadlineMillis);
@@ -177,7 +177,10 @@ public final class Database extends KeyPlaces {
         return remove(key, offset, length, _ -> {});
     }
 
-    /** As {@link #remove(byte[], int, int)}; {@code look} gets the reference before, and looks up no other key. */
+    /**
+     * As {@link #remove(byte[], int, int)}; {@code look} receives the reference before the removal and must not look up
+     * another key.
+     */
     public boolean remove(byte[] key, int offset, int length, IntConsumer look) {
         int ref = table == null ? 0 : locateForWrite(key, offset, length);
         if (ref == 0) {
@@ -188,7 +191,7 @@ public final class Database extends KeyPlaces {
         return true;
     }
 
-    /** Sets or (0) removes the deadline of a live key; false if there is no such key. */
+    /** Sets the expiry time of a live key, or removes it if 0; false if there is no such key. */
     public boolean setExpiry(byte[] key, int offset, int length, long deadlineMillis) {
         int ref = table == null ? 0 : locateForWrite(key, offset, length);
         if (ref == 0) {
@@ -204,19 +207,19 @@ public final class Database extends KeyPlaces {
         return true;
     }
 
-    // -- deadlines of fields (FieldExpiry) -------------------------------------------------------------------
+    // -- field TTLs (FieldExpiry) ----------------------------------------------------------------------------
 
-    /** The live hash of a key, without the fields that are dead; returns the reference. */
+    /** Removes expired fields from the live hash of a key; returns the reference. */
     int purgeExpiredFields(byte[] key, int offset, int length) {
         return locateForWrite(key, offset, length);
     }
 
-    /** The deadlines of the fields of a live hash have changed; returns the reference. */
+    /** Called after the field TTLs of a live hash have changed; returns the reference. */
     int redateFields(byte[] key, int offset, int length) {
         return redateFields(locate(key, offset, length));
     }
 
-    /** As {@link #putPacked}, for a hash whose fields have deadlines; {@code bytes} are those of its fields. */
+    /** As {@link #putPacked}, for a hash with field TTLs; {@code bytes} is the size of its fields. */
     int putTimed(byte[] key, int offset, int length, int bytes, long ownDeadlineMillis) {
         int kind = Blobs.kind(ValueType.HASH, Blobs.TIMED);
         int old = locateForWrite(key, offset, length);
@@ -225,7 +228,7 @@ public final class Database extends KeyPlaces {
         return ref;
     }
 
-    /** Makes room for the own deadline of a large hash whose fields get deadlines; returns the reference. */
+    /** Adds space for the key's own expiry time to a large hash that gets field TTLs; returns the reference. */
     int timeLarge(byte[] key, int offset, int length) {
         int ref = locateForWrite(key, offset, length);
         long own = blobs.expireAt(at(ref));
@@ -235,14 +238,13 @@ public final class Database extends KeyPlaces {
     }
 
     /**
-     * Copies the value behind {@code ref} (any type) with its deadline to a key of {@code target}, replacing what is
-     * there.
+     * Copies the value of {@code ref} (any type) and its TTL to a key of {@code target}, replacing any existing value.
      */
     public void copy(int ref, Database target, byte[] key, int offset, int length) {
         place(ref, target, key, offset, length, true);
     }
 
-    /** As {@link #copy}, and the key behind {@code ref} is removed; O(1) for large values. It must be another key. */
+    /** As {@link #copy}, and removes the key of {@code ref}; O(1) for large values. The two keys must differ. */
     public void move(int ref, Database target, byte[] key, int offset, int length) {
         byte[] own = blobs.key(at(ref));
         place(ref, target, key, offset, length, false);
@@ -268,7 +270,7 @@ public final class Database extends KeyPlaces {
         }
     }
 
-    /** FLUSHDB, in bounded time; memory is given back by {@link Keyspace#reclaim}. */
+    /** FLUSHDB, in bounded time; {@link Keyspace#reclaim} frees the memory later. */
     public void clear() {
         keyspace.emptied(index);
         if (table != null) {
@@ -285,24 +287,24 @@ public final class Database extends KeyPlaces {
         return table == null || table.size() == 0 ? Keyspace.MISSING : new KeyOrder(keyspace, table).random(seed);
     }
 
-    /** A key with a deadline, dead or not, picked by {@code seed}, or MISSING when none was met. */
+    /** A key with a TTL, expired or not, picked by {@code seed}; MISSING if none was found. */
     public int randomWithExpiry(long seed) {
         return expiry == null ? Keyspace.MISSING : expiry.random(seed);
     }
 
     /**
-     * Visits live keys from {@code cursor} on until at least {@code count} were visited or passed as dead (all keys of
-     * the same position are visited together). Every key present during a whole scan from 0 to 0 is visited at least
-     * once, whatever is written in between.
+     * Visits live keys starting at {@code cursor} until at least {@code count} keys were visited or skipped as expired
+     * (all keys at the same position are visited together). Every key that exists throughout a full scan from 0 to 0 is
+     * visited at least once, regardless of concurrent writes.
      *
-     * @return the cursor to go on with, 0 = the end. Bits 46 to 33 of a cursor are the slot where it goes on, so
-     * cursors of all groups share one order
+     * @return the next cursor, or 0 at the end. Bits 46 to 33 of a cursor hold the slot at which the scan resumes, so
+     *     the cursors of all groups share one order
      */
     public long scan(long cursor, int count, KeyVisitor visitor) {
         return table == null ? 0 : new KeyOrder(keyspace, table).scan(cursor, count, visitor);
     }
 
-    /** As {@link #scan}, within one slot, from its start, at most {@code count} keys. */
+    /** As {@link #scan}, but visits at most {@code count} keys from the start of one slot. */
     public void scanSlot(int slot, int count, KeyVisitor visitor) {
         if (count > 0 && table != null) {
             new KeyOrder(keyspace, table).scanSlot(slot, count, visitor);
@@ -310,10 +312,10 @@ public final class Database extends KeyPlaces {
     }
 
     /**
-     * Visits about {@code count} live keys of a slot, from a place on.
+     * Visits about {@code count} live keys of a slot, starting at a position.
      *
-     * @param from 0 at first, then what was returned
-     * @return where to go on, -1 = the end
+     * @param from 0 for the first call, then the previous result
+     * @return the next position, or -1 at the end
      */
     public long readSlot(int slot, long from, int count, KeyVisitor visitor) {
         return table == null ? -1 : new KeyOrder(keyspace, table).readSlot(slot, from, count, visitor);
@@ -324,9 +326,9 @@ public final class Database extends KeyPlaces {
         void visit(int ref);
     }
 
-    // -- strings that grow --------------------------------------------------------------------------------------
+    // -- growing strings ----------------------------------------------------------------------------------------
 
-    /** A new blob with the old value (0 = none) at its start and room to grow; linked. */
+    /** Allocates and links a new blob that starts with the old value (0 = none) and has spare capacity. */
     private int grown(int old, int oldLength, int newLength) {
         long oldAt = Slabs.offset(old);
         long deadline = old == 0 ? 0 : blobs.expireAt(oldAt);

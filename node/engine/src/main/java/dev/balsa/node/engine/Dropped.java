@@ -1,8 +1,8 @@
 package dev.balsa.node.engine;
 
-/** Something large that is out of reach already and is freed in slices. Owned by the engine thread. */
+/** A large structure that is already unreachable and is freed incrementally. Owned by the engine thread. */
 interface Dropped {
-    /** Frees about {@code limit} blobs; returns how much work it was. */
+    /** Frees about {@code limit} blobs; returns the amount of work done. */
     int free(int limit);
 
     boolean isEmpty();

@@ -3,7 +3,7 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.value.LeafWalk;
 import dev.balsa.node.engine.value.SlotTable;
 
-/** A table that its database let go and whose blobs are still to be freed, leaf by leaf. Owned by the engine thread. */
+/** A table detached from its database, whose blobs are freed leaf by leaf. Owned by the engine thread. */
 final class DroppedTable implements Dropped {
     private final Keyspace keyspace;
     private final SlotTable table;
@@ -25,7 +25,7 @@ final class DroppedTable implements Dropped {
         return table.usedBytes();
     }
 
-    /** Frees at least one leaf's blobs; large values among them are dropped in their turn. */
+    /** Frees the blobs of at least one leaf; large values among them are queued to be freed later. */
     @Override
     public int free(int limit) {
         return rest.next(limit, keyspace::freeDropped);

@@ -2,7 +2,7 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.value.LargeValue;
 
-/** A large value whose key is gone. Its heap nodes count in used memory until they are let go. */
+/** A large value whose key was removed. Its heap nodes count as used memory until they are freed. */
 final class DroppedValue implements Dropped {
     private final LargeValue value;
     private boolean broken;
@@ -16,7 +16,7 @@ final class DroppedValue implements Dropped {
         try {
             return value.free(limit);
         } catch (RuntimeException bug) {
-            // A command has failed in the middle of changing it: the rest of its memory is lost until the next start.
+            // A command failed while changing the value: its remaining memory leaks until the next restart.
             broken = true;
             return 1;
         }

@@ -3,11 +3,11 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 
-/** A key and its value as they lie in memory. Reused by whoever hands it out. */
+/** A key and its value as stored in memory. The provider reuses the instance. */
 public interface EntryView {
     ValueType type();
 
-    /** Deadline in milliseconds since 1970, 0 = none. */
+    /** The expiry time in Unix milliseconds; 0 = none. */
     long expireAtMillis();
 
     MemorySegment segment();
@@ -16,7 +16,10 @@ public interface EntryView {
 
     int keyLength();
 
-    /** Whether a string is kept as a number: then {@link #integer}, else offset and length, as for packed values. */
+    /**
+     * True if a string is stored as a number ({@link #integer}); otherwise offset and length apply, as for packed
+     * values.
+     */
     boolean isInteger();
 
     long integer();
@@ -25,18 +28,18 @@ public interface EntryView {
 
     int valueLength();
 
-    /** Whether the value is large: then {@link #large}. */
+    /** True if the value is large; see {@link #large}. */
     boolean isLarge();
 
     LargeValue large();
 
     /**
-     * Whether fields of the hash have deadlines, or had. A packed one's bytes then are 8 of the key's own deadline and
-     * then {@link dev.balsa.node.engine.value.PackedFields} of field, value and deadline (0 = none) in turn. Fields
-     * that are dead by now may be among them.
+     * True if fields of the hash have or had TTLs. A packed hash then consists of the key's own expiry time (8 bytes),
+     * followed by {@link dev.balsa.node.engine.value.PackedFields} triples of field, value and expiry time (0 = none).
+     * Expired fields may be among them.
      */
     boolean hasFieldExpiry();
 
-    /** Whether a packed set is an intset; packed hashes are PackedFields, all other packed values listpacks. */
+    /** True if a packed set is an intset. Packed hashes are PackedFields; all other packed values are listpacks. */
     boolean isIntset();
 }

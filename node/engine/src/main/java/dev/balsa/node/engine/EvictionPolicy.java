@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Which keys go first when memory is full: {@code maxmemory-policy}. */
+/** The {@code maxmemory-policy}, which selects the keys to evict when memory is full. */
 public enum EvictionPolicy {
     NOEVICTION(Choice.NONE, AccessPolicy.RECENCY),
     ALLKEYS_LRU(Choice.ALL, AccessPolicy.RECENCY),
@@ -29,17 +29,17 @@ public enum EvictionPolicy {
         this.access = access;
     }
 
-    /** Redis' spelling, {@code allkeys-lru}. */
+    /** The name in Redis, for example {@code allkeys-lru}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The policy of that spelling. */
+    /** The policy with the given Redis name. */
     public static EvictionPolicy of(String text) {
         return valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
-    /** All spellings. */
+    /** The Redis names of all policies. */
     public static List<String> texts() {
         List<String> texts = new ArrayList<>();
         for (EvictionPolicy policy : values()) {
@@ -48,27 +48,27 @@ public enum EvictionPolicy {
         return texts;
     }
 
-    /** Whether anything is evicted. */
+    /** True if the policy evicts keys. */
     public boolean evicts() {
         return choice != Choice.NONE;
     }
 
-    /** Whether only keys with a deadline of their own may go. */
+    /** True if only keys with their own TTL may be evicted. */
     public boolean onlyWithExpiry() {
         return choice == Choice.WITH_DEADLINE;
     }
 
-    /** Whether any key is as good as any other. */
+    /** True if keys are chosen at random. */
     public boolean isRandom() {
         return this == ALLKEYS_RANDOM || this == VOLATILE_RANDOM;
     }
 
-    /** The access statistics that it needs. */
+    /** The access statistics that the policy needs. */
     public AccessPolicy access() {
         return access;
     }
 
-    /** How much a live key deserves to go: the highest goes first. */
+    /** The eviction score of a live key; the key with the highest score is evicted first. */
     public long score(Database database, int ref) {
         return switch (this) {
             case ALLKEYS_LRU, VOLATILE_LRU -> database.idleSeconds(ref);

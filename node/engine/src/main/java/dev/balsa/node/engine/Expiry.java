@@ -1,11 +1,11 @@
 package dev.balsa.node.engine;
 
-/** When dead keys are removed from memory. No reply of a read depends on it. */
+/** The policy for removing expired keys from memory. It never affects the reply to a read. */
 public enum Expiry {
-    /** As soon as they are dead. */
+    /** As soon as they expire. */
     AT_ONCE,
-    /** When a command has met one (DEBUG SET-ACTIVE-EXPIRE 0). */
+    /** Only after a command has encountered one (DEBUG SET-ACTIVE-EXPIRE 0). */
     WHEN_MET,
-    /** Not now: CLIENT PAUSE holds up whatever changes data. */
+    /** Suspended: CLIENT PAUSE blocks all changes to the data. */
     NEVER
 }

@@ -4,36 +4,37 @@ import dev.balsa.node.engine.memory.Slabs;
 import java.util.Arrays;
 
 /*
- * The problem: millions of deadlines, set, moved and dropped at the speed of SET; the next one at any time; the due
- * ones in bounded slices.
+ * The problem: set, change and remove millions of expiry times at the speed of SET, find the earliest one at any time,
+ * and process the due ones in bounded batches.
  *
- * A hierarchical timing wheel (Varghese and Lauck, SOSP 1987), eight levels of 256 buckets. A deadline that differs
- * from the wheel's time first in byte k (counted from the lowest) lies on level k, in the bucket of its own byte k:
+ * The index is a hierarchical timing wheel (Varghese and Lauck, SOSP 1987) with eight levels of 256 buckets. An expiry
+ * time whose highest byte that differs from the wheel's time is byte k (counted from the lowest) is stored on level k,
+ * in the bucket given by its own byte k:
  *
  *     wheel's time  0x 00 00 01 8f 3a 20 11 07
- *     deadline      0x 00 00 01 8f 3a 21 00 00     ->  level 2, bucket 0x21
+ *     expiry time   0x 00 00 01 8f 3a 21 00 00     ->  level 2, bucket 0x21
  *
- * When the wheel's time reaches a bucket of level k > 0, its entries move to lower levels; a bucket of level 0 holds
- * one single millisecond, so its whole list becomes due at once. Entries are doubly linked in arrays; the blob of a key
- * knows its entry, the entry its blob.
+ * When the wheel's time reaches a bucket of level k > 0, its entries cascade to lower levels. A bucket of level 0
+ * covers a single millisecond, so its whole list becomes due together. Entries form doubly linked lists in arrays; a
+ * key's blob and its entry refer to each other.
  *
- *     add, remove, move     O(1), no search: a list needs no head to unlink from
- *     advance               skips empty buckets by a bitmap; moves at most `limit` entries a call, so a million
- *     equal deadlines stall nobody
- *     memory                12 bytes an entry, and 12 in the blob
+ *     add, remove, move     O(1), no search: unlinking does not need the list's head
+ *     advance               skips empty buckets with a bitmap; moves at most `limit` entries per call, so a million
+ *                           equal expiry times cause no stall
+ *     memory                12 bytes per entry, plus 12 in the blob
  *
- * The deadlines themselves stay in the blobs. Of hashes whose fields have deadlines an entry knows whether the key has
- * one of its own, for counting.
+ * The expiry times themselves are stored in the blobs. For the statistics, the entry of a hash with field TTLs records
+ * whether the key also has its own TTL.
  */
 
-/** References of keys by deadline. Owned by the engine thread. */
+/** An index of key references by expiry time. Owned by the engine thread. */
 final class ExpiryIndex {
-    /** Bytes of an entry beside the blob's own. */
+    /** Size of an entry, excluding the bytes in the blob. */
     static final int ENTRY_BYTES = 12;
 
     private static final int LEVELS = 8;
     private static final int BUCKETS = 256;
-    private static final int DUE = LEVELS * BUCKETS; // the list of those whose time has come
+    private static final int DUE = LEVELS * BUCKETS; // the list of due entries
     private static final int SENTINELS = DUE + 1;
 
     private static final int RANDOM_STEPS = 1024;
@@ -48,10 +49,10 @@ final class ExpiryIndex {
     private int firstFree;
     private int entries = SENTINELS;
     private int size;
-    private byte[] marks = {}; // as long as an entry is marked
+    private byte[] marks = {}; // empty unless an entry is marked
     private int ofFields;
     private int ofFieldsOnly;
-    private int sinking; // the bucket of level > 0 that the wheel's time stands in, 0 = none
+    private int sinking; // the bucket of level > 0 that is being cascaded; 0 = none
     private long wheelMillis;
 
     ExpiryIndex(Blobs blobs) {
@@ -66,17 +67,17 @@ final class ExpiryIndex {
         return size;
     }
 
-    /** Hashes of which a field has a deadline. */
+    /** Number of hashes with at least one field TTL. */
     int ofFields() {
         return ofFields;
     }
 
-    /** Those of them whose key has none of its own. */
+    /** Number of such hashes whose key has no TTL of its own. */
     int ofFieldsOnly() {
         return ofFieldsOnly;
     }
 
-    /** The entry is that of a hash whose fields have deadlines; until it is moved or removed. */
+    /** Marks the entry as that of a hash with field TTLs, until it is moved or removed. */
     void mark(int entry, boolean onlyFields) {
         unmark(entry);
         if (marks.length <= entry) {
@@ -96,7 +97,7 @@ final class ExpiryIndex {
         }
     }
 
-    /** A reference with a deadline, picked by {@code seed}; 0 when none was met within {@link #RANDOM_STEPS}. */
+    /** A reference with a TTL, picked by {@code seed}; 0 if none was found within {@link #RANDOM_STEPS}. */
     int random(long seed) {
         int used = entries - SENTINELS;
         int start = used == 0 ? 0 : (int) Long.remainderUnsigned(seed, used);
@@ -113,7 +114,7 @@ final class ExpiryIndex {
         return 3L * (16 + 4L * refs.length) + marks.length;
     }
 
-    /** Takes in a blob with a deadline (positive); returns the entry that the blob has to remember. */
+    /** Adds a blob with a positive expiry time; returns the entry, which must be stored in the blob. */
     int add(int ref, long deadlineMillis) {
         int entry = firstFree;
         if (entry != 0) {
@@ -130,7 +131,7 @@ final class ExpiryIndex {
         return entry;
     }
 
-    /** The key of an entry has a new blob or a new deadline. */
+    /** Updates an entry whose key has a new blob or a new expiry time. */
     void move(int entry, int ref, long deadlineMillis) {
         unmark(entry);
         refs[entry] = ref;
@@ -148,8 +149,8 @@ final class ExpiryIndex {
     }
 
     /**
-     * A key whose deadline is at most {@code millis}; 0 when there is none, or when {@code limit} entries were moved
-     * (then {@link #nextMillis} is due).
+     * Returns a key whose expiry time is at most {@code millis}. Returns 0 if there is none, or after {@code limit}
+     * entries were moved (in which case {@link #nextMillis} is due).
      */
     int due(long millis, int limit) {
         int left = limit;
@@ -177,7 +178,7 @@ final class ExpiryIndex {
         return refs[next[DUE]];
     }
 
-    /** A lower bound of all deadlines, exact to the width of its bucket; Long.MAX_VALUE when there is none. */
+    /** A lower bound of all expiry times, accurate to the width of its bucket; Long.MAX_VALUE if there are none. */
     long nextMillis() {
         if (next[DUE] != DUE || sinking != 0) {
             return Math.max(wheelMillis, 1);
@@ -196,7 +197,7 @@ final class ExpiryIndex {
         return level * BUCKETS + (int) ((deadlineMillis >>> (level * 8)) & 0xff);
     }
 
-    /** The first millisecond of a bucket: the wheel's time above its level, its own number there, zeros below. */
+    /** The first millisecond of a bucket: the wheel's time above its level, its index at its level, zeros below. */
     private long start(int bucket) {
         int level = bucket / BUCKETS;
         long above = level == LEVELS - 1 ? 0 : wheelMillis & (-1L << ((level + 1) * 8));

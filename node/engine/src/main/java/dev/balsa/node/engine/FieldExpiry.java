@@ -7,24 +7,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /*
- * The problem: fields of a hash die one by one, and with the last one the key; lookups of keys must cost nothing more
- * for it, and removing dead fields from memory must be housekeeping that changes no reply.
+ * The problem: hash fields expire individually, and the key expires with the last one. Key lookups must not become
+ * slower for it, and removing expired fields from memory must be housekeeping that changes no reply.
  *
- *     the key's blob   flags | deadline slot: the earliest of its own deadline and those of its fields | key | value
+ *     the key's blob   flags | expiry slot: the earliest expiry time of the key and its fields | key | value
  *
- *     value, packed    own deadline: 8 | field, value, deadline, ... (PackedFields)   rising by deadline, 0 (none) last
- *            large     number: 4 | own deadline: 8                                  deadlines beside the fields
+ *     value, packed    own expiry time: 8 | field, value, expiry time, ... (PackedFields)   ascending, 0 (none) last
+ *            large     ID: 4 | own expiry time: 8                         expiry times are stored with the fields
  *
- * So the slot that lookups and ExpiryIndex compare with the time tells when there is something to do at all. Only then
- * is it looked at more closely: the key is dead if its own deadline has passed or if all of its fields are dead. Else
- * the dead fields are removed, at the next write of the key or by Keyspace.removeDue, and until then every reader
- * passes over them. Order and random picks of a hash depend on its live fields only, so it makes no difference when
- * that happens.
+ * Lookups and ExpiryIndex compare only the expiry slot with the current time, and examine the hash only when the slot
+ * is due. The key has expired if its own expiry time has passed or all of its fields have expired. Otherwise the
+ * expired fields are removed by the next write to the key or by Keyspace.removeDue, and readers skip them until then.
+ * The order and the random picks of a hash depend only on its live fields, so the time of the removal is not
+ * observable.
  *
- *     next O(1); isDead O(1) packed, O(dead fields) large
+ *     next O(1); isExpired O(1) packed, O(expired fields) large
  */
 
-/** What the deadlines of fields mean for their key. Immutable; used by the engine thread and a snapshot's. */
+/** Derives a key's expiry from the TTLs of its fields. Immutable; used by the engine thread and snapshot threads. */
 final class FieldExpiry {
     private static final int STEP = 64;
 
@@ -36,17 +36,17 @@ final class FieldExpiry {
         packs = new PackedFields(blobs.memory());
     }
 
-    /** Where the fields of a packed hash begin. */
+    /** The start offset of the fields of a packed hash. */
     private long pack(long at) {
         return blobs.valueOffset(at) + Blobs.OWN_DEADLINE_BYTES;
     }
 
-    /** Where they end. */
+    /** The end offset of the fields of a packed hash. */
     private long end(long at) {
         return blobs.valueOffset(at) + blobs.valueLength(at);
     }
 
-    /** A deadline at or before that of the field that dies next; Long.MAX_VALUE if none dies. */
+    /** A lower bound of the earliest expiry time of a field; Long.MAX_VALUE if no field has a TTL. */
     long next(long at, LargeValues.View large) {
         if (Blobs.isLarge(blobs.flags(at))) {
             return ((LargeHash) large.get(blobs.largeId(at))).nextExpiry();
@@ -55,15 +55,15 @@ final class FieldExpiry {
         return first == end(at) || expireAt(first) == 0 ? Long.MAX_VALUE : expireAt(first);
     }
 
-    /** When a key dies, or the next of its fields, as all replicas see it; 0: never. */
+    /** The next expiry time of the key or one of its fields, identical on all replicas; 0 = none. */
     long nextChange(long at, LargeValues.View large, long millis) {
         long due = blobs.expireAt(at);
-        // The slot may still hold the deadline of fields that are dead but not removed, here and not elsewhere.
+        // The slot may still hold the expiry time of expired fields that this replica has not yet removed.
         return due != 0 && blobs.hasFieldExpiry(at)
                 ? earlier(blobs.ownExpiry(at), nextAfter(at, large, millis)) : due;
     }
 
-    /** The earliest deadline of a field after a moment; Long.MAX_VALUE if none dies. O(fields). */
+    /** The earliest expiry time of a field after {@code millis}; Long.MAX_VALUE if there is none. O(fields). */
     long nextAfter(long at, LargeValues.View large, long millis) {
         long[] next = new long[] {Long.MAX_VALUE};
         if (Blobs.isLarge(blobs.flags(at))) {
@@ -82,12 +82,12 @@ final class FieldExpiry {
         return next[0];
     }
 
-    /** The deadline of a field of a packed hash. */
+    /** The expiry time of a field of a packed hash. */
     long expireAt(long field) {
         return packs.integer(packs.next(field, 2));
     }
 
-    /** Bytes of the triples of a packed hash that are dead at a moment: its first ones. */
+    /** The size in bytes of the leading triples of a packed hash that have expired by {@code millis}. */
     int expiredBytes(long at, long millis) {
         long first = pack(at);
         long end = end(at);
@@ -108,20 +108,20 @@ final class FieldExpiry {
         return names;
     }
 
-    /** Moves what follows the first {@code bytes} bytes of triples of a packed hash to their place. */
+    /** Removes the first {@code bytes} bytes of triples of a packed hash by moving the remainder forward. */
     void removeFirst(long at, int bytes) {
         long pack = pack(at);
         packs.move(pack + bytes, pack, end(at) - pack - bytes);
     }
 
-    /** What belongs into the deadline slot: the earlier of both, 0 = none. */
+    /** The value for the expiry slot: the earlier of the two times; 0 = none. */
     static long earlier(long ownMillis, long fieldMillis) {
         long own = ownMillis == 0 ? Long.MAX_VALUE : ownMillis;
         long earlier = Math.min(own, fieldMillis);
         return earlier == Long.MAX_VALUE ? 0 : earlier;
     }
 
-    /** Whether a key is dead at a moment, be it of its own deadline or because all its fields are. */
+    /** True if the key has expired by {@code millis}, through its own TTL or because all of its fields have. */
     boolean isExpired(long at, LargeValues.View large, long millis) {
         long due = blobs.expireAt(at);
         if (due == 0 || due > millis) {

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash that is put together beside the keyspace and takes its key in the end: a damaged file must change nothing. It
- * becomes packed if its fields are few and short. Fields with deadlines come in the order of these, those without
- * last. One object serves one hash.
+ * Builds a hash outside the keyspace and stores it under its key only at the end, so that a damaged file changes
+ * nothing. The hash is packed if its fields are few and short. Fields must be added in order of expiry time, those
+ * without a TTL last. An instance builds one hash.
  */
 public final class HashBuilder {
     private final Database db;
@@ -26,7 +26,7 @@ public final class HashBuilder {
         this.db = db;
     }
 
-    /** Adds a field without deadline. If it is there already, the hash has {@link #hasTwins}. */
+    /** Adds a field without a TTL. A duplicate is reported by {@link #hasTwins}. */
     public void add(byte[] name, byte[] value) {
         add(name, value, 0);
     }
@@ -34,7 +34,7 @@ public final class HashBuilder {
     /**
      * As {@link #add(byte[], byte[])}.
      *
-     * @param deadlineMillis 0 = none
+     * @param deadlineMillis the expiry time; 0 = none
      */
     public void add(byte[] name, byte[] value, long deadlineMillis) {
         int longer = Math.max(name.length, value.length);
@@ -56,7 +56,7 @@ public final class HashBuilder {
         }
     }
 
-    /** Whether a field was added twice. */
+    /** True if a field was added twice. */
     public boolean hasTwins() {
         byte[][] sorted = names.toArray(new byte[0][]);
         Arrays.sort(sorted, Arrays::compareUnsigned);
@@ -66,17 +66,17 @@ public final class HashBuilder {
         return twins;
     }
 
-    /** Keeps it packed whatever the limits are: so it was when they were higher. */
+    /** Keeps the hash packed regardless of the limits, as it was stored when they were higher. */
     public void keepPacked() {
         staysPacked = true;
     }
 
-    /** Keeps room for deadlines, whether a field has one or not. */
+    /** Reserves space for field TTLs, even if no field has one. */
     public void keepExpiry() {
         timed = true;
     }
 
-    /** Makes it a large hash, however few fields it has. */
+    /** Converts to a large hash, regardless of the number of fields. */
     public void makeLarge() {
         if (large == null) {
             large = new LargeHash(db.keyspace.space());
@@ -88,14 +88,14 @@ public final class HashBuilder {
         }
     }
 
-    /** Lets it go. */
+    /** Frees the hash without storing it. */
     public void discard() {
         if (large != null) {
             large.discard();
         }
     }
 
-    /** Replaces what the key holds by the hash. */
+    /** Replaces the key's value with the hash. */
     public void store(byte[] key, int offset, int length, long deadlineMillis) {
         if (large != null) {
             int ref = db.putLarge(key, offset, length, ValueType.HASH, large, deadlineMillis);

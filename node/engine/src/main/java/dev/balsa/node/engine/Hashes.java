@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Hashes, however they are kept: {@link PackedFields} (and deadlines, see {@link FieldExpiry}), or a {@link
- * LargeHash}. Reading is given a reference and passes over dead fields; changing is about the hash that {@link #open}
- * names. What {@link #field} and {@link #value} look at is valid until the next change. Owned by the engine thread.
+ * Operations on hashes in any encoding: {@link PackedFields} (with TTLs, see {@link FieldExpiry}) or {@link LargeHash}.
+ * Reads take a reference and skip expired fields; changes apply to the hash selected by {@link #open}. The views
+ * returned by {@link #field} and {@link #value} are valid until the next change. Owned by the engine thread.
  */
 public final class Hashes {
     private final Database db;
@@ -44,7 +44,7 @@ public final class Hashes {
 
     // -- reading ------------------------------------------------------------------------------------------------
 
-    /** Number of fields. O(fields) of a packed hash, O(1) of a large one unless dead ones wait to be removed. */
+    /** Number of fields. O(fields) for a packed hash; O(1) for a large one, unless expired fields await removal. */
     public long size(int ref) {
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
@@ -58,7 +58,7 @@ public final class Hashes {
         return (long) packs.count(pack(ref), end(ref)) / step(ref) - expiredFields(ref);
     }
 
-    /** Dead fields of a packed hash: its first ones. */
+    /** The number of expired fields of a packed hash, which are its first ones. */
     private int expiredFields(int ref) {
         int dead = 0;
         if (db.hasFieldExpiry(ref)) {
@@ -70,7 +70,7 @@ public final class Hashes {
         return dead;
     }
 
-    /** Looks a field up; if it is there, {@link #value} is its value and {@link #expireAt} its deadline. */
+    /** Looks up a field. If it exists, {@link #value} and {@link #expireAt} return its value and expiry time. */
     public boolean find(int ref, byte[] name, int offset, int length) {
         expireAt = 0;
         if (db.isLarge(ref)) {
@@ -103,12 +103,12 @@ public final class Hashes {
         return value;
     }
 
-    /** The deadline of the field that was found last, in milliseconds since 1970; 0 = none. */
+    /** The expiry time of the field that was found last, in Unix milliseconds; 0 = none. */
     public long expireAt() {
         return expireAt;
     }
 
-    /** Hands out all fields, in an order that depends on the log only. */
+    /** Visits all fields, in an order that depends only on the log. */
     public void forEach(int ref, Visitor visitor) {
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
@@ -155,8 +155,8 @@ public final class Hashes {
     }
 
     /**
-     * Picks a field, each with the same chance: {@link #field} and {@link #value}. Returns a number, not 0, by which
-     * it is known until the next change.
+     * Picks a field uniformly at random; see {@link #field} and {@link #value}. Returns a nonzero number that
+     * identifies the field until the next change.
      */
     public int random(int ref, long seed) {
         if (db.isLarge(ref)) {
@@ -178,8 +178,8 @@ public final class Hashes {
     }
 
     /**
-     * Visits fields from {@code cursor} on until at least {@code count} were visited or passed as dead; a packed hash
-     * all at once. Returns the cursor to go on with, 0 = the end.
+     * Visits fields starting at {@code cursor} until at least {@code count} were visited or skipped as expired. A
+     * packed hash is visited in one call. Returns the next cursor, or 0 at the end.
      */
     public long scan(int ref, long cursor, int count, Visitor visitor) {
         if (!db.isLarge(ref)) {
@@ -198,7 +198,7 @@ public final class Hashes {
         return large.timed() == 0 || !db.keyspace.isExpired(large.expireAt(found));
     }
 
-    /** Whether a field of a packed hash with deadlines is dead. */
+    /** True if a field of a packed hash with field TTLs has expired. */
     private boolean isExpired(long p) {
         return db.keyspace.isExpired(db.keyspace.fields().expireAt(p));
     }
@@ -207,24 +207,24 @@ public final class Hashes {
         return db.keyspace.nowMillis();
     }
 
-    /** Where the fields of a packed hash begin. */
+    /** The start offset of the fields of a packed hash. */
     private long pack(int ref) {
         return db.valueOffset(ref) + (db.hasFieldExpiry(ref) ? Blobs.OWN_DEADLINE_BYTES : 0);
     }
 
-    /** Where the fields of a packed hash end. */
+    /** The end offset of the fields of a packed hash. */
     private long end(int ref) {
         return db.valueOffset(ref) + db.valueLength(ref);
     }
 
-    /** Entries of a field. */
+    /** The number of entries per field. */
     private int step(int ref) {
         return db.hasFieldExpiry(ref) ? 3 : 2;
     }
 
     // -- changing -----------------------------------------------------------------------------------------------
 
-    /** Names the hash that is to be changed; {@code ref} MISSING: it is created by the first {@link #put}. */
+    /** Selects the hash to change. If {@code ref} is MISSING, the first {@link #put} creates it. */
     public void open(byte[] key, int offset, int length, int ref) {
         this.key = key;
         keyOffset = offset;
@@ -233,37 +233,37 @@ public final class Hashes {
         this.ref = timed ? db.purgeExpiredFields(key, offset, length) : ref;
     }
 
-    /** Whether the hash that was opened exists by now. */
+    /** True if the opened hash currently exists. */
     public boolean exists() {
         return ref != Keyspace.MISSING;
     }
 
-    /** The hash that was opened, to read. */
+    /** The reference of the opened hash, for reading. */
     public int ref() {
         return ref;
     }
 
-    /** Says how many fields are going to be put: a hash that cannot stay packed then is made large at once. */
+    /** Declares how many fields will be put, so that a hash that cannot stay packed is converted in advance. */
     public void expect(int fields) {
         if (fields > limits().hashMaxListpackEntries() && !isLarge()) {
             toLarge();
         }
     }
 
-    /** Sets a field, which then has no deadline; true if it was not there. */
+    /** Sets a field and clears its TTL; true if the field is new. */
     public boolean put(byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
         boolean there = exists() && find(ref, name, offset, length);
         write(name, offset, length, to, toOffset, toLength, 0);
         return !there;
     }
 
-    /** Sets a field to {@code to[0, length)}, keeping its deadline. */
+    /** Sets a field to {@code to[0, toLength)}, keeping its TTL. */
     public void update(byte[] name, int offset, int length, byte[] to, int toLength) {
         boolean there = exists() && find(ref, name, offset, length);
         write(name, offset, length, to, 0, toLength, there ? expireAt : 0);
     }
 
-    /** Sets or (0) removes the deadline of a field that is there. */
+    /** Sets the expiry time of an existing field, or removes it if 0. */
     public void setExpiry(byte[] name, int offset, int length, long deadlineMillis) {
         find(ref, name, offset, length);
         byte[] kept = value.copy();
@@ -298,7 +298,7 @@ public final class Hashes {
         }
     }
 
-    /** Sets a field of a packed hash without deadlines, or makes the hash large if it does not fit. */
+    /** Sets a field of a packed hash without field TTLs, or converts the hash to a large one if it is full. */
     private void writePacked(byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
         long from = pack(ref);
         int more = PackedFields.entryBytes(to, toOffset, toLength);
@@ -315,7 +315,7 @@ public final class Hashes {
         }
     }
 
-    /** As {@link #writePacked}, with deadlines: the field is taken out and put in again at its place. */
+    /** As {@link #writePacked}, with field TTLs: the field is removed and reinserted in expiry order. */
     private void writeTimed(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
         long p = packs.find(pack(ref), end(ref), name, offset, length, 3);
@@ -337,16 +337,16 @@ public final class Hashes {
         var _ = packs.put(packs.put(at, to, toOffset, toLength), deadlineMillis);
     }
 
-    /** Whether a packed hash must not get one field more. */
+    /** True if a packed hash has reached the maximum number of fields. */
     private boolean isFull(int step) {
         int most = limits().hashMaxListpackEntries();
         long from = pack(ref);
         long end = end(ref);
-        // An entry has at least one byte: most need not be counted.
+        // An entry has at least one byte, so most hashes need no counting.
         return (end - from) / step >= most && packs.count(from, end) / step >= most;
     }
 
-    /** Has {@code bytes} bytes free in the place of {@code old}, {@code place} behind the beginning; returns where. */
+    /** Replaces {@code old} bytes at relative offset {@code place} with a gap of {@code bytes}; returns its offset. */
     private long resize(long place, long old, long bytes) {
         long total = end(ref) - pack(ref);
         long changed = total - old + bytes;
@@ -355,7 +355,7 @@ public final class Hashes {
         return (changed < total ? resize(changed) : at) + place;
     }
 
-    /** Before which entry a field with this deadline belongs: behind all that die no later. */
+    /** The insertion point for a field with this expiry time: after all fields that expire no later. */
     private long placeOf(long deadlineMillis) {
         long end = end(ref);
         for (long p = deadlineMillis == 0 ? end : pack(ref); p < end; p = packs.next(p, 3)) {
@@ -367,7 +367,7 @@ public final class Hashes {
         return end;
     }
 
-    /** Removes a field, and with the last one the hash; false if it was not there. */
+    /** Removes a field, and the hash if it was the last one; false if the field does not exist. */
     public boolean remove(byte[] name, int offset, int length) {
         if (ref == Keyspace.MISSING || !find(ref, name, offset, length)) {
             return false;
@@ -391,13 +391,13 @@ public final class Hashes {
         return true;
     }
 
-    // -- forms --------------------------------------------------------------------------------------------------
+    // -- encodings ----------------------------------------------------------------------------------------------
 
     private boolean isLarge() {
         return ref != Keyspace.MISSING && db.isLarge(ref);
     }
 
-    /** Makes room for deadlines, if there is none. */
+    /** Adds space for field TTLs, unless the hash has it. */
     void keepExpiry() {
         if (db.hasFieldExpiry(ref)) {
             return;
@@ -441,7 +441,7 @@ public final class Hashes {
         }
     }
 
-    /** Gives the packed hash room for {@code bytes} of fields; returns where these begin. */
+    /** Resizes the packed hash to hold {@code bytes} bytes of fields; returns their start offset. */
     private long resize(long bytes) {
         int own = db.hasFieldExpiry(ref) ? Blobs.OWN_DEADLINE_BYTES : 0;
         ref = db.resizePacked(key, keyOffset, keyLength, Math.toIntExact(own + bytes));

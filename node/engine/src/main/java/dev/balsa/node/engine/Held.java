@@ -1,6 +1,6 @@
 package dev.balsa.node.engine;
 
-/** A large value that stays as it is for a reader until this is closed, once. Owned by the engine thread. */
+/** Keeps a large value unchanged for a reader until it is closed. Close it only once. Owned by the engine thread. */
 @FunctionalInterface
 public interface Held extends AutoCloseable {
     @Override

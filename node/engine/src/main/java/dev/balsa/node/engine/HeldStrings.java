@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Long strings that somebody reads in slices: they stay as they are, whatever becomes of their keys. Owned by the
- * engine's thread.
+ * Long strings that are being read in slices. They stay unchanged even if their keys are modified or removed. Owned by
+ * the engine thread.
  */
 public final class HeldStrings {
     private final Slabs slabs;
     private final ValueSpace.Frees frees;
-    /** Nearly always empty, and never long. */
+    /** Almost always empty, and never long. */
     private final List<Pin> readings = new ArrayList<>();
 
     HeldStrings(Slabs slabs, ValueSpace.Frees frees) {
@@ -31,7 +31,7 @@ public final class HeldStrings {
         }
     }
 
-    /** Keeps the string as it is until {@link Held#close}. */
+    /** Keeps the string unchanged until {@link Held#close}. */
     Held hold(int ref) {
         Pin reading = find(ref);
         if (reading == null) {
@@ -63,7 +63,7 @@ public final class HeldStrings {
         return !readings.isEmpty() && find(ref) != null;
     }
 
-    /** The key has it no more; false if nobody reads it. */
+    /** Records that the key no longer refers to the string; false if the string has no readers. */
     boolean left(int ref) {
         Pin reading = readings.isEmpty() ? null : find(ref);
         if (reading != null) {
@@ -72,7 +72,7 @@ public final class HeldStrings {
         return reading != null;
     }
 
-    /** Bytes that would be free without readers. */
+    /** Bytes that only the readers keep allocated. */
     public long deferredBytes() {
         long bytes = 0;
         for (Pin reading : readings) {

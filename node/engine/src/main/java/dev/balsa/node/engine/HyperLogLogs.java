@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Changes the HyperLogLog string of one key in place: runs are split and joined as Redis does it, so that the bytes,
- * and the moment at which they become dense, are the same. Used for one command.
+ * Changes the HyperLogLog string of one key in place. Runs are split and merged as in Redis, so that the bytes and the
+ * point of conversion to the dense encoding are identical. An instance serves one command.
  */
 public final class HyperLogLogs {
     private static final int RUN_VALUE_MAX = 32;
@@ -25,7 +25,7 @@ public final class HyperLogLogs {
     private long at;
     private int bytes;
 
-    /** For a key whose string is a whole HyperLogLog, or (if missing) is to become one. */
+    /** The key must hold a valid HyperLogLog; if it is missing, an empty one is created. */
     public HyperLogLogs(Database db, byte[] key, int offset, int length, int sparseMaxBytes) {
         this.db = db;
         this.key = key;
@@ -40,7 +40,7 @@ public final class HyperLogLogs {
         } else {
             bytes = db.valueLength(ref);
             byte[] first = {memory.get(BYTE, db.valueOffset(ref))};
-            db.setRange(key, offset, length, 0, first, 0, 1); // Redis' encoding after a change in place: raw
+            db.setRange(key, offset, length, 0, first, 0, 1); // as in Redis, an in-place change makes it raw
         }
         resize(bytes);
     }
@@ -49,13 +49,13 @@ public final class HyperLogLogs {
         return HyperLogLog.isDense(memory, at);
     }
 
-    /** Says that the count in the head is out of date. */
+    /** Invalidates the cached cardinality in the header. */
     public void outdate() {
         long countEnd = at + HyperLogLog.AT_COUNT_END;
         memory.set(BYTE, countEnd, (byte) (memory.get(BYTE, countEnd) | 0x80));
     }
 
-    /** Makes the string dense, if it is not. */
+    /** Converts the string to the dense encoding, if it is sparse. */
     public void makeDense() {
         if (isDense()) {
             return;
@@ -72,7 +72,7 @@ public final class HyperLogLogs {
         }
     }
 
-    /** Has a register be at least {@code value}; false if it was. */
+    /** Raises a register to at least {@code value}; false if it is unchanged. */
     public boolean raise(int register, int value) {
         if (isDense()) {
             return raiseDense(register, value);
@@ -135,7 +135,7 @@ public final class HyperLogLogs {
         return run == 0 ? 0 : value == 0 && run > SHORT_ZEROS_MAX ? 2 : 1;
     }
 
-    /** Writes a run (none if it has no registers); returns the place behind it. */
+    /** Writes a run, unless it is empty; returns the offset after it. */
     private long writeRun(long p, int run, int value) {
         int size = runBytes(run, value);
         if (size == 2) {
@@ -147,7 +147,7 @@ public final class HyperLogLogs {
         return p + size;
     }
 
-    /** Joins neighbours of the same value, from the run before a change on. */
+    /** Merges adjacent runs of the same value, starting at the run before a change. */
     private void join(long from) {
         long p = from;
         for (int i = 0; i < JOIN_RUNS_MAX && p < bytes; i++) {
@@ -164,7 +164,7 @@ public final class HyperLogLogs {
         }
     }
 
-    /** Has {@code count} bytes where {@code size} were, {@code from} bytes into the string. */
+    /** Resizes the {@code size} bytes at offset {@code from} of the string to {@code count} bytes. */
     private void replace(long from, int size, int count) {
         long behind = bytes - from - size;
         int before = bytes;

@@ -2,14 +2,14 @@ package dev.balsa.node.engine;
 
 import java.util.Arrays;
 
-/** A growing list of ints. Owned by one thread. */
+/** A growable list of ints. Owned by one thread. */
 final class IntList {
     private int[] items = new int[64];
     private int size;
 
     IntList() {}
 
-    /** The first {@code size} of an array that is the list's from now on. */
+    /** Wraps the first {@code size} items of an array, which the list then owns. */
     IntList(int[] items, int size) {
         this.items = items;
         this.size = size;

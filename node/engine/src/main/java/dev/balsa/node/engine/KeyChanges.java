@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that the command in execution has changed, or looked for in vain. Owned by the engine thread. */
+/** The keys that the current command has changed or failed to find. Owned by the engine thread. */
 public final class KeyChanges {
     private final Map<Name, Change> changed = new LinkedHashMap<>();
     private final Map<Name, Change> missed = new LinkedHashMap<>();
-    /** Changed keys of commands that have run, which those who keep copies are to hear of. */
+    /** Keys changed by completed commands, pending invalidation for client-side caching. */
     private final List<byte[]> told = new ArrayList<>();
-    /** What the command has done that its name does not say, in order. */
+    /** The command's events that do not follow from its name, in order. */
     private final List<Side> sides = new ArrayList<>();
     private final KeyEventSink sink;
     private final boolean named;
@@ -25,14 +25,14 @@ public final class KeyChanges {
     private boolean looksUp;
 
     /**
-     * @param named whether the events are to be named
-     * @param tracked whether changed keys are to be told to those who keep copies
+     * @param named whether keyspace events are generated
+     * @param tracked whether changed keys are reported for client-side caching
      */
     public KeyChanges(KeyEventSink sink, boolean named, boolean tracked) {
         this(sink, named, tracked, null);
     }
 
-    /** As the other; {@code follower} hears of every change at once. */
+    /** As the other constructor; {@code follower} is notified of every change immediately. */
     public KeyChanges(KeyEventSink sink, boolean named, boolean tracked, @Nullable Listener follower) {
         this.follower = follower;
         this.sink = sink;
@@ -40,41 +40,41 @@ public final class KeyChanges {
         this.tracked = tracked;
     }
 
-    /** Hears on the engine thread which keys entries change. */
+    /** Listener for the keys that log entries change. Called on the engine thread. */
     public interface Listener {
         void changed(int database, byte[] key, int offset, int length);
 
-        /** Anything may be different from now on. */
+        /** Called when any key may have changed. */
         void allChanged();
     }
 
     /**
      * A key that was changed. Immutable.
      *
-     * @param created whether it was not there before
+     * @param created whether the key is new
      */
-    @SuppressWarnings("ArrayRecordComponent") // each change has an array of its own
+    @SuppressWarnings("ArrayRecordComponent") // each change has its own array
     public record Change(int database, byte[] key, boolean created) {}
 
-    /** An event of a command beside those that follow from its name. */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    /** An event of a command in addition to those that follow from its name. */
+    @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
     public record Side(char eventClass, String event, int database, byte[] key) {}
 
     private record Name(int database, ByteBuffer key) {}
 
-    /** Whether the events are to be named. */
+    /** True if keyspace events are generated. */
     public boolean named() {
         return named;
     }
 
-    /** The command has run: what it has changed is told with the next {@link #publish}. */
+    /** Called at the end of a command; the next {@link #publish} reports the keys that it changed. */
     public void endCommand() {
         if (tracked) {
             changed.values().forEach(change -> told.add(change.key()));
         }
     }
 
-    /** Tells those who keep copies what commands have changed since the last call; false if that is nothing. */
+    /** Reports the keys changed since the last call, for client-side caching; false if there are none. */
     public boolean publish(long origin) {
         boolean any = emptied || !told.isEmpty();
         if (emptied) {
@@ -87,7 +87,7 @@ public final class KeyChanges {
         return any;
     }
 
-    /** All keys of a database go, or become others. */
+    /** Called when all keys of a database are removed or replaced. */
     void emptied() {
         emptied = tracked;
         if (follower != null) {
@@ -95,7 +95,7 @@ public final class KeyChanges {
         }
     }
 
-    /** Who hears of the events. */
+    /** The receiver of the events. */
     public KeyEventSink sink() {
         return sink;
     }
@@ -118,14 +118,14 @@ public final class KeyChanges {
         all.putIfAbsent(new Name(database, ByteBuffer.wrap(key)), new Change(database, key, created));
     }
 
-    /** The command in execution does more with a key than its name says. */
+    /** Records an event of the current command that does not follow from its name. */
     public void also(char eventClass, String event, int database, byte[] key) {
         if (named) {
             sides.add(new Side(eventClass, event, database, key));
         }
     }
 
-    /** The command in execution has left all keys as they were, although it opened them to change them. */
+    /** Records that the current command left all keys unchanged, although it opened them for writing. */
     public void quiet() {
         quiet = true;
     }
@@ -134,7 +134,7 @@ public final class KeyChanges {
         return quiet;
     }
 
-    /** The command in execution looks for the keys that it changes as a read does: one that is not there is a miss. */
+    /** Records that the current command looks up the keys it changes like a read: a missing key counts as a miss. */
     public void looksUp() {
         looksUp = true;
     }
@@ -143,7 +143,7 @@ public final class KeyChanges {
         return looksUp;
     }
 
-    /** What {@link #also} was told. */
+    /** The events recorded by {@link #also}. */
     public List<Side> sides() {
         return List.copyOf(sides);
     }
@@ -153,7 +153,7 @@ public final class KeyChanges {
         return new ArrayList<>(changed.values());
     }
 
-    /** Whether the key was looked for and was not there. */
+    /** True if the key was looked up and not found. */
     public boolean isMissed(int database, byte[] key) {
         return missed.containsKey(new Name(database, ByteBuffer.wrap(key)));
     }

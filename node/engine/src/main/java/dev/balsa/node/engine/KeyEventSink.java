@@ -2,9 +2,9 @@ package dev.balsa.node.engine;
 
 import java.util.List;
 
-/** Hears what has happened to keys, on the replica that answers for it. Called by the engine thread. */
+/** Receives key events on the replica that is responsible for reporting them. Called on the engine thread. */
 public interface KeyEventSink {
-    /** Nobody wants to know. */
+    /** A sink that ignores all events. */
     KeyEventSink NONE = new KeyEventSink() {
         @Override
         public boolean wanted() {
@@ -20,21 +20,21 @@ public interface KeyEventSink {
         public void event(char eventClass, String event, int database, byte[] key) {}
     };
 
-    /** Whether events are wanted at all; if not, none are looked for. */
+    /** True if events are needed; otherwise none are collected. */
     boolean wanted();
 
-    /** Whether reads that find no key are wanted. */
+    /** True if key misses of reads are needed. */
     boolean missesWanted();
 
-    /** Whether somebody keeps copies of values and is to hear of every key that changes. */
+    /** True if a client uses client-side caching and must be notified of every changed key. */
     default boolean changesWanted() {
         return false;
     }
 
     /**
-     * These keys have changed. The command that has changed them is not answered yet.
+     * Reports changed keys, before the command that changed them is answered.
      *
-     * @param origin of whoever does not want to hear of it, 0 = nobody
+     * @param origin identifies the client that does not want to be notified; 0 = none
      */
     default void changed(List<byte[]> keys, long origin) {}
 
@@ -42,13 +42,14 @@ public interface KeyEventSink {
     default void allChanged() {}
 
     /**
-     * This replica has come to lead: what was told before may be lost. Or it leads no longer: others tell what comes.
+     * Called when this replica becomes the leader (earlier notifications may have been lost) or steps down (another
+     * replica reports later changes).
      */
     default void leaderChanged() {}
 
-    /** What {@link #changed} told is to be on its way before anything else. */
+    /** Flushes the notifications from {@link #changed}, so that they are sent before anything else. */
     default void send() {}
 
-    /** @param eventClass as {@code notify-keyspace-events} spells it: {@code g $ l s h z x e t m n} */
+    /** @param eventClass the class in the notation of {@code notify-keyspace-events}: {@code g $ l s h z x e t m n} */
     void event(char eventClass, String event, int database, byte[] key);
 }

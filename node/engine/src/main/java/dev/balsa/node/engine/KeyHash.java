@@ -3,7 +3,7 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.value.ByteHash;
 import dev.balsa.proto.slot.Slots;
 
-/** Where a key belongs: its hash slot, and its place within the slot, which is a {@link ByteHash}. */
+/** The position of a key: its hash slot, and its position within the slot, which is a {@link ByteHash}. */
 final class KeyHash {
     /** Number of slots. */
     static final int SLOTS = Slots.COUNT;
@@ -14,7 +14,7 @@ final class KeyHash {
         return Slots.slot(key, offset, length);
     }
 
-    /** The place within the slot, unsigned. */
+    /** The unsigned position within the slot. */
     static int hash(byte[] key, int offset, int length) {
         return ByteHash.of(key, offset, length);
     }

@@ -3,9 +3,9 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.SlotTable;
 
-/** Visits the keys of a table in their order: slot, hash, key. Lives for one call; owned by the engine thread. */
+/** Visits the keys of a table ordered by slot, hash and key. Used for one call; owned by the engine thread. */
 final class KeyOrder {
-    /** Neighbours among which RANDOMKEY chooses: evens out the unequal gaps between hashes. */
+    /** The number of adjacent keys among which RANDOMKEY chooses, to even out the unequal gaps between hashes. */
     private static final int RANDOM_NEIGHBOURS = 16;
 
     private final Keyspace keyspace;
@@ -44,7 +44,7 @@ final class KeyOrder {
         return end < 0 ? 0 : end;
     }
 
-    /** Stops where slots of other groups begin: who scans asks them in the order of the slots, and misses none. */
+    /** Stops at the first slot of another group, so that a scan visits the groups in slot order and misses no slot. */
     private long scanOwn(int slotFrom, long hashFrom, KeyWalker walker) {
         int from = slotFrom;
         while (from < KeyHash.SLOTS && keyspace.slots().hides(from)) {

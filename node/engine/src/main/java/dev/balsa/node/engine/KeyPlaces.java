@@ -10,18 +10,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of a database's keys: how a key and its value get into memory, into the table and into the index of
- * deadlines, and out of them. A call is about one key, which {@link #locate} remembers. Owned by the engine thread.
+ * The storage of a database's keys: adds a key and its value to memory, the table and the expiry index, and removes
+ * them. Each call operates on one key, which {@link #locate} records. Owned by the engine thread.
  */
 abstract sealed class KeyPlaces extends References permits Database {
-    /** Dead fields of a large hash that a write removes on its way. */
+    /** The maximum number of expired fields of a large hash that a write removes as a side effect. */
     private static final int DEAD_FIELDS_MAX = 64;
 
     private int viewIndex;
     @Nullable SlotTable table;
     @Nullable ExpiryIndex expiry;
 
-    // The key that the current call is about, set by locate().
+    // The key of the current call, set by locate().
     byte[] key = new byte[0];
     int keyOffset;
     int keyLength;
@@ -32,7 +32,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         this.viewIndex = index;
     }
 
-    /** Reference of a key, dead or not, or 0; the table, and the fields above, remember the place. */
+    /** Returns the reference of a key, expired or not, or 0. The table and the fields above record the position. */
     int locate(byte[] key, int offset, int length) {
         this.key = key;
         keyOffset = offset;
@@ -41,7 +41,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return table == null ? 0 : table.locate(slot, KeyHash.hash(key, offset, length), key, offset, length);
     }
 
-    /** As {@link #locate}, but a dead key is removed first, and so are dead fields. */
+    /** As {@link #locate}, but first removes the key if it has expired, or else its expired fields. */
     int locateForWrite(byte[] key, int offset, int length) {
         if (table == null) {
             table = new SlotTable(blobs, KeyHash.SLOTS);
@@ -59,9 +59,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return locate(key, offset, length);
     }
 
-    /**
-     * Makes room for a value under the located key and links it, its bytes still to be written; returns the reference.
-     */
+    /** Allocates and links a value for the located key; the caller writes its bytes. Returns the reference. */
     int put(int old, int kind, int valueLength, long deadlineMillis) {
         int large = old != 0 && Blobs.isLarge(blobs.flags(Slabs.offset(old))) ? blobs.largeId(Slabs.offset(old)) : -1;
         int ref = putOver(old, kind, valueLength, deadlineMillis);
@@ -95,7 +93,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return Blobs.bytes(Blobs.flags(kind, keyLength, valueLength, deadlineMillis != 0), keyLength, valueLength);
     }
 
-    /** Allocates and writes all of a blob but value and expiry entry. Nothing else has changed if this throws. */
+    /** Allocates a blob and writes all but its value and expiry entry. If this throws, nothing else has changed. */
     int write(int kind, int valueLength, int valueRoom, long deadlineMillis) {
         int flags = Blobs.flags(kind, keyLength, valueRoom, deadlineMillis != 0);
         int ref = slabs.allocate(Blobs.bytes(flags, keyLength, valueRoom));
@@ -105,7 +103,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return ref;
     }
 
-    /** Puts {@code ref} in the place of {@code old} (0 = none) and lets that go. */
+    /** Replaces {@code old} (0 = none) with {@code ref} and releases the old blob. */
     void link(int old, int ref, long deadlineMillis) {
         changed(key, keyOffset, keyLength, old == 0);
         SlotTable keys = keys();
@@ -170,7 +168,7 @@ abstract sealed class KeyPlaces extends References permits Database {
                 && keyspace.changeable(ref, viewIndex, slot);
     }
 
-    /** Sets the deadline slot of the located key; returns the reference. */
+    /** Sets the expiry slot of the located key; returns the reference. */
     int redate(int ref, long deadlineMillis) {
         long at = Slabs.offset(ref);
         int flags = blobs.flags(at);
@@ -200,7 +198,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return dated;
     }
 
-    /** Removes dead fields of the located hash, of a large one about {@code limit}; returns how much work it was. */
+    /** Removes expired fields of the located hash (about {@code limit} if it is large); returns the work done. */
     private int removeExpiredFields(int ref, int limit) {
         housekeeping = true;
         int live = ref;
@@ -266,9 +264,9 @@ abstract sealed class KeyPlaces extends References permits Database {
         return expiry;
     }
 
-    // -- slots that are not the group's -------------------------------------------------------------------------
+    // -- slots that the group does not own ----------------------------------------------------------------------
 
-    /** Keys that nobody is to see: they are on their way here, or have gone. */
+    /** The number of keys hidden from clients because their slots are being imported or have been migrated away. */
     long hiddenKeys(SlotTable keys) {
         long hidden = 0;
         if (keyspace.slots().mayHide()) {
@@ -279,7 +277,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return hidden;
     }
 
-    /** Removes at most {@code limit} keys of a slot that is not the group's: nobody hears of it. */
+    /** Removes at most {@code limit} keys of a slot that the group does not own, without notifications. */
     static int removeKeys(KeyPlaces[] databases, int of, int limit) {
         int removed = 0;
         for (KeyPlaces database : databases) {
@@ -288,7 +286,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return removed;
     }
 
-    /** Removes what is dead in a slot by the time that is set, although housekeeping may not know it yet. */
+    /** Removes the keys and fields of a slot that have expired by the current time, ahead of housekeeping. */
     public void purgeExpired(int of) {
         List<byte[]> due = new ArrayList<>();
         long hash = 0;
@@ -324,9 +322,9 @@ abstract sealed class KeyPlaces extends References permits Database {
         return removed;
     }
 
-    // -- the keyspace's side ------------------------------------------------------------------------------------
+    // -- called by the keyspace ---------------------------------------------------------------------------------
 
-    /** Its number in a view that is being taken. */
+    /** Sets the database's index in the snapshot view that is being taken. */
     void viewIndex(int viewIndex) {
         this.viewIndex = viewIndex;
     }

@@ -1,17 +1,17 @@
 package dev.balsa.node.engine;
 
-/** Meets every key of a walk, dead or not, and tells when it has enough. Used within one call of the engine thread. */
+/** Visits every key of a walk, expired or not, and decides when to stop. Used within one call on the engine thread. */
 abstract class KeyWalker {
-    /** Returns whether to go on after this position. */
+    /** Returns whether to continue after this position. */
     abstract boolean visit(int ref, boolean dead);
 
-    /** Hands live keys to a visitor until a number of keys was met. */
+    /** Passes live keys to a visitor until a given number of keys has been seen. */
     static final class Limited extends KeyWalker {
         private final Database.KeyVisitor visitor;
         private final boolean exact;
         private int left;
 
-        /** @param exact whether only live keys count, and not one more than {@code count} is handed out */
+        /** @param exact whether only live keys count, and at most {@code count} are passed on */
         Limited(Database.KeyVisitor visitor, int count, boolean exact) {
             this.visitor = visitor;
             this.exact = exact;
@@ -30,7 +30,7 @@ abstract class KeyWalker {
         }
     }
 
-    /** Takes the live key after a number of live ones. */
+    /** Picks the live key that follows a given number of live keys. */
     static final class Pick extends KeyWalker {
         private int left;
         private int picked;
@@ -39,17 +39,17 @@ abstract class KeyWalker {
             left = skip;
         }
 
-        /** How many live keys are still to be passed; below 0 once a key is picked. */
+        /** The number of live keys still to skip; negative once a key is picked. */
         int left() {
             return left;
         }
 
-        /** The last live key met: the picked one, or 0 when there is none. */
+        /** The last live key seen: the picked one, or 0 if there is none. */
         int picked() {
             return picked;
         }
 
-        /** Whole rounds over the few keys there are lead nowhere. */
+        /** Skips complete passes over a small set of keys, which do not affect the result. */
         void skipRounds(int keysInRound) {
             if (left >= 0) {
                 left %= keysInRound;

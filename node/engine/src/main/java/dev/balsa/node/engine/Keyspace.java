@@ -12,28 +12,28 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * How the parts fit:
+ * Structure:
  *
  *     Database 0..n-1 --- SlotTable     slot, hash -> reference       arrays on the heap, few and large
- *            |      \---- ExpiryIndex   deadline -> reference         arrays on the heap, only with deadlines
+ *            |      \---- ExpiryIndex   expiry time -> reference      arrays on the heap, only if keys have TTLs
  *            |
  *     Keyspace ---------- Blobs         header, key, value            off the heap, in
  *                         Slabs         size classes, pages           one AddressSpace for all databases
  *
- * What a snapshot does to writing is decided in two methods here: `shared` (must this slot's arrays be copied
- * first?) and `changeable` (may this blob be overwritten or freed at once?). Frees that must wait are queued; `reclaim`
- * works them off in slices, together with the tables that FLUSHDB and FLUSHALL only detached.
+ * Two methods decide how an open snapshot affects writes: `shared` (must this slot's arrays be copied first?) and
+ * `changeable` (may this blob be overwritten or freed immediately?). Frees that must wait are queued; `reclaim`
+ * processes them incrementally, together with the tables that FLUSHDB and FLUSHALL have only detached.
  */
 
 /**
- * All data of one slot group: some databases over one arena. Owned by the group's engine thread.
+ * All data of one slot group: several databases in one arena. Owned by the group's engine thread.
  *
- * <p>Time is given from outside, once for each entry or batch of reads ({@link #time}). A key whose deadline is not
- * after the <em>log time</em> is dead: every replica agrees on that. Its removal from memory is housekeeping of each
- * replica ({@link #removeDue}) and changes no reply.
+ * <p>The caller sets the time, once per entry or batch of reads ({@link #time}). A key whose expiry time is not after
+ * the <em>log time</em> has expired, and all replicas agree on that. Its removal from memory is local housekeeping
+ * ({@link #removeDue}) and changes no reply.
  */
 public final class Keyspace implements AutoCloseable {
-    /** What lookups return for a key that is not there. References are never 0. */
+    /** The result of looking up a key that does not exist. References are never 0. */
     public static final int MISSING = 0;
 
     private final Slabs slabs;
@@ -54,7 +54,7 @@ public final class Keyspace implements AutoCloseable {
 
     private long logMillis;
     private long nowMillis;
-    private long expiredUpToMillis; // keys whose deadline is not after this are dead
+    private long expiredUpToMillis; // keys whose expiry time is not after this have expired
     private boolean sawDue;
     private boolean sawExpired;
     private final HeldStrings strings;
@@ -62,17 +62,17 @@ public final class Keyspace implements AutoCloseable {
     private @Nullable SnapshotView view;
     private final LeavingBlobs leaving;
     private final ArrayDeque<Dropped> dropped = new ArrayDeque<>();
-    private long droppedBytes; // of what was dropped, about
+    private long droppedBytes; // estimated size of the dropped structures
 
     /**
-     * @param databases how many, Redis' default 16
-     * @param arenaMaxBytes address space to reserve for keys and values, at most 32 GiB; memory is taken as used
+     * @param databases the number of databases; Redis' default is 16
+     * @param arenaMaxBytes address space to reserve for keys and values, at most 32 GiB; memory is committed on use
      */
     public Keyspace(int databases, long arenaMaxBytes) {
         this(databases, arenaMaxBytes, false);
     }
 
-    /** @param checked whether each reference is checked to be alive (slow; for tests) */
+    /** @param checked whether each reference is verified to be allocated (slow; for tests) */
     public Keyspace(int databases, long arenaMaxBytes, boolean checked) {
         slabs = new Slabs(arenaMaxBytes, checked);
         blobs = new Blobs(slabs.memory());
@@ -121,7 +121,7 @@ public final class Keyspace implements AutoCloseable {
         return observer;
     }
 
-    /** The database is about to be emptied. */
+    /** Called before the database is emptied. */
     void emptied(int database) {
         noteEmptied();
         observer.flushing(database);
@@ -137,7 +137,7 @@ public final class Keyspace implements AutoCloseable {
         return slots;
     }
 
-    /** Removes at most {@code limit} keys of a slot that is not the group's; returns how many. */
+    /** Removes at most {@code limit} keys of a slot that the group does not own; returns the number removed. */
     public int removeKeys(int slot, int limit) {
         return Database.removeKeys(databases, slot, limit);
     }
@@ -157,10 +157,10 @@ public final class Keyspace implements AutoCloseable {
     /**
      * Sets the time for the calls that follow.
      *
-     * @param logMillis decides which keys are dead
-     * @param nowMillis at least logMillis; when applying the log the same. On the leader's reads its clock: a key
-     *     whose deadline lies in (logMillis, nowMillis] is reported as missing and {@link #sawDue} becomes true, so
-     *     that the caller can have the log's time moved on and run the read again
+     * @param logMillis determines which keys have expired
+     * @param nowMillis at least logMillis, and equal to it when the log is applied. For reads on the leader it is the
+     *     leader's clock: a key whose expiry time is in (logMillis, nowMillis] is reported as missing and
+     *     {@link #sawDue} becomes true, so that the caller can advance the log time and repeat the read
      */
     public void time(long logMillis, long nowMillis) {
         this.logMillis = expirySuspended.getAsBoolean() ? 0 : logMillis;
@@ -169,7 +169,7 @@ public final class Keyspace implements AutoCloseable {
         sawDue = false;
     }
 
-    /** Sets the time for commands of an appendonly file, which deletes what died: no key dies of its deadline. */
+    /** Sets the time for replaying an append-only file. No key expires, because the file contains the deletions. */
     public void timeOfLoading(long millis) {
         time(0, millis);
         expiredUpToMillis = 0;
@@ -183,24 +183,27 @@ public final class Keyspace implements AutoCloseable {
         return nowMillis;
     }
 
-    /** Whether a deadline that is given now has passed already. */
+    /** True if an expiry time that is being set is already in the past. */
     public boolean isPast(long deadlineMillis) {
         return deadlineMillis <= expiredUpToMillis;
     }
 
-    /** Whether a lookup since {@link #time} met a key that is due by {@code nowMillis} but not by {@code logMillis}. */
+    /**
+     * True if a lookup since {@link #time} found a key that has expired by {@code nowMillis} but not by
+     * {@code logMillis}.
+     */
     public boolean sawDue() {
         return sawDue;
     }
 
-    /** Whether a lookup since the last call met a key that is dead. */
+    /** True if a lookup since the last call found an expired key. */
     public boolean sawExpired() {
         boolean met = sawExpired;
         sawExpired = false;
         return met;
     }
 
-    /** Whether a key with this deadline counts as missing now. */
+    /** True if a key with this expiry time currently counts as missing. */
     boolean isExpired(long deadlineMillis) {
         if (deadlineMillis == 0 || deadlineMillis > expiredUpToMillis) {
             return false;
@@ -210,7 +213,7 @@ public final class Keyspace implements AutoCloseable {
         return true;
     }
 
-    /** Whether the key of a blob counts as missing now. */
+    /** True if the key of a blob currently counts as missing. */
     boolean isExpiredKey(long at) {
         long due = blobs.expireAt(at);
         if (due == 0 || due > expiredUpToMillis) {
@@ -227,14 +230,15 @@ public final class Keyspace implements AutoCloseable {
         return true;
     }
 
-    /** How deadlines of fields are read. */
+    /** The accessor for field TTLs. */
     FieldExpiry fields() {
         return fields;
     }
 
     /**
-     * Removes at most {@code limit} keys, or fields, that are dead by log time; returns how many: 0 also when the limit
-     * went into sorting deadlines. All are removed when {@link #nextExpiryMillis} is after the log time.
+     * Removes at most {@code limit} keys or fields that have expired by log time. Returns the number removed, which is
+     * also 0 if the limit was spent on sorting expiry times. None remain once {@link #nextExpiryMillis} is after the
+     * log time.
      */
     public int removeDue(int limit) {
         int removed = 0;
@@ -244,7 +248,7 @@ public final class Keyspace implements AutoCloseable {
         return removed;
     }
 
-    /** Deadline of the key that dies next (in milliseconds; a little early is allowed), or Long.MAX_VALUE. */
+    /** The earliest expiry time of a key in milliseconds (it may be slightly early), or Long.MAX_VALUE. */
     public long nextExpiryMillis() {
         long next = Long.MAX_VALUE;
         for (Database database : databases) {
@@ -253,22 +257,22 @@ public final class Keyspace implements AutoCloseable {
         return next;
     }
 
-    /** Where changes of keys are noted, for events; null: nobody wants to know. */
+    /** The record of key changes, for events; null if changes are not recorded. */
     public @Nullable KeyChanges changes() {
         return changes;
     }
 
-    /** Has changes noted from now on, or (null) no more. */
+    /** Starts recording key changes, or stops if {@code notes} is null. */
     public void changes(@Nullable KeyChanges notes) {
         changes = notes;
     }
 
-    /** Told of keys that died of their deadline, as they are removed. */
+    /** Sets the listener that is notified when expired keys are removed. */
     public void listener(KeyspaceListener listener) {
         this.listener = listener;
     }
 
-    /** Who hears what no client's command says. */
+    /** The listener for expirations, evictions and internal errors. */
     public KeyspaceListener listener() {
         return listener;
     }
@@ -282,7 +286,7 @@ public final class Keyspace implements AutoCloseable {
         return true;
     }
 
-    /** How often a key was changed, or obtained for change; only whether it has grown is the same on every replica. */
+    /** Counts the keys changed or opened for writing. Replicas agree only on whether the count has increased. */
     public long changeCount() {
         return changeCount;
     }
@@ -291,7 +295,7 @@ public final class Keyspace implements AutoCloseable {
         changeCount++;
     }
 
-    /** A command has failed, perhaps in the middle of it. */
+    /** Resets the housekeeping flags after a command has failed, possibly in the middle of housekeeping. */
     public void endHousekeeping() {
         for (Database database : databases) {
             database.housekeeping = false;
@@ -300,14 +304,14 @@ public final class Keyspace implements AutoCloseable {
 
     // -- memory -------------------------------------------------------------------------------------------------
 
-    /** Removes everything from all databases, in bounded time; memory is given back by {@link #reclaim}. */
+    /** Removes everything from all databases, in bounded time; {@link #reclaim} frees the memory later. */
     public void clear() {
         for (Database database : databases) {
             database.clear();
         }
     }
 
-    /** Takes over a table that its database has let go. */
+    /** Queues a table that was detached from its database to be freed. */
     void drop(SlotTable table) {
         long keys = table.size();
         for (Database database : databases) {
@@ -317,7 +321,7 @@ public final class Keyspace implements AutoCloseable {
         dropped.add(new DroppedTable(this, table));
     }
 
-    /** Takes over a large value whose key is gone. */
+    /** Queues a large value whose key was removed to be freed. */
     void dropLarge(int id) {
         LargeValue value = large.remove(id);
         droppedBytes += value.memoryBytes();
@@ -336,14 +340,14 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /**
-     * Housekeeping in slices: frees what clear, FLUSHDB and closed snapshots left behind; true: there is more.
+     * Incrementally frees the memory left by clear, FLUSHDB and closed snapshots. Returns true if work remains.
      *
-     * @param limit blobs to free in this call
+     * @param limit the number of blobs to free in this call
      */
     public boolean reclaim(int limit) {
         releaseClosedView();
         int left = leaving.free(limit - slots.sweep(limit, this::removeKeys));
-        // What was dropped waits for the view to close: queueing each of its blobs would take memory for nothing.
+        // Dropped structures wait until the view closes: queueing each of their blobs would waste memory.
         while (left > 0 && view == null && !dropped.isEmpty()) {
             left -= dropped.getFirst().free(left);
             if (dropped.getFirst().isEmpty()) {
@@ -354,7 +358,7 @@ public final class Keyspace implements AutoCloseable {
         return slabs.trim(limit) || !slots.left().isEmpty() || !leaving.isEmpty() || view == null && !dropped.isEmpty();
     }
 
-    /** Exact bytes of keys, values and tables. */
+    /** The exact size of keys, values and tables in bytes. */
     public long usedBytes() {
         long bytes = slabs.usedBytes() + space.heapBytes() + large.usedBytes() + libraries.bytes();
         for (Database database : databases) {
@@ -367,29 +371,31 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /**
-     * Bytes, about, of {@link #usedBytes} that nobody needs any more: they are given back in slices, some when the
-     * open snapshot closes or the last reader of a value ends. What is to be evicted must not be counted twice.
+     * Estimates the part of {@link #usedBytes} that is waiting to be freed: incrementally, when the open snapshot
+     * closes, or when the last reader of a value finishes. Eviction must not count these bytes twice.
      */
     public long leavingBytes() {
         return Math.min(usedBytes(), leaving.bytes() + droppedBytes + space.deferredBytes());
     }
 
-    /** Bytes of address space in pages that hold blobs; more than the blobs' own bytes by what is fragmented. */
+    /** Bytes of address space in pages that hold blobs: the size of the blobs plus fragmentation. */
     public long heldBytes() {
         return slabs.heldBytes();
     }
 
-    /** Bytes of address space that no page uses: writes are refused before this falls below what an entry may add. */
+    /**
+     * Bytes of address space not used by any page. Writes are rejected before this falls below what one entry may add.
+     */
     public long freeBytes() {
         return slabs.freeBytes();
     }
 
-    /** Where large values keep their bytes. */
+    /** The storage for large values. */
     public ValueSpace space() {
         return space;
     }
 
-    /** Up to which size values stay packed; the same on every replica. */
+    /** The size limits of the packed encodings; identical on all replicas. */
     public EncodingLimits limits() {
         return limits;
     }
@@ -398,22 +404,22 @@ public final class Keyspace implements AutoCloseable {
         this.limits = limits;
     }
 
-    /** Which access statistics are kept, with Redis' defaults. */
+    /** Selects the access statistics to keep, with Redis' defaults. */
     public void accessPolicy(AccessPolicy policy) {
         accessPolicy(policy, AccessClock.LOG_FACTOR, AccessClock.DECAY_MINUTES);
     }
 
     /**
-     * Which access statistics are kept.
+     * Selects the access statistics to keep.
      *
-     * @param logFactor the larger, the more accesses a frequency counter needs to rise
-     * @param decayMinutes after so long it falls by one, 0 = never
+     * @param logFactor the larger it is, the more accesses are needed to increment a frequency counter
+     * @param decayMinutes the period after which the counter is decremented; 0 = never
      */
     public void accessPolicy(AccessPolicy policy, int logFactor, int decayMinutes) {
         accessClock.policy(policy, logFactor, decayMinutes);
     }
 
-    /** A command begins; {@code noTrace}: it is of a client with NO-TOUCH. */
+    /** Called at the start of a command; {@code noTrace} is true for a client with NO-TOUCH. */
     public void beginCommand(boolean noTrace) {
         accessClock.begin(noTrace);
     }
@@ -424,7 +430,7 @@ public final class Keyspace implements AutoCloseable {
 
     // -- snapshots ----------------------------------------------------------------------------------------------
 
-    /** An immutable view of everything as it is now, taken in O(tables) without copying; one at a time. */
+    /** Returns an immutable view of the current data, in O(tables) and without copying. Only one may be open. */
     public Snapshot snapshot() {
         releaseClosedView();
         if (view != null) {
@@ -442,7 +448,7 @@ public final class Keyspace implements AutoCloseable {
         return view;
     }
 
-    /** Whether a snapshot is open. */
+    /** True if a snapshot is open. */
     public boolean snapshotOpen() {
         releaseClosedView();
         return view != null;
@@ -461,17 +467,17 @@ public final class Keyspace implements AutoCloseable {
         return epoch;
     }
 
-    /** Whether arrays of this slot that are older than the epoch may be in use by a view. */
+    /** True if a view may be using this slot's arrays from earlier epochs. */
     boolean shared(int viewIndex, int slot) {
         return view != null && view.needsTables(viewIndex, slot);
     }
 
-    /** Whether a blob of this slot may be changed in place. */
+    /** True if a blob of this slot may be changed in place. */
     boolean changeable(int ref, int viewIndex, int slot) {
         return !strings.isHeld(ref) && (view == null || slabs.isFresh(ref) || !view.needs(viewIndex, slot));
     }
 
-    /** Frees a blob of this slot, now or when no view needs it. */
+    /** Frees a blob of this slot, immediately or once no view needs it. */
     void release(int ref, int viewIndex, int slot) {
         if (strings.left(ref)) {
             return;
@@ -504,7 +510,7 @@ public final class Keyspace implements AutoCloseable {
         return accessClock;
     }
 
-    /** Gives all memory back. A snapshot that is being read ends with an IllegalStateException in its reader. */
+    /** Releases all memory. The reader of an open snapshot fails with an IllegalStateException. */
     @Override
     public void close() {
         if (view != null) {

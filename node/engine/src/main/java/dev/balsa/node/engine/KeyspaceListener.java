@@ -2,12 +2,12 @@ package dev.balsa.node.engine;
 
 import java.util.List;
 
-/** Hears what no client's command did. */
+/** Listener for expirations, evictions and internal errors. */
 public interface KeyspaceListener {
-    /** Nobody wants to know. */
+    /** A listener that ignores all events. */
     KeyspaceListener NONE = (_, _) -> {};
 
-    /** The key died of its deadline and was removed. */
+    /** The key expired and was removed. */
     void expired(int database, byte[] key);
 
     /** Fields of a hash expired and were removed. The hash has other fields. */
@@ -21,9 +21,9 @@ public interface KeyspaceListener {
     /** The key was removed because memory was full. */
     default void evicted(int database, byte[] key) {}
 
-    /** So many objects were left to be freed later, because a client has asked for that or one is large. */
+    /** Reports the number of objects queued for lazy freeing, at a client's request or because they are large. */
     default void freedLater(long objects) {}
 
-    /** A command has failed, for a fault in its code. */
+    /** A command failed because of a bug in its code. */
     default void failed(String command, RuntimeException why) {}
 }

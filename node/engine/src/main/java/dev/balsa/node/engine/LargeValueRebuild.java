@@ -2,13 +2,11 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.value.LargeValue;
 
-/**
- * Puts a large value anew, from its elements, where a command that failed may have left its parts at odds. Stateless.
- */
+/** Rebuilds a large value from its elements after a failed command may have left it inconsistent. Stateless. */
 public final class LargeValueRebuild {
     private LargeValueRebuild() {}
 
-    /** Renews the value of a live key; false if it has no elements, and is no stream. */
+    /** Rebuilds the value of a live key; false if it is empty and not a stream. */
     public static boolean ofLarge(Database db, byte[] key, int ref) {
         Keyspace keyspace = db.keyspace();
         LargeValue copy = db.large(ref).copy();

@@ -6,17 +6,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: a key's blob lies off the heap and cannot refer to an object. So it holds a number, and this table the
- * object; a snapshot keeps the table as it was for the price of one array of chunks.
+ * The problem: a key's blob is off the heap and cannot refer to an object. The blob therefore stores an ID, which this
+ * table maps to the object. A snapshot preserves the table at the cost of copying one array of chunks.
  *
- *     chunks   [ . ][ . ][ . ]      each 1,024 values and the epoch in which it was last copied
+ *     chunks   [ . ][ . ][ . ]      each has 1,024 values and the epoch in which it was last copied
  *                |
- *              values               number = chunk * 1024 + place; free numbers are kept in a stack
+ *              values               ID = chunk * 1024 + index; free IDs are kept on a stack
  *
  *     get O(1), add O(1), view O(chunks)
  */
 
-/** The large values of a keyspace by number. Owned by the engine thread; a view's chunks are read by its reader. */
+/** The large values of a keyspace by ID. Owned by the engine thread; a view's chunks are read by its reader. */
 final class LargeValues {
     private static final int SHIFT = 10;
     private static final int CHUNK = 1 << SHIFT;
@@ -32,7 +32,7 @@ final class LargeValues {
         this.space = space;
     }
 
-    /** The table as it was at one moment. */
+    /** A point-in-time view of the table. */
     @FunctionalInterface
     interface View {
         LargeValue get(int id);
@@ -47,7 +47,7 @@ final class LargeValues {
         return present(chunks[id >>> SHIFT][id & (CHUNK - 1)], id);
     }
 
-    /** The value, its root replaced first if a view needs it as it is. */
+    /** Returns the value for writing, after replacing its root if a view still needs the old one. */
     LargeValue forWrite(int id) {
         LargeValue value = get(id);
         if (space.mustCopy(value.epoch())) {
@@ -57,7 +57,7 @@ final class LargeValues {
         return value;
     }
 
-    /** The value as it is now, for a reader that takes its time; {@link Held#close} ends it. */
+    /** Preserves the current value for a slow reader, until {@link Held#close}. */
     Held hold(int id) {
         LargeValue value = get(id);
         LargeValue goesOn = value.held();
@@ -85,11 +85,11 @@ final class LargeValues {
         return id;
     }
 
-    /** Takes a value out; its number may be used again. */
+    /** Removes a value; its ID may be reused. */
     LargeValue remove(int id) {
         LargeValue value = get(id);
         if (free.size() + 1 == top) {
-            // None is left: an empty keyspace holds no memory. A view has chunks of its own.
+            // This was the last value, and an empty keyspace must hold no memory. A view has its own chunk array.
             chunks = new LargeValue[0][];
             epochs = new int[0];
             free = new IntList();

@@ -5,13 +5,13 @@ import dev.balsa.node.engine.value.ValueSpace;
 import java.util.ArrayDeque;
 
 /**
- * Blobs that nobody needs any more, but for an open snapshot, or that only wait to be given back in slices. Owned by
- * the engine's thread.
+ * Unreferenced blobs that an open snapshot still needs, or that are waiting to be freed incrementally. Owned by the
+ * engine thread.
  */
 final class LeavingBlobs implements ValueSpace.Frees {
     private final Slabs slabs;
     private IntList waiting = new IntList(); // the open view may read them
-    private final ArrayDeque<IntList> freed = new ArrayDeque<>(); // for good, to be given back
+    private final ArrayDeque<IntList> freed = new ArrayDeque<>(); // no longer needed, ready to be freed
     private long bytes;
     private boolean viewed;
 
@@ -50,7 +50,7 @@ final class LeavingBlobs implements ValueSpace.Frees {
         }
     }
 
-    /** Gives back at most {@code limit}; returns how many fewer it were. */
+    /** Frees at most {@code limit} blobs; returns the unused part of the limit. */
     int free(int limit) {
         int left = limit;
         while (left > 0 && !freed.isEmpty()) {
@@ -68,7 +68,7 @@ final class LeavingBlobs implements ValueSpace.Frees {
         return left;
     }
 
-    /** Whether nothing can be given back now. */
+    /** True if nothing can be freed at present. */
     boolean isEmpty() {
         return freed.isEmpty();
     }

@@ -1,12 +1,12 @@
 package dev.balsa.node.engine;
 
-/** A range of members by name, as {@code [a (b - +} say it. Reused; owned by one call. */
+/** A lexicographic range of members, in the notation {@code [a (b - +}. Reused; owned by one call. */
 public final class LexRange {
     private byte[] array = new byte[0];
     private final Bound min = new Bound();
     private final Bound max = new Bound();
 
-    /** One end. */
+    /** One bound of the range. */
     static final class Bound {
         /** Below all names, above all names, or a name. */
         enum Kind {
@@ -25,7 +25,7 @@ public final class LexRange {
             switch (first) {
                 case '-', '+' -> {
                     kind = first == '-' ? Kind.LOWEST : Kind.HIGHEST;
-                    // As C reads it: a text that ends there.
+                    // As in C, a NUL byte ends the string.
                     return size == 1 || array[at + 1] == 0;
                 }
                 case '[', '(' -> {
@@ -42,7 +42,7 @@ public final class LexRange {
         }
     }
 
-    /** Reads both ends from slices of {@code array}, which must stay as it is; false if one is no valid end. */
+    /** Parses both bounds from slices of {@code array}, which must not change afterwards; false if one is invalid. */
     public boolean read(byte[] array, int minAt, int minLength, int maxAt, int maxLength) {
         this.array = array;
         return min.reads(array, minAt, minLength) && max.reads(array, maxAt, maxLength);

@@ -5,15 +5,16 @@ import dev.balsa.node.engine.value.QuickList;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Lists as commands see them, whether they are packed (one listpack beside the key) or large (a {@link QuickList}). It
- * looks at one list at a time: {@link #open} it, read or change it; a change leaves it open. The forms change where
- * Redis 7.2 changes them. Indices begin at 0 and are checked by the caller. Reused; owned by the engine thread.
+ * List operations for commands, in either encoding: packed (one listpack stored with the key) or large (a
+ * {@link QuickList}). An instance operates on one list at a time: {@link #open} it, then read or change it; it stays
+ * open after a change. Encodings are converted at the same points as in Redis 7.2. Indices start at 0 and are checked
+ * by the caller. Reused; owned by the engine thread.
  */
 public final class Lists {
     private final Keyspace keyspace;
     private final Listpack pack;
 
-    // The open list: its key, its reference, and where it is: large, or a listpack at `at`, or neither when missing.
+    // The open list: its key, its reference and its encoding (large, listpack, or neither if the key is missing).
     private Database db;
     private byte[] key = new byte[0];
     private int keyOffset;
@@ -30,9 +31,9 @@ public final class Lists {
     }
 
     /**
-     * Opens the list under a key.
+     * Opens the list of a key.
      *
-     * @param ref the key's reference, or MISSING: then the list is empty, and made by the first push
+     * @param ref the key's reference, or MISSING for an empty list that the first push creates
      */
     public Lists open(Database database, byte[] key, int offset, int length, int ref) {
         db = database;
@@ -55,7 +56,7 @@ public final class Lists {
         return isLarge ? large().size() : ref == Keyspace.MISSING ? 0 : pack.count(db.valueOffset(ref));
     }
 
-    /** Reads the entries that {@link #seek} and the like answer. */
+    /** The reader for the entries that {@link #seek} and similar methods return. */
     public Listpack pack() {
         return pack;
     }
@@ -70,12 +71,12 @@ public final class Lists {
         return pack.seek(at, index <= count / 2 ? index : index - count);
     }
 
-    /** The entry after the one met last, or {@link Listpack#NONE}. */
+    /** The entry after the one returned last, or {@link Listpack#NONE}. */
     public long next(long p) {
         return isLarge ? large().next(p) : pack.next(p);
     }
 
-    /** The entry before the one met last, or {@link Listpack#NONE}. */
+    /** The entry before the one returned last, or {@link Listpack#NONE}. */
     public long previous(long p) {
         return isLarge ? large().previous(p) : pack.previous(db.valueOffset(ref), p);
     }
@@ -89,7 +90,7 @@ public final class Lists {
         return pack.text(p, text);
     }
 
-    /** What {@link #copy} copied. */
+    /** The bytes that {@link #copy} copied. */
     public byte[] text() {
         return text;
     }
@@ -105,8 +106,8 @@ public final class Lists {
     // -- changing -----------------------------------------------------------------------------------------------
 
     /**
-     * Has the list ready to take {@code count} elements of {@code bytes} bytes in sum: makes it large if it would
-     * outgrow the packed form. Called once before they are added.
+     * Prepares the list for {@code count} more elements totalling {@code bytes} bytes: converts it to a large list if
+     * it would outgrow the listpack encoding. Called once before they are added.
      */
     public void willAdd(long bytes, long count) {
         if (isLarge) {
@@ -126,7 +127,7 @@ public final class Lists {
         moved(db.putLarge(key, keyOffset, keyLength, ValueType.LIST, large, deadline));
     }
 
-    /** Adds an element before all others, or behind them; makes the list if it is missing. */
+    /** Adds an element at the head or the tail; creates the list if it is missing. */
     public void push(boolean first, byte[] value, int offset, int length) {
         if (isLarge) {
             largeForWrite().push(first, value, offset, length, limit());
@@ -171,13 +172,13 @@ public final class Lists {
         normalize();
     }
 
-    /** Removes {@code count} elements from an index on, and the key with the last one. */
+    /** Removes {@code count} elements starting at an index, and the key if the list becomes empty. */
     public void removeRange(long index, long count) {
         takeOut(index, count);
         normalize();
     }
 
-    /** Keeps {@code count} > 0 elements from an index on and removes all others. */
+    /** Keeps {@code count} (at least 1) elements starting at an index and removes all others. */
     public void trim(long index, long count) {
         long behind = size() - index - count;
         if (behind > 0) {
@@ -191,7 +192,7 @@ public final class Lists {
         }
     }
 
-    /** Takes the element at one end and adds it at the other; the list is not empty. It is then in {@link #text}. */
+    /** Moves the element at one end of a non-empty list to the other end. It is also copied to {@link #text}. */
     public int rotate(boolean fromFirst) {
         long last = size() - 1;
         int length = copy(seek(fromFirst ? 0 : last));
@@ -215,8 +216,8 @@ public final class Lists {
     }
 
     /**
-     * Removes up to {@code most} elements that equal a value, the last ones if {@code backward}, and the key with the
-     * last element; returns how many it were.
+     * Removes up to {@code most} elements equal to a value (from the tail if {@code backward}), and the key if the list
+     * becomes empty. Returns the number removed.
      */
     public long remove(byte[] value, int offset, int length, long most, boolean backward) {
         long removed = isLarge
@@ -258,8 +259,8 @@ public final class Lists {
     }
 
     /**
-     * Replaces whatever the key holds by a list that a file gave. One of a single chunk becomes packed if it is small
-     * enough, unless it is to stay large, and whatever its size if it {@code wasPacked} when it was written.
+     * Replaces the key's value with a list loaded from a file. Unless {@code staysLarge} is set, a single-chunk list is
+     * stored packed if it is small enough, or regardless of its size if it {@code wasPacked} when it was written.
      */
     public static void put(
             Database db, byte[] key, QuickList list, boolean staysLarge, boolean wasPacked, long deadlineMillis) {
@@ -277,7 +278,7 @@ public final class Lists {
         list.free(Integer.MAX_VALUE);
     }
 
-    /** After elements were taken out: an empty list goes, a large one that is small enough becomes packed. */
+    /** After a removal, deletes an empty list and converts a sufficiently small large list to a listpack. */
     private void normalize() {
         if (size() == 0) {
             db.remove(key, keyOffset, keyLength);
@@ -292,12 +293,12 @@ public final class Lists {
         if (QuickList.fitsHalf(limit(), bytes, size())) {
             long deadline = db.expireAtMillis(ref);
             moved(db.putPacked(key, keyOffset, keyLength, ValueType.LIST, false, bytes, deadline));
-            // The old value's blobs are still there: they are freed later, in slices.
+            // The old value's blobs are still valid: they are freed later, incrementally.
             MemorySegment.copy(pack.memory(), at, pack.memory(), db.valueOffset(ref), bytes);
         }
     }
 
-    /** Gives the packed list room for so many bytes and has it ready to be changed. */
+    /** Resizes the packed list and makes it writable. */
     private void resize(int bytes) {
         moved(db.resizePacked(key, keyOffset, keyLength, bytes));
     }

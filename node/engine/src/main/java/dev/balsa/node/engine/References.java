@@ -7,8 +7,8 @@ import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 
 /**
- * What a reference tells: the reading half of {@link Database}. A reference is valid until the next change of any
- * database of the keyspace. Owned by the engine thread.
+ * The read accessors of {@link Database}, by reference. A reference is valid until the next change to any database of
+ * the keyspace. Owned by the engine thread.
  */
 public abstract sealed class References permits KeyPlaces {
     final Keyspace keyspace;
@@ -16,7 +16,7 @@ public abstract sealed class References permits KeyPlaces {
     final Blobs blobs;
     /** Number of the database. */
     int index;
-    /** What is dead is being removed: that changes no reply, and happens on each replica when it pleases. */
+    /** True while expired data is being removed. That changes no reply, and each replica does it at its own pace. */
     boolean housekeeping;
     private final BlobView entry;
 
@@ -51,7 +51,7 @@ public abstract sealed class References permits KeyPlaces {
         };
     }
 
-    /** Deadline in milliseconds since 1970, 0 = none. */
+    /** The expiry time in Unix milliseconds; 0 = none. */
     public long expireAtMillis(int ref) {
         return blobs.ownExpiry(at(ref));
     }
@@ -69,7 +69,7 @@ public abstract sealed class References permits KeyPlaces {
         return blobs.keyLength(at(ref));
     }
 
-    /** Whether the string is kept as a number ({@link #integer}); otherwise its bytes are at {@link #valueOffset}. */
+    /** True if the string is stored as a number ({@link #integer}); otherwise its bytes are at {@link #valueOffset}. */
     public boolean isInteger(int ref) {
         return Blobs.isInteger(blobs.flags(at(ref)));
     }
@@ -87,27 +87,27 @@ public abstract sealed class References permits KeyPlaces {
         return blobs.valueLength(at(ref));
     }
 
-    /** Up to which size values stay packed. */
+    /** The size limits of the packed encodings. */
     public EncodingLimits limits() {
         return keyspace.limits();
     }
 
-    /** Whether the value is large: then {@link #large}, else it is packed at {@link #valueOffset}. */
+    /** True if the value is large ({@link #large}); otherwise it is packed at {@link #valueOffset}. */
     public boolean isLarge(int ref) {
         return Blobs.isLarge(blobs.flags(at(ref)));
     }
 
-    /** Whether a packed set is an intset; packed hashes are PackedFields, all others listpacks. */
+    /** True if a packed set is an intset. Packed hashes are PackedFields; all other packed values are listpacks. */
     public boolean isIntset(int ref) {
         return Blobs.isIntset(blobs.flags(at(ref)));
     }
 
-    /** Whether fields of the hash have deadlines, or had. */
+    /** True if fields of the hash have or had TTLs. */
     boolean hasFieldExpiry(int ref) {
         return blobs.hasFieldExpiry(at(ref));
     }
 
-    /** A large value, to read. */
+    /** Returns a large value for reading. */
     public LargeValue large(int ref) {
         return keyspace.large().get(blobs.largeId(at(ref)));
     }
@@ -116,12 +116,12 @@ public abstract sealed class References permits KeyPlaces {
         index = number;
     }
 
-    /** A key is about to change, or has. */
+    /** Records that a key is about to change or has changed. */
     void changed(byte[] key, int offset, int length) {
         changed(key, offset, length, false);
     }
 
-    /** @param created whether the key was not there before */
+    /** @param created whether the key is new */
     void changed(byte[] key, int offset, int length, boolean created) {
         if (housekeeping) {
             return;
@@ -136,7 +136,7 @@ public abstract sealed class References permits KeyPlaces {
         }
     }
 
-    /** {@link Keyspace#MISSING}, for a key that is not there. */
+    /** Records a key miss and returns {@link Keyspace#MISSING}. */
     int missed(byte[] key, int offset, int length) {
         KeyChanges changes = keyspace.changes();
         if (changes != null) {
@@ -145,7 +145,7 @@ public abstract sealed class References permits KeyPlaces {
         return Keyspace.MISSING;
     }
 
-    /** As the other, of a live key. */
+    /** Records a change to the live key with this reference. */
     void changed(int ref) {
         if (keyspace.observer().isActive() || keyspace.changes() != null) {
             byte[] name = blobs.key(at(ref));
@@ -153,15 +153,16 @@ public abstract sealed class References permits KeyPlaces {
         }
     }
 
-    /** A large value, to change until the next snapshot; what {@link #large} gave before may no longer be the value. */
+    /**
+     * Returns a large value that may be changed until the next snapshot. An earlier result of {@link #large} may be
+     * stale afterwards.
+     */
     public LargeValue largeForWrite(int ref) {
         changed(ref);
         return largeUnmarked(ref);
     }
 
-    /**
-     * As {@link #largeForWrite}, for what may turn out to be no change: {@link #changed(int)} goes with one that is.
-     */
+    /** As {@link #largeForWrite}, for a write that may be a no-op. If it is not, call {@link #changed(int)} as well. */
     LargeValue largeUnmarked(int ref) {
         if (!housekeeping) {
             keyspace.countChange();
@@ -170,28 +171,28 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /**
-     * Keeps what {@link #large} gave, or a string, as it is, whatever becomes of the key, so that it can be read in
-     * slices. What is changed or removed meanwhile takes memory twice.
+     * Preserves the result of {@link #large}, or a string, across changes to the key, so that it can be read in slices.
+     * Parts that are changed or removed meanwhile occupy memory twice.
      */
     public Held hold(int ref) {
         return isLarge(ref) ? keyspace.large().hold(blobs.largeId(at(ref))) : keyspace.strings().hold(ref);
     }
 
-    /** Key and value as they lie in memory; reused, valid like the reference. */
+    /** The key and value as stored in memory. The view is reused, and is valid as long as the reference. */
     public EntryView entry(int ref) {
         return entry.moveTo(at(ref));
     }
 
-    /** Bytes that key, value and their bookkeeping take. */
+    /** The memory used by the key, the value and their metadata, in bytes. */
     public long memoryBytes(int ref) {
         boolean deadline = Blobs.hasExpiry(blobs.flags(at(ref)));
         long value = isLarge(ref) ? large(ref).memoryBytes() : 0;
         return value + slabs.capacity(ref) + Long.BYTES + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
     }
 
-    // -- access statistics: of this replica only, no part of the state ------------------------------------------
+    // -- access statistics: local to this replica, not replicated state -----------------------------------------
 
-    /** Notes an access (LRU clock or LFU counter, as configured). */
+    /** Records an access (LRU clock or LFU counter, as configured). */
     public void touch(int ref) {
         long at = at(ref);
         int before = blobs.clock(at);
@@ -203,17 +204,17 @@ public abstract sealed class References permits KeyPlaces {
         return keyspace.accessClock().idleSeconds(blobs.clock(at(ref)), keyspace.nowMillis());
     }
 
-    /** What {@link #idleSeconds} and {@link #frequency} are made of, 24 bits. */
+    /** The raw 24 bits from which {@link #idleSeconds} and {@link #frequency} are derived. */
     public int accessClock(int ref) {
         return blobs.clock(at(ref));
     }
 
-    /** Logarithmic access counter, 0 to 255; 0 unless {@link AccessPolicy#FREQUENCY} is kept. */
+    /** Logarithmic access counter, 0 to 255; 0 unless the policy is {@link AccessPolicy#FREQUENCY}. */
     public int frequency(int ref) {
         return keyspace.accessClock().frequency(blobs.clock(at(ref)), keyspace.nowMillis());
     }
 
-    /** Sets the statistics of a key as RESTORE with IDLETIME gives them. */
+    /** Sets the statistics of a key for RESTORE with IDLETIME. */
     public void setIdleSeconds(int ref, long seconds) {
         int clock = keyspace.accessClock().idle(seconds, keyspace.nowMillis());
         if (clock >= 0) {
@@ -221,7 +222,7 @@ public abstract sealed class References permits KeyPlaces {
         }
     }
 
-    /** Sets the statistics of a key as RESTORE with FREQ gives them. */
+    /** Sets the statistics of a key for RESTORE with FREQ. */
     public void setFrequency(int ref, int frequency) {
         int clock = keyspace.accessClock().counted(frequency, keyspace.nowMillis());
         if (clock >= 0) {

@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * Members with scores on their way from some sorted sets into a reply or another one: names side by side in one array.
- * Grows as needed; owned by one call.
+ * A buffer of members and scores that are copied from sorted sets into a reply or another sorted set. The names are
+ * contiguous in one array. Grows as needed; owned by one call.
  */
 public final class ScoredMembers {
     private byte[] bytes = new byte[256];
@@ -23,12 +23,12 @@ public final class ScoredMembers {
         return count;
     }
 
-    /** The array that all names lie in. */
+    /** The array that holds all names. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** Where the name of member {@code i} begins. */
+    /** The offset of the name of member {@code i}. */
     public int offset(int i) {
         return i == 0 ? 0 : ends[i - 1];
     }
@@ -45,7 +45,7 @@ public final class ScoredMembers {
         scores[i] = score;
     }
 
-    /** Adds a member whose name lies in memory. */
+    /** Adds a member whose name is in a memory segment. */
     public void add(MemorySegment memory, long offset, int length, double score) {
         int at = ensureCapacity(length);
         MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset, bytes, at, length);
@@ -88,7 +88,7 @@ public final class ScoredMembers {
 
     // -- order --------------------------------------------------------------------------------------------------
 
-    /** The members by name; those of the same name in the order in which they were added. Valid until the next sort. */
+    /** The member indices sorted by name; equal names keep their insertion order. Valid until the next sort. */
     public int[] byName() {
         reserveOrder();
         for (int i = 0; i < count; i++) {
@@ -99,8 +99,8 @@ public final class ScoredMembers {
     }
 
     /**
-     * The members in the order of a sorted set: by score, then by name. Valid until the next sort. Sorts numbers: the
-     * upper bits of a score and behind them the member's place; then those again whose upper bits are the same.
+     * The member indices in sorted set order: by score, then by name. Valid until the next sort. It first sorts longs
+     * that combine the upper bits of the score with the member's index, then sorts each run with equal upper bits.
      */
     public int[] byScore() {
         reserveOrder();
@@ -109,7 +109,7 @@ public final class ScoredMembers {
         }
         long places = (Long.highestOneBit(Math.max(1, count)) << 1) - 1;
         for (int i = 0; i < count; i++) {
-            // Adding 0 makes one of both zeros; turned, negative numbers are in order, too.
+            // Adding 0 turns -0 into +0; inverting the bits makes negative numbers sort correctly.
             long bits = Double.doubleToRawLongBits(scores[i] + 0.0);
             keys[i] = ((bits ^ ((bits >> 63) >>> 1)) & ~places) | i;
         }
@@ -133,12 +133,12 @@ public final class ScoredMembers {
         }
     }
 
-    /** Whether two members have the same name. */
+    /** True if two members have the same name. */
     public boolean sameName(int a, int b) {
         return compareNames(a, b) == 0;
     }
 
-    /** Sorts {@code order} from {@code start} to {@code end} by runs that double: stable, and it needs no objects. */
+    /** Sorts {@code order} from {@code start} to {@code end} by bottom-up merge sort: stable and allocation-free. */
     private void mergeSort(int start, int end, boolean byScore) {
         int size = end - start;
         for (int run = 1; run < size && run > 0; run *= 2) {

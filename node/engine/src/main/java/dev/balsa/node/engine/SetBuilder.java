@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set that is put together beside the keyspace and takes its key in the end: the sources of a union may be what it
- * replaces, and a damaged file must change nothing. One object serves one set.
+ * Builds a set outside the keyspace and stores it under its key only at the end, because a union may replace one of its
+ * sources and a damaged file must change nothing. An instance builds one set.
  */
 public final class SetBuilder {
     private final Database db;
@@ -37,7 +37,7 @@ public final class SetBuilder {
         add(member.copy());
     }
 
-    /** Adds a member. If it is there already, the set has {@link #hasTwins}. */
+    /** Adds a member. A duplicate is reported by {@link #hasTwins}. */
     public void add(byte[] member) {
         if (large != null) {
             twins |= !large.add(member, 0, member.length);
@@ -49,7 +49,7 @@ public final class SetBuilder {
         }
     }
 
-    /** Whether a member was added twice. */
+    /** True if a member was added twice. */
     public boolean hasTwins() {
         byte[][] sorted = few.toArray(new byte[0][]);
         Arrays.sort(sorted, Arrays::compareUnsigned);
@@ -59,7 +59,7 @@ public final class SetBuilder {
         return twins;
     }
 
-    /** Whether it is not large and all its members are integers. */
+    /** True if the set is not large and all its members are integers. */
     public boolean isOfIntegers() {
         for (byte[] member : few) {
             if (!Decimal.isCanonical(member, 0, member.length)) {
@@ -69,12 +69,12 @@ public final class SetBuilder {
         return large == null;
     }
 
-    /** Keeps it packed whatever the limits are: so it was when they were higher. */
+    /** Keeps the set packed regardless of the limits, as it was stored when they were higher. */
     public void keepPacked() {
         staysPacked = true;
     }
 
-    /** Makes it a large set, however few members it has. */
+    /** Converts to a large set, regardless of the number of members. */
     public void makeLarge() {
         if (large == null) {
             large = new LargeSet(db.keyspace.space());
@@ -83,14 +83,14 @@ public final class SetBuilder {
         }
     }
 
-    /** Lets it go. */
+    /** Frees the set without storing it. */
     public void discard() {
         if (large != null) {
             large.discard();
         }
     }
 
-    /** Replaces what the key holds by the set in the form that Redis gives it, or removes it if the set is empty. */
+    /** Replaces the key's value with the set, in the encoding that Redis would use. An empty set removes the key. */
     public void store(byte[] key, int offset, int length, long deadlineMillis) {
         if (large != null) {
             db.putLarge(key, offset, length, ValueType.SET, large, deadlineMillis);
@@ -107,7 +107,7 @@ public final class SetBuilder {
         }
     }
 
-    /** As {@link #store}, as a listpack, also if all members are integers; large only if it does not fit. */
+    /** As {@link #store}, but as a listpack even if all members are integers; large only if it does not fit. */
     public void storeListpack(byte[] key, int offset, int length, long deadlineMillis) {
         int bytes = Listpack.EMPTY_BYTES;
         boolean fits = few.size() <= limits.setMaxListpackEntries();

@@ -9,9 +9,9 @@ import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.node.engine.value.StringView;
 
 /**
- * Sets, however they are kept: an intset, a listpack of members, or a {@link LargeSet}. Reading is given a reference;
- * changing is about the set that {@link #open} names. What {@link #member} looks at is valid until the next change.
- * Owned by the engine thread.
+ * Operations on sets in any encoding: intset, listpack or {@link LargeSet}. Reads take a reference; changes apply to
+ * the set selected by {@link #open}. The view returned by {@link #member} is valid until the next change. Owned by the
+ * engine thread.
  */
 public final class Sets {
     private final Database db;
@@ -62,7 +62,7 @@ public final class Sets {
         return packs.find(packs.first(at), value, offset, length, 1) != Listpack.NONE;
     }
 
-    /** Whether another set has a member that a visitor was just given. */
+    /** True if the set contains a member of another set that was just passed to a visitor. */
     public boolean contains(int ref, StringView value) {
         if (value.isNumber() && !db.isLarge(ref) && db.isIntset(ref)) {
             return intsets.find(db.valueOffset(ref), value.number()) >= 0;
@@ -78,7 +78,7 @@ public final class Sets {
         return member;
     }
 
-    /** Hands out all members, in an order that depends on the log only. */
+    /** Visits all members, in an order that depends only on the log. */
     public void forEach(int ref, Visitor visitor) {
         StringView view = new StringView(db.segment());
         if (db.isLarge(ref)) {
@@ -100,8 +100,8 @@ public final class Sets {
     }
 
     /**
-     * Visits members from {@code cursor} on until at least {@code count} were visited; a packed set all at once.
-     * Returns the cursor to go on with, 0 = the end.
+     * Visits members starting at {@code cursor} until at least {@code count} were visited. A packed set is visited in
+     * one call. Returns the next cursor, or 0 at the end.
      */
     public long scan(int ref, long cursor, int count, Visitor visitor) {
         if (!db.isLarge(ref)) {
@@ -113,8 +113,8 @@ public final class Sets {
     }
 
     /**
-     * Picks a member, each with the same chance: {@link #member}. Returns a number, not 0, by which it is known until
-     * the next change.
+     * Picks a member uniformly at random; see {@link #member}. Returns a nonzero number that identifies the member
+     * until the next change.
      */
     public int random(int ref, long seed) {
         if (db.isLarge(ref)) {
@@ -139,7 +139,7 @@ public final class Sets {
 
     // -- changing -----------------------------------------------------------------------------------------------
 
-    /** Names the set that is to be changed; {@code ref} MISSING: it is created by the first {@link #add}. */
+    /** Selects the set to change. If {@code ref} is MISSING, the first {@link #add} creates it. */
     public void open(byte[] key, int offset, int length, int ref) {
         this.key = key;
         keyOffset = offset;
@@ -147,19 +147,19 @@ public final class Sets {
         this.ref = ref;
     }
 
-    /** Whether the set that was opened exists by now. */
+    /** True if the opened set currently exists. */
     public boolean exists() {
         return ref != Keyspace.MISSING;
     }
 
-    /** The set that was opened, to read. */
+    /** The reference of the opened set, for reading. */
     public int ref() {
         return ref;
     }
 
     /**
-     * Says that up to {@code members} are going to be added, {@code first} among them: the set takes the form that
-     * Redis gives it for so many.
+     * Declares that up to {@code members} members will be added, including {@code first}. The set gets the encoding
+     * that Redis uses for that many.
      */
     public void expect(int members, byte[] first, int offset, int length) {
         EncodingLimits limits = limits();
@@ -177,7 +177,7 @@ public final class Sets {
         }
     }
 
-    /** Adds a member; false if it was there. */
+    /** Adds a member; false if it already exists. */
     public boolean add(byte[] value, int offset, int length) {
         if (ref == Keyspace.MISSING) {
             expect(1, value, offset, length);
@@ -195,7 +195,7 @@ public final class Sets {
         return added;
     }
 
-    /** Whether it was added; if the set has to become another one first, it does and nothing is added. */
+    /** Returns whether the member was added. If the set must become large, it is converted and nothing is added. */
     private boolean addToIntset(byte[] value, int offset, int length) {
         long at = db.valueOffset(ref);
         int count = intsets.count(at);
@@ -240,7 +240,7 @@ public final class Sets {
         return true;
     }
 
-    /** Removes a member, and with the last one the set; false if it was not there. */
+    /** Removes a member, and the set if it was the last one; false if the member does not exist. */
     public boolean remove(byte[] value, int offset, int length) {
         if (ref == Keyspace.MISSING || !contains(ref, value, offset, length)) {
             return false;
@@ -267,7 +267,7 @@ public final class Sets {
         ref = Keyspace.MISSING;
     }
 
-    // -- forms --------------------------------------------------------------------------------------------------
+    // -- encodings ----------------------------------------------------------------------------------------------
 
     private void create(boolean intset) {
         int bytes = intset ? Intset.EMPTY_BYTES : Listpack.EMPTY_BYTES;

@@ -12,7 +12,7 @@ public interface SlotFilter {
         int remove(int slot, int limit);
     }
 
-    /** Whether any slot can be hidden. */
+    /** True if any slot can be hidden. */
     default boolean isActive() {
         return false;
     }
@@ -21,7 +21,7 @@ public interface SlotFilter {
         return false;
     }
 
-    /** Whether hidden slots may contain keys. */
+    /** True if hidden slots may contain keys. */
     default boolean mayHide() {
         return false;
     }

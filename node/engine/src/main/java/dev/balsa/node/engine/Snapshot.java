@@ -4,13 +4,14 @@ import dev.balsa.node.engine.value.EncodingLimits;
 import java.util.SortedMap;
 
 /**
- * A view of a keyspace at one moment. Read by one background thread while the engine thread goes on; closed when done.
+ * A point-in-time view of a keyspace. One background thread reads it while the engine thread continues, and closes it
+ * when done.
  */
 public interface Snapshot extends AutoCloseable {
-    /** Log time of the moment: keys dead by it are left out. */
+    /** The log time of the snapshot. Keys that have expired by then are omitted. */
     long logMillis();
 
-    /** Up to which size values stay packed. */
+    /** The size limits of the packed encodings. */
     EncodingLimits limits();
 
     /** The source code of each function library, by name. */
@@ -20,15 +21,15 @@ public interface Snapshot extends AutoCloseable {
     int databases();
 
     /**
-     * Calls {@code visitor} for every live key, database by database, in the order of slot, hash and key. May be
-     * called once: what was visited is let go.
+     * Calls {@code visitor} for every live key, ordered by database, slot, hash and key. May be called only once,
+     * because visited data is released.
      */
     void forEach(Visitor visitor);
 
-    /** Number of keys in a database at that moment (dead ones that were not removed yet included). */
+    /** Number of keys in a database at the time of the snapshot, including expired keys not yet removed. */
     long size(int database);
 
-    /** Number of keys with a deadline at that moment. */
+    /** Number of keys with a TTL at the time of the snapshot. */
     long sizeWithExpiry(int database);
 
     @Override

@@ -11,30 +11,30 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Why two threads may share this memory without a lock.
+ * Two threads can share this memory without a lock, for the following reasons.
  *
- * Let E be the engine thread, R the one that reads the view, V the moment the view was taken.
- *  1. Everything E wrote before V happens before anything R does, because the view is handed to R through a
- *     synchronizing hand-over (an executor's queue, Thread.start).
+ * Let E be the engine thread, R the thread that reads the view, and V the instant at which the view was taken.
+ *  1. Everything E wrote before V happens before anything R does, because the view is passed to R through a
+ *     synchronizing action (an executor's queue, Thread.start).
  *  2. After V, E writes to nothing that R may still read:
- *       - the arrays of roots are the view's own copies;
- *       - a leaf or directory of an older epoch is copied before the first write, as long as its slot's position is not
- *         below `listed`;
- *       - a blob older than V is neither changed nor freed, as long as its slot's position is not below `passed`; new
- *         blobs lie in pages that were empty at V (Slabs.seal), so no chain of freed blobs and no neighbour in a page
- *         is shared. Exceptions: a blob's access clock and expiry entry, which R never reads.
- *       - of a large value the root, and every node and blob, is replaced and not changed (ValueSpace) until the view
- *         is closed; LargeValues.View holds the old roots.
- *  3. R writes `listed` (volatile) after its last read of a slot's tables, and `passed` after that of its blobs; when E
- *     reads a larger value, R's reads happen before what E does next. So E may then reuse them. Closing sets both to
- *     the end, which is the same argument for all slots.
- *  4. Unmapping under R's feet throws IllegalStateException in R (the segment's lifetime is a shared
+ *       - the view has its own copies of the root arrays;
+ *       - a leaf or directory of an older epoch is copied before the first write, as long as its slot's position is
+ *         not below `listed`;
+ *       - a blob older than V is neither changed nor freed, as long as its slot's position is not below `passed`.
+ *         New blobs occupy only memory that was free at V or was released since (Slabs.seal). The exceptions are a
+ *         blob's access clock and expiry entry, which R never reads;
+ *       - the root, nodes and blobs of a large value are replaced instead of changed (ValueSpace) until the view is
+ *         closed; LargeValues.View holds the old roots.
+ *  3. R writes `listed` (volatile) after its last read of a slot's tables, and `passed` after its last read of the
+ *     slot's blobs. When E reads a larger value, R's reads happen before E's subsequent actions, so E may reuse that
+ *     memory. Closing sets both to the end, and the same argument then applies to all slots.
+ *  4. Unmapping the memory while R reads it throws IllegalStateException in R (the segment's lifetime is a shared
  *     java.lang.foreign.Arena).
  */
 
 /**
- * The one {@link Snapshot}. Made by the engine thread; {@link #forEach} and {@link #close} belong to one other
- * thread.
+ * The only implementation of {@link Snapshot}. Created by the engine thread; {@link #forEach} and {@link #close} are
+ * called by one other thread.
  */
 final class SnapshotView implements Snapshot {
     private final Blobs blobs;
@@ -76,12 +76,12 @@ final class SnapshotView implements Snapshot {
         }
     }
 
-    /** Whether the view may still read the slot of the database that had this number when the view was taken. */
+    /** True if the view may still read this slot; {@code database} is the index at the time the view was taken. */
     boolean needs(int database, int slot) {
         return passed <= database * KeyHash.SLOTS + slot;
     }
 
-    /** As {@link #needs}, of the slot's tables, which are read before all else. */
+    /** As {@link #needs}, for the slot's tables, which are read first. */
     boolean needsTables(int database, int slot) {
         return listed <= database * KeyHash.SLOTS + slot;
     }
@@ -145,7 +145,7 @@ final class SnapshotView implements Snapshot {
         }
     }
 
-    /** Null: the database has no keys. */
+    /** Returns null if the database has no keys. */
     private @Nullable ListedKeys list(int database, Arena arena) {
         SlotTable.Roots tables = roots[database];
         int first = database * KeyHash.SLOTS;
@@ -163,7 +163,7 @@ final class SnapshotView implements Snapshot {
         closed = true;
     }
 
-    /** Makes the reader stop at the next slot; the memory is about to go. */
+    /** Makes the reader stop at the next slot, because the memory is about to be unmapped. */
     void abandon() {
         abandoned = true;
     }

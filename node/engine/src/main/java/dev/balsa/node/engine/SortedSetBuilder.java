@@ -4,8 +4,8 @@ import dev.balsa.node.engine.value.LargeSortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a sorted set together beside the keyspace, from members in any order that may not be what they should be: until
- * {@link #store} nothing has changed, and {@link #discard} leaves no trace. One object serves one set.
+ * Builds a sorted set outside the keyspace from unvalidated members in any order. Nothing changes until {@link #store},
+ * and {@link #discard} frees everything. An instance builds one set.
  */
 public final class SortedSetBuilder {
     private final Database database;
@@ -13,14 +13,14 @@ public final class SortedSetBuilder {
     private ScoredMembers few = new ScoredMembers();
     private @Nullable LargeSortedSet large;
 
-    /** @param asLarge whether the set is to be large however few members it has */
+    /** @param asLarge whether the set must be large regardless of the number of members */
     public SortedSetBuilder(Database database, boolean asLarge) {
         this.database = database;
         fewMax = database.keyspace.limits().zsetMaxListpackEntries();
         large = asLarge ? new LargeSortedSet(database.keyspace.space()) : null;
     }
 
-    /** Adds a member; false if it is known to be there already. */
+    /** Adds a member; false if it is already known to be a duplicate. */
     public boolean add(byte[] name, int offset, int length, double score) {
         if (large != null) {
             return add(large, name, offset, length, score);
@@ -49,9 +49,10 @@ public final class SortedSetBuilder {
     }
 
     /**
-     * Puts the set under a key, replacing what is there; false, and nothing has changed, if a member is there twice.
+     * Stores the set under a key, replacing any existing value. Returns false and changes nothing if a member occurs
+     * twice.
      *
-     * @param deadlineMillis 0 = none
+     * @param deadlineMillis the expiry time; 0 = none
      */
     public boolean store(byte[] key, long deadlineMillis) {
         if (large != null) {
@@ -71,7 +72,7 @@ public final class SortedSetBuilder {
         return true;
     }
 
-    /** Gives back what was taken, if anything was. */
+    /** Frees any memory that was allocated. */
     public void discard() {
         while (large != null && !large.isFreed()) {
             large.free(Integer.MAX_VALUE);

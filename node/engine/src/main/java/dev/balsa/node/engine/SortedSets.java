@@ -13,26 +13,24 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A small sorted set is a listpack of member, score, member, score ... in order; a score is a number's entry or its
- * shortest text. A large one is a LargeSortedSet. Here is what both have in common:
+ * A small sorted set is an ordered listpack of member, score, member, score ...; a score is stored as an integer entry
+ * or as its shortest text. A large one is a LargeSortedSet. Both support these operations:
  *
  *     open     one set at a time; MISSING opens an empty one
- *     find     a member: its score, its place
- *     select   a range by score or name as ranks [from, from + count)
- *     seek     a rank, and from there step by step either way
+ *     find     a member: its score and position
+ *     select   a range by score or name, as ranks [from, from + count)
+ *     seek     a rank, then step in either direction
  *     change   set a score, remove ranks, store a whole set
  *
- * Packed operations are O(n) of at most zset-max-listpack-entries; large ones are O(log n).
+ * Operations on a listpack are O(n), with n at most zset-max-listpack-entries; on a large set they are O(log n).
  */
 
-/**
- * Sorted sets as commands see them, packed or large. Reused for one set after the other; owned by the engine thread.
- */
+/** Sorted set operations for commands, in either encoding. Reused across sets; owned by the engine thread. */
 public final class SortedSets {
-    /** Entries of a member in a listpack. */
+    /** Listpack entries per member. */
     private static final int STEP = 2;
 
-    /** Up to here Redis keeps whole scores as numbers. */
+    /** The limit up to which Redis stores integral scores as integers. */
     private static final double WHOLE_MAX = 0x1p62;
 
     private final Keyspace keyspace;
@@ -48,7 +46,7 @@ public final class SortedSets {
     private @Nullable LargeSortedSet large;
     private int size;
 
-    // Where find() and seek() ended.
+    // The position set by find() and seek().
     private boolean found;
     private double score;
     private int element;
@@ -56,7 +54,7 @@ public final class SortedSets {
     private final CountedTree.Cursor cursor = new CountedTree.Cursor();
     private final StringView view;
 
-    // What select() chose.
+    // The range chosen by the select methods.
     private int from;
     private int count;
 
@@ -74,7 +72,7 @@ public final class SortedSets {
 
     // -- open ---------------------------------------------------------------------------------------------------
 
-    /** Opens a sorted set to read; {@link Keyspace#MISSING} is an empty one. */
+    /** Opens a sorted set for reading; {@link Keyspace#MISSING} opens an empty one. */
     public void open(Database database, int ref) {
         this.database = database;
         this.ref = ref;
@@ -87,7 +85,7 @@ public final class SortedSets {
         return ref;
     }
 
-    /** Opens the sorted set of a key to change it. */
+    /** Opens the sorted set of a key for writing. */
     public void openForWrite(Database database, byte[] key, int offset, int length, int ref) {
         this.key = key;
         keyOffset = offset;
@@ -99,8 +97,8 @@ public final class SortedSets {
     }
 
     /**
-     * Makes an open set ready for {@code members} that will be added: creates it if it is missing, and the large form
-     * where so many, or a first one that is so long, would not stay packed.
+     * Prepares the open set for {@code members} additions. Creates it if it is missing, and uses the large encoding if
+     * that many members, or a first member of that length, would not fit in a listpack.
      */
     public void expect(int members, int firstLength) {
         boolean fits = members <= keyspace.limits().zsetMaxListpackEntries();
@@ -143,7 +141,7 @@ public final class SortedSets {
 
     // -- find ---------------------------------------------------------------------------------------------------
 
-    /** Looks for a member; if it is there, {@link #score} is its score. */
+    /** Looks up a member; if it exists, {@link #score} returns its score. */
     public boolean find(byte[] member, int offset, int length) {
         if (large != null) {
             element = large.find(member, offset, length);
@@ -159,12 +157,12 @@ public final class SortedSets {
         return found;
     }
 
-    /** The score of the member found, or of the one that {@link #seek} and {@link #step} stand at. */
+    /** The score of the current member, as set by {@link #find}, {@link #seek} or {@link #step}. */
     public double score() {
         return score;
     }
 
-    /** The rank of the member found, the lowest score being 0. */
+    /** The rank of the member found; the lowest score has rank 0. */
     public int rank() {
         if (large != null) {
             return large.rank(element);
@@ -188,9 +186,9 @@ public final class SortedSets {
         return Score.parse(text, 0, length);
     }
 
-    // -- step by step -------------------------------------------------------------------------------------------
+    // -- iteration ----------------------------------------------------------------------------------------------
 
-    /** Goes to the member of a rank from 0 to size - 1. */
+    /** Moves to the member with a rank from 0 to size - 1. */
     public void seek(int rank) {
         if (large != null) {
             cursor.seek(large.tree(), rank);
@@ -202,7 +200,7 @@ public final class SortedSets {
         }
     }
 
-    /** Goes to the next member, in reverse to the one before; false if there is none. */
+    /** Moves to the next member, or the previous one if {@code reverse}; false if there is none. */
     public boolean step(boolean reverse) {
         if (large != null) {
             boolean moved = reverse ? cursor.previous() : cursor.next();
@@ -231,7 +229,7 @@ public final class SortedSets {
         score = cursor.score();
     }
 
-    /** Whether the member is kept as a number ({@link #number}); else its name is at {@link #offset}. */
+    /** True if the member is stored as a number ({@link #number}); otherwise its name is at {@link #offset}. */
     public boolean isNumber() {
         return large == null && listpack.isInteger(place);
     }
@@ -252,7 +250,7 @@ public final class SortedSets {
         return large != null ? large.elements().nameLength(element) : listpack.length(place);
     }
 
-    /** Adds the member where it stands to others, with another score. */
+    /** Adds the current member to {@code members} with the given score. */
     public void copyTo(ScoredMembers members, double score) {
         if (isNumber()) {
             members.add(number(), score);
@@ -261,15 +259,15 @@ public final class SortedSets {
         }
     }
 
-    /** Receives members, at which the set then stands; must not change the keyspace. */
+    /** Receives each member while the set is positioned on it; must not change the keyspace. */
     @FunctionalInterface
     public interface Visitor {
         void visit(StringView member);
     }
 
     /**
-     * Visits members from {@code cursor} on until at least {@code count} were visited; a packed set all at once.
-     * Returns the cursor to go on with, 0 = the end.
+     * Visits members starting at {@code cursor} until at least {@code count} were visited. A packed set is visited in
+     * one call. Returns the next cursor, or 0 at the end.
      */
     public long scan(long cursor, int count, Visitor visitor) {
         LargeSortedSet set = large;
@@ -310,12 +308,12 @@ public final class SortedSets {
         return from;
     }
 
-    /** How many members were selected. */
+    /** The number of members selected. */
     public int count() {
         return count;
     }
 
-    /** Selects the members of a range of scores; returns how many. */
+    /** Selects the members in a score range; returns their number. */
     public int selectScores(double min, boolean minExclusive, double max, boolean maxExclusive) {
         from = countBelow(min, minExclusive);
         count = Math.max(0, countBelow(max, !maxExclusive) - from);
@@ -339,8 +337,9 @@ public final class SortedSets {
     }
 
     /**
-     * Selects the members of a range of names; returns how many. Members of different scores are in no order by name:
-     * then it is the first run from the low end, in reverse from the high end.
+     * Selects the members in a lexicographic range; returns their number. Members with different scores are not ordered
+     * by name; in that case the first matching run from the low end is selected, or from the high end if
+     * {@code reverse}.
      */
     public int selectNames(LexRange range, boolean reverse) {
         if (large != null) {
@@ -386,7 +385,7 @@ public final class SortedSets {
         from = reverse ? first - count + 1 : first;
     }
 
-    /** Below 0: the member is before the range's end, so outside for a minimum; above 0: it is behind it. */
+    /** Negative if the member is before the bound (out of range for a minimum), positive if it is after it. */
     private int compare(long p, LexRange range, LexRange.Bound bound) {
         if (bound.kind != LexRange.Bound.Kind.NAME) {
             return bound.kind == LexRange.Bound.Kind.LOWEST ? 1 : -1;
@@ -400,7 +399,7 @@ public final class SortedSets {
 
     // -- change -------------------------------------------------------------------------------------------------
 
-    /** Gives the member that {@link #find} was just asked for a score, adding it if it was not found. */
+    /** Sets the score of the member just passed to {@link #find}, adding the member if it was not found. */
     public void set(byte[] member, int offset, int length, double score) {
         if (large == null && !found && (size >= keyspace.limits().zsetMaxListpackEntries()
                 || length > keyspace.limits().zsetMaxListpackValueBytes())) {
@@ -423,7 +422,7 @@ public final class SortedSets {
         found = false;
     }
 
-    /** Removes the member that was found; the key goes with the last one. */
+    /** Removes the member that was found, and the key if the set becomes empty. */
     public void remove() {
         if (large == null) {
             removePacked(place, 1);
@@ -437,7 +436,7 @@ public final class SortedSets {
         dropIfEmpty();
     }
 
-    /** Removes the members of {@code count} ranks from {@code rank} on; the key goes with the last one. */
+    /** Removes {@code count} members starting at {@code rank}, and the key if the set becomes empty. */
     public void remove(int rank, int count) {
         if (count == 0) {
             return;
@@ -485,7 +484,7 @@ public final class SortedSets {
         size++;
     }
 
-    /** Prepares a score for {@link #insertScore}; returns the bytes of its entry. */
+    /** Prepares a score for {@link #insertScore}; returns the size of its entry. */
     private int readScore(double score) {
         if (isWhole(score)) {
             return Listpack.numberBytes((long) score);
@@ -502,12 +501,12 @@ public final class SortedSets {
         }
     }
 
-    /** Whether a score is kept as a number's entry. Minus zero is: as in Redis, it loses its sign in a packed set. */
+    /** True if a score is stored as an integer entry. That includes -0, which loses its sign as it does in Redis. */
     private static boolean isWhole(double score) {
         return score == (long) score && Math.abs(score) <= WHOLE_MAX;
     }
 
-    /** Removes members without giving back their room: {@link #shrinkPacked} or an insertion follows. */
+    /** Removes members without shrinking the blob; {@link #shrinkPacked} or an insertion must follow. */
     private void removePacked(long p, int members) {
         long relative = p - at;
         resize(listpack.bytes(at));
@@ -550,9 +549,9 @@ public final class SortedSets {
     }
 
     /**
-     * Puts members, each once, under a key, replacing what is there; none remove it.
+     * Stores distinct members under a key, replacing any existing value. With no members, the key is removed.
      *
-     * @param order their order in a sorted set
+     * @param order the member indices in sorted set order
      */
     public void store(Database database, byte[] key, int offset, int length, ScoredMembers members, int[] order) {
         int count = members.count();

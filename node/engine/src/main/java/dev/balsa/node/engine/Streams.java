@@ -9,42 +9,42 @@ import dev.balsa.node.engine.value.StreamId;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Streams as values of keys, and what consumer groups do with them. Pure functions over the keyspace. */
+/** Streams as values of keys, and the operations of consumer groups. Pure functions over the keyspace. */
 public final class Streams {
-    /** The lag that cannot be told. */
+    /** The value of a lag that cannot be determined. */
     public static final long UNKNOWN_LAG = Long.MIN_VALUE;
 
     private Streams() {}
 
-    /** The stream behind a reference, to read. */
+    /** Returns the stream of a reference for reading. */
     public static Stream at(Database db, int ref) {
         return (Stream) db.large(ref);
     }
 
-    /** The stream behind a reference, to change. */
+    /** Returns the stream of a reference for writing. */
     public static Stream forWrite(Database db, int ref) {
         return (Stream) db.largeForWrite(ref);
     }
 
-    /** Puts a stream without entries under a key, to change. */
+    /** Stores an empty stream under a key and returns it for writing. */
     public static Stream create(Keyspace keyspace, Database db, byte[] key, int offset, int length) {
         Stream stream = new Stream(keyspace.space());
         db.putLarge(key, offset, length, ValueType.STREAM, stream, 0);
         return stream;
     }
 
-    /** The id that an entry gets when none is given: the time, or what follows the last id if that is higher. */
+    /** The auto-generated ID of a new entry: the current time, or the successor of the last ID if that is higher. */
     public static StreamId nextId(StreamId last, long nowMillis) {
         return Long.compareUnsigned(nowMillis, last.ms()) > 0 ? new StreamId(nowMillis, 0) : last.next();
     }
 
-    /** The group of that name, to change, or null. */
+    /** Returns the named group for writing, or null. */
     public static @Nullable StreamGroup group(Stream stream, byte[] array, int at, int size) {
         int i = stream.findGroup(array, at, size);
         return i < 0 ? null : stream.groupForWrite(i);
     }
 
-    /** The consumer of that name, to change; made if there is none. It was seen now. */
+    /** Returns the named consumer for writing, creating it if necessary, and updates its seen time. */
     public static StreamConsumer consumer(StreamGroup group, byte[] array, int at, int size, long nowMillis) {
         int i = group.findConsumer(array, at, size);
         if (i >= 0) {
@@ -58,8 +58,8 @@ public final class Streams {
     // -- delivery -----------------------------------------------------------------------------------------------
 
     /**
-     * Notes that a group reads the entry under the cursor, and, unless it is not to be acknowledged, that it is pending
-     * with a consumer (obtained for change).
+     * Records that a group has read the entry under the cursor. If {@code pends} is set (no NOACK), the entry becomes
+     * pending for the consumer, which must have been obtained for writing.
      */
     public static void deliver(
             Stream stream, StreamGroup group, StreamConsumer consumer, StreamCursor entry, boolean pends,
@@ -82,7 +82,7 @@ public final class Streams {
         if (place == IdMap.NONE) {
             group.add(consumer, ms, seq, nowMillis, 1);
         } else {
-            // The group was set back, so the entry may be another consumer's.
+            // The group was rewound, so the entry may belong to another consumer.
             group.give(place, consumer);
             group.delivered(place, nowMillis, 1);
         }
@@ -90,8 +90,8 @@ public final class Streams {
     }
 
     /**
-     * How many entries the group has yet to read, or {@link #UNKNOWN_LAG} where entries were deleted in between. It is
-     * negative where XGROUP SETID or XSETID gave counts that do not fit.
+     * The number of entries that the group has yet to read, or {@link #UNKNOWN_LAG} if entries in that range were
+     * deleted. It is negative if XGROUP SETID or XSETID set inconsistent counts.
      */
     public static long lag(Stream stream, StreamGroup group) {
         if (stream.size() == 0 || group.last().equals(stream.last())) {
@@ -99,7 +99,7 @@ public final class Streams {
         }
         boolean deleted = deletedFrom(stream, group.last());
         if (!deleted && group.last().compareTo(stream.first()) < 0) {
-            // Whatever was trimmed, all that is there is left to read.
+            // Regardless of trimming, all remaining entries are unread.
             return stream.size();
         }
         long read = group.entriesRead() != StreamGroup.UNKNOWN && !deleted
@@ -108,7 +108,7 @@ public final class Streams {
         return read == StreamGroup.UNKNOWN ? UNKNOWN_LAG : stream.entriesAdded() - read;
     }
 
-    /** Whether an entry was deleted at or behind an id, and not before the first one that is there. */
+    /** True if an entry was deleted at or after an ID, and not before the first remaining entry. */
     private static boolean deletedFrom(Stream stream, StreamId id) {
         StreamId deleted = stream.maxDeleted();
         return stream.size() != 0
@@ -118,8 +118,8 @@ public final class Streams {
     }
 
     /**
-     * How many entries were added up to an id, since the stream began: known of the last one, and of the first one and
-     * everything before it if nothing was deleted behind that. Else {@link StreamGroup#UNKNOWN}.
+     * The number of entries ever added up to an ID. It is known for the last ID, and for the first entry and all
+     * earlier IDs if no later entry was deleted. Otherwise the result is {@link StreamGroup#UNKNOWN}.
      */
     public static long entriesUpTo(Stream stream, StreamId id) {
         if (stream.entriesAdded() == 0) {
@@ -137,9 +137,9 @@ public final class Streams {
         return stream.entriesAdded() - stream.size() + (id.equals(first) ? 1 : 0);
     }
 
-    // -- references of groups to entries -------------------------------------------------------------------------
+    // -- group references to entries -----------------------------------------------------------------------------
 
-    /** Removes an id from what is pending in any group. */
+    /** Removes an ID from the pending entries of all groups. */
     public static void forget(Stream stream, StreamId id) {
         for (int i = 0; i < stream.groups(); i++) {
             if (stream.group(i).pending().find(id.ms(), id.seq()) != IdMap.NONE) {
@@ -148,7 +148,7 @@ public final class Streams {
         }
     }
 
-    /** Whether a group has yet to read or to acknowledge an id. */
+    /** True if any group has yet to read or acknowledge an ID. */
     public static boolean isAwaited(Stream stream, StreamId id) {
         for (int i = 0; i < stream.groups(); i++) {
             StreamGroup group = stream.group(i);

@@ -17,12 +17,12 @@ public enum ValueType {
         this.shown = shown;
     }
 
-    /** The type kept as {@code code} in memory: its place in the order above. */
+    /** The type stored as {@code code} in memory, which is its ordinal. */
     static ValueType ofCode(int code) {
         return BY_CODE[code];
     }
 
-    /** As TYPE replies. */
+    /** The name in the reply of TYPE. */
     public String shown() {
         return shown;
     }

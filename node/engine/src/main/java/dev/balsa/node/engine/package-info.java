@@ -1,4 +1,7 @@
-/** Data structures and the keyspace. Knows only the JDK: no clock, no chance, no threads, no hash order. */
+/**
+ * Data structures and the keyspace. Depends only on the JDK, and is deterministic: it uses no clock, randomness,
+ * threads or hash iteration order.
+ */
 @NullMarked
 package dev.balsa.node.engine;
 

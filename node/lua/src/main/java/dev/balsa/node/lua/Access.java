@@ -3,12 +3,12 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 
-/** Reads and writes of tables, by the shortest way for the key that is known beforehand. */
-@SuppressWarnings("ReferenceEquality") // nil is one object
+/** Table reads and writes, with fast paths for key types that are known at compile time. */
+@SuppressWarnings("ReferenceEquality") // nil is a singleton
 final class Access {
     private Access() {}
 
-    /** The global of a name, as the function of the frame sees it. */
+    /** Returns a global variable from the environment of the frame's function. */
     static Object global(LuaState x, Frame f, LuaString name) {
         LuaTable globals = Dispatch.closure(f).environment;
         Object value = globals.get(name);

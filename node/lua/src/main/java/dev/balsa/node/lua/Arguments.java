@@ -6,11 +6,11 @@ import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
 import org.jspecify.annotations.Nullable;
 
-/** Arguments of functions written in Java, checked with Lua's messages. They count from 1. */
+/** Checks the arguments of Java functions, with Lua's error messages. Arguments are numbered from 1. */
 public final class Arguments {
     private Arguments() {}
 
-    /** The error of an argument that is wrong in itself. */
+    /** The error for an argument with an invalid value. */
     public static LuaError bad(LuaState x, int n, String why) {
         Frame at = x.frame;
         Expr called = at == null ? null : at.called();
@@ -26,17 +26,17 @@ public final class Arguments {
         return called == null || kind.isEmpty() ? "?" : called.shownName();
     }
 
-    /** The error of an argument of another type. */
+    /** The error for an argument of the wrong type. */
     public static LuaError wrongType(LuaState x, Object[] args, int n, String expected) {
         return bad(x, n, expected + " expected, got " + (n > args.length ? "no value" : TypeNames.of(args[n - 1])));
     }
 
-    /** An argument that may be missing: nil then. */
+    /** An optional argument; nil if it is missing. */
     public static Object value(Object[] args, int n) {
         return n > args.length ? Nil.NIL : args[n - 1];
     }
 
-    /** An argument that must be there, nil or not. */
+    /** A required argument, which may be nil. */
     public static Object any(LuaState x, Object[] args, int n) {
         if (n > args.length) {
             throw bad(x, n, "value expected");
@@ -78,7 +78,7 @@ public final class Arguments {
         return isAbsent(args, n) ? absent : string(x, args, n);
     }
 
-    /** A number, or the text of one. */
+    /** A number, or a string converted to a number. */
     public static double number(LuaState x, Object[] args, int n) {
         Object value = value(args, n);
         if (value instanceof Double d) {
@@ -95,7 +95,7 @@ public final class Arguments {
         return isAbsent(args, n) ? absent : number(x, args, n);
     }
 
-    /** A number cut to 64 bits, as C cuts it. */
+    /** A number truncated to 64 bits, as in C. */
     public static long integer(LuaState x, Object[] args, int n) {
         return toLong(number(x, args, n));
     }
@@ -104,7 +104,7 @@ public final class Arguments {
         return isAbsent(args, n) ? absent : toLong(number(x, args, n));
     }
 
-    /** As x86 converts: what does not fit is the least. */
+    /** Converts as x86 does: a value out of range becomes Long.MIN_VALUE. */
     public static long toLong(double d) {
         return d >= -0x1p63 && d < 0x1p63 ? (long) d : Long.MIN_VALUE;
     }

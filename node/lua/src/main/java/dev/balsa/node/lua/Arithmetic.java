@@ -4,8 +4,8 @@ import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
 
-/** What the operators do with numbers. StrictMath, because Math may differ between machines. */
-@SuppressWarnings("ReferenceEquality") // equal in Lua is the same object, but for numbers and strings
+/** The operators on numbers. Uses StrictMath, because the results of Math may differ between machines. */
+@SuppressWarnings("ReferenceEquality") // Lua compares by identity, except numbers and strings
 public final class Arithmetic {
     private Arithmetic() {}
 
@@ -17,7 +17,7 @@ public final class Arithmetic {
         return b == 2 ? a * a : b == 0.5 && a > 0 ? Math.sqrt(a) : StrictMath.pow(a, b);
     }
 
-    /** Two values that are no two numbers: texts of numbers, or a metatable's business. */
+    /** The slow path if an operand is not a number: coerces strings, or calls a metamethod. */
     static Object slow(LuaState x, Object a, Object b, int op) {
         Double l = Numbers.toNumber(a);
         Double r = l == null ? null : Numbers.toNumber(b);
@@ -63,7 +63,7 @@ public final class Arithmetic {
         return a instanceof Double d ? (Object) (-d) : slow(x, a, a, Op.NEGATE);
     }
 
-    /** Without metatables. */
+    /** Equality without metamethods. */
     static boolean rawEquals(Object a, Object b) {
         if (a == b) {
             return !(a instanceof Double d) || !Double.isNaN(d);

@@ -3,17 +3,17 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.LuaString;
 import java.util.function.LongPredicate;
 
-/** What is left of the limits of one run. */
+/** The remaining instruction and memory budget of one run. */
 public final class Budget {
     private final Limits limits;
-    /** Until the next pause. */
+    /** Instructions left until the next pause. */
     private long instructions;
-    /** Behind that. */
+    /** Instructions left after that. */
     private long later;
     private long each = Long.MAX_VALUE;
     private Runnable pause = Budget::nothing;
     private long memory;
-    /** What it got beyond the limit. */
+    /** Bytes granted beyond the limit. */
     private long grown;
     private LongPredicate more = _ -> false;
 
@@ -25,7 +25,7 @@ public final class Budget {
 
     private static void nothing() {}
 
-    /** Takes {@code count} instructions. */
+    /** Charges {@code count} instructions. */
     public void step(long count) {
         instructions -= count;
         if (instructions < 0) {
@@ -45,7 +45,10 @@ public final class Budget {
         pause.run();
     }
 
-    /** Has something else done after each so many instructions; it changes nothing of the run, but may end it. */
+    /**
+     * Runs {@code work} every {@code instructionsBetween} instructions. It may abort the run but not otherwise affect
+     * it.
+     */
     public void pause(long instructionsBetween, Runnable work) {
         each = instructionsBetween;
         pause = work;
@@ -55,14 +58,14 @@ public final class Budget {
     }
 
     /**
-     * Most of what a run allocates is garbage soon, so it may have more than the limit: {@code grants} is asked whether
-     * there is room for so many bytes, each time the run has allocated as much as the limit again.
+     * Allows a run to exceed the memory limit, because most of its allocations soon become garbage. Each time the run
+     * has allocated the limit again, {@code grants} is asked whether that many more bytes are available.
      */
     public void more(LongPredicate grants) {
         more = grants;
     }
 
-    /** Takes {@code bytes} of memory; what a table gives back is negative. */
+    /** Charges {@code bytes} of memory; negative when a table shrinks. */
     public void allocate(long bytes) {
         memory -= bytes;
         if (memory < 0) {
@@ -80,12 +83,12 @@ public final class Budget {
         memory = limits.memoryBytes();
     }
 
-    /** What ends a run for want of memory. */
+    /** The exception that aborts a run at its memory limit. */
     public LimitExceeded tooMuch() {
         return new LimitExceeded("script exceeded its memory limit of " + limits.memoryBytes() + " bytes");
     }
 
-    /** Raises the error of a string that would be too long. */
+    /** Throws if a string of this length would exceed the limit. */
     public void checkString(long bytes) {
         if (bytes > limits.stringBytes()) {
             throw new LimitExceeded("script exceeded its string limit of " + limits.stringBytes() + " bytes");
@@ -103,12 +106,12 @@ public final class Budget {
         return limits;
     }
 
-    /** How many instructions have been used. */
+    /** The number of instructions used. */
     public long used() {
         return limits.instructions() - instructions - later;
     }
 
-    /** How many bytes have been used. */
+    /** The number of bytes used. */
     public long usedBytes() {
         return limits.memoryBytes() + grown - memory;
     }

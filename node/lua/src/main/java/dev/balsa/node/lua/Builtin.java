@@ -2,10 +2,10 @@ package dev.balsa.node.lua;
 
 /** A function that is written in Java. */
 public final class Builtin extends LuaFunction {
-    /** What it does. */
+    /** The implementation of the function. */
     @FunctionalInterface
     public interface Body {
-        /** Gives one value, or an {@code Object[]} of none or several. */
+        /** Returns one value, or an {@code Object[]} for none or several. */
         Object call(LuaState x, Object[] args);
     }
 
@@ -13,10 +13,10 @@ public final class Builtin extends LuaFunction {
     private final Body body;
     private final Steps steps;
 
-    /** Whether loops over it can do without calling it. */
+    /** Identifies the iterator functions that loops can inline. */
     enum Steps { NONE, NEXT, INDEX }
 
-    /** {@code name} is what errors about arguments say. */
+    /** {@code name} appears in argument errors. */
     public Builtin(String name, Body body) {
         this.name = name;
         this.body = body;
@@ -29,12 +29,12 @@ public final class Builtin extends LuaFunction {
         this.steps = steps;
     }
 
-    /** The function next: loops over it walk the table themselves. */
+    /** Creates the function next. Loops over it traverse the table directly. */
     public static Builtin next(Body body) {
         return new Builtin("next", Steps.NEXT, body);
     }
 
-    /** The function with which ipairs goes on: loops over it walk the table themselves. */
+    /** Creates the iterator function of ipairs. Loops over it traverse the table directly. */
     public static Builtin ipairsStep(Body body) {
         return new Builtin("ipairs", Steps.INDEX, body);
     }

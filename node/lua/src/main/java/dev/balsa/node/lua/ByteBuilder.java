@@ -4,7 +4,7 @@ import dev.balsa.node.lua.value.LuaString;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes that become a string. What it holds is charged as it grows. */
+/** A builder for strings. Its capacity is charged to the budget as it grows. */
 public final class ByteBuilder {
     private final Budget budget;
     private byte[] bytes = new byte[64];
@@ -14,12 +14,12 @@ public final class ByteBuilder {
         this.budget = budget;
     }
 
-    /** How many bytes there are. */
+    /** The number of bytes added. */
     public int length() {
         return length;
     }
 
-    /** Makes room; an error that no script can catch if the budget ends. */
+    /** Grows the buffer. If the budget is exhausted, it throws an error that scripts cannot catch. */
     private void ensureCapacity(int more) {
         long wanted = (long) length + more;
         if (wanted > bytes.length) {
@@ -49,12 +49,12 @@ public final class ByteBuilder {
         return add(s.bytes(), 0, s.length());
     }
 
-    /** The characters of {@code text}, all below 256. */
+    /** Appends the characters of {@code text}, which must all be below 256. */
     public ByteBuilder add(String text) {
         return add(text.getBytes(StandardCharsets.ISO_8859_1), 0, text.length());
     }
 
-    /** {@code count} times the same byte. */
+    /** Appends {@code count} copies of a byte. */
     public ByteBuilder fill(int b, int count) {
         if (count > 0) {
             ensureCapacity(count);
@@ -64,7 +64,7 @@ public final class ByteBuilder {
         return this;
     }
 
-    /** Writes {@code bytes} of {@code value} at the end, in the order that is asked for. */
+    /** Appends {@code size} bytes of {@code value} in the given byte order. */
     public ByteBuilder addInteger(long value, int size, boolean bigEndian) {
         for (int i = 0; i < size; i++) {
             int place = bigEndian ? size - 1 - i : i;
@@ -73,7 +73,7 @@ public final class ByteBuilder {
         return this;
     }
 
-    /** Begins anew. */
+    /** Empties the builder. */
     public void clear() {
         length = 0;
     }

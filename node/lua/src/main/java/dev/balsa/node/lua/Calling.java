@@ -4,9 +4,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.Label;
 import java.util.BitSet;
 
-/**
- * Writes the instructions that work on rows of registers: calls, returns, and what makes tables, strings, functions.
- */
+/** Emits bytecode for instructions on register ranges: calls, returns, and creation of tables, strings and closures. */
 final class Calling {
     private final int[] code;
     private final CodeBuilder out;
@@ -59,7 +57,7 @@ final class Calling {
         }
     }
 
-    /** Results on the stack into registers. */
+    /** Stores the results on the stack in registers. */
     private void deliver(int pc, int a, int wanted) {
         e.f();
         out.swap();
@@ -103,7 +101,7 @@ final class Calling {
         out.areturn();
     }
 
-    /** The step of a loop over an iterator. */
+    /** Emits one step of a generic for loop. */
     void iterate(int pc, Label over) {
         int a = code[pc + 1];
         int variables = code[pc + 3];

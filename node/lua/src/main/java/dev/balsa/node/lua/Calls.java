@@ -4,19 +4,19 @@ import dev.balsa.node.lua.value.Nil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How compiled code calls. A function of Lua that it calls has a frame like any other, but runs on Java's stack, so the
- * caller's variables can stay where they are. If the callee leaves its coroutine, or if Java's stack is deep already,
- * the call gives a {@link Mark}: then the caller puts its variables into its frame and gives the mark on, and the
- * interpreter goes on with it when the callee has returned.
+ * Call support for compiled code. A Lua callee gets an ordinary frame but runs on the Java stack, so the caller's
+ * variables can stay in place. If the callee yields, or if the Java stack is already deep, the call returns a
+ * {@link Mark}. The caller then saves its variables in its frame and propagates the mark, and the interpreter resumes
+ * the caller when the callee has returned.
  */
-@SuppressWarnings("ReferenceEquality") // which function and which frame it is
+@SuppressWarnings("ReferenceEquality") // functions and frames are compared by identity
 final class Calls {
-    /** How many functions of Lua may be within each other on Java's stack; deeper ones are frames alone. */
+    /** The maximum nesting of Lua functions on the Java stack; deeper calls use only frames. */
     private static final int NESTED_MAX = 100;
 
     private Calls() {}
 
-    /** An array for {@code count} arguments: for most functions of Lua the registers of their frame. */
+    /** An array for {@code count} arguments; for most Lua functions it becomes the registers of their frame. */
     static Object[] argumentArray(Object callee, int count) {
         if (callee instanceof Closure closure && isFrame(closure.proto, count)) {
             return new Object[closure.proto.registers()];
@@ -28,7 +28,7 @@ final class Calls {
         return !p.variadic() && count <= p.registers();
     }
 
-    /** Calls with arguments that are in such an array; the results as {@link LuaFunction} has them, or a mark. */
+    /** Calls a function with such an argument array; returns the results as {@link LuaFunction} does, or a mark. */
     static Object call(LuaState x, Frame f, Object callee, Object[] args, int count) {
         if (callee instanceof Closure closure && isFrame(closure.proto, count)) {
             return nested(x, f, x.pushFilled(closure, args, Math.min(count, closure.proto.parameters())));
@@ -60,7 +60,7 @@ final class Calls {
         return end;
     }
 
-    /** The callee of a frame will return to it by the interpreter. */
+    /** Makes the callee of a frame return to it through the interpreter. */
     private static void detach(@Nullable Frame top, Frame caller) {
         for (Frame f = top; f != null; f = f.caller) {
             if (f.caller == caller) {
@@ -71,12 +71,12 @@ final class Calls {
         throw new IllegalStateException("a coroutine was left, and its frames are gone");
     }
 
-    /** Calls with {@code ...} or the results of another call behind the arguments in registers. */
+    /** Calls a function with the arguments in registers, followed by {@code ...} or the results of another call. */
     static Object callOpen(LuaState x, Frame f, int a, int count) {
         return call(x, f, f.registers[a], Interpreter.values(f, a + 1, count));
     }
 
-    /** Calls in place of the caller: a mark, or null if results are left open. */
+    /** Performs a tail call; returns a mark, or null if the results are left open. */
     static @Nullable Object tailCall(LuaState x, Frame f, int a, int count) {
         if (!Interpreter.tailCall(x, f, a, count)) {
             return null;
@@ -88,12 +88,12 @@ final class Calls {
         return Mark.SWITCH;
     }
 
-    /** The first of some results. */
+    /** The first result, or nil. */
     static Object one(Object results) {
         return results instanceof Object[] several ? several.length == 0 ? Nil.NIL : several[0] : results;
     }
 
-    /** Returns: what the run of the frame gives. */
+    /** Returns from a frame; gives the results if the caller is Java, otherwise a mark. */
     static Object leave(LuaState x, Frame f, Object results) {
         return Interpreter.leave(x, f, results) ? results : Mark.SWITCH;
     }
@@ -102,7 +102,7 @@ final class Calls {
         return leave(x, f, Interpreter.values(f, a, count));
     }
 
-    /** A step of a loop over an iterator, whose registers are those of the frame. */
+    /** Performs one step of a generic for loop on the frame's registers. */
     static boolean iterate(LuaState x, Frame f, int a, int variables) {
         return Interpreter.iterate(x, f.registers, a, variables);
     }

@@ -1,6 +1,6 @@
 package dev.balsa.node.lua;
 
-/** A local variable that a function inside has captured. */
+/** A local variable that a nested function has captured. */
 final class Cell {
     Object value;
 

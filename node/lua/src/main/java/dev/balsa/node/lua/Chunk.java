@@ -1,6 +1,6 @@
 package dev.balsa.node.lua;
 
-/** A compiled script: holds no state, may be kept and run any number of times. */
+/** A compiled script. It holds no run state, so it may be cached and run any number of times. */
 public final class Chunk {
     private final Proto main;
 

@@ -1,6 +1,6 @@
 package dev.balsa.node.lua;
 
-/** A function written in Lua, with what it has captured. */
+/** A function written in Lua, with its upvalues. */
 public final class Closure extends LuaFunction {
     private static final Cell[] NOTHING = {};
 
@@ -19,12 +19,12 @@ public final class Closure extends LuaFunction {
         return new Closure(chunk.main(), NOTHING, environment);
     }
 
-    /** The table in which its globals are. */
+    /** The table of its globals. */
     public LuaTable environment() {
         return environment;
     }
 
-    /** Changes the table in which its globals are. */
+    /** Sets the table of its globals. */
     public void environment(LuaTable table) {
         environment = table;
     }

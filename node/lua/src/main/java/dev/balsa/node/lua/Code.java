@@ -1,9 +1,7 @@
 package dev.balsa.node.lua;
 
-/** The compiled form of a function: does with a frame what {@link Dispatch#run} does with it, only faster. */
+/** The compiled form of a function. It has the same effect on a frame as {@link Dispatch#run}, but is faster. */
 abstract class Code {
-    /**
-     * Runs until the frame calls, returns, or leaves its coroutine; what it gives is what {@link Dispatch#run} gives.
-     */
+    /** Runs until the frame calls, returns or yields; the result is as for {@link Dispatch#run}. */
     abstract Object run(LuaState x, Frame f);
 }

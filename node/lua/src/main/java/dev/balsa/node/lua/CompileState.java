@@ -4,14 +4,15 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of a function has run in the interpreter, and its compiled form once that was enough. When a function is
- * compiled is seen by nobody but the clock: both forms do the same. Owned by the thread that runs the function.
+ * The JIT state of a function: how much of it the interpreter has run, and its compiled form once that reaches the
+ * threshold. Compilation affects only speed, because both forms behave identically. Owned by the thread that runs the
+ * function.
  */
 public final class CompileState {
-    /** Instructions after which compiling pays. */
+    /** The number of interpreted instructions after which compilation pays off. */
     static final int COMPILE_AFTER = Integer.getInteger("balsa.lua.compile.after", 20_000);
 
-    /** How often arithmetic may meet something else than numbers before none is taken for granted any more. */
+    /** The number of deoptimizations after which no arithmetic is assumed to operate on numbers. */
     private static final int SURPRISES_MAX = 2;
     private static final int COMPILED_MAX = 8;
     private static final int NEVER = Integer.MIN_VALUE;
@@ -29,7 +30,7 @@ public final class CompileState {
         return code;
     }
 
-    /** Notes that about so many instructions have run. True if there is a compiled form now. */
+    /** Records that about this many instructions have run. Returns true if a compiled form exists. */
     boolean grow(LuaState x, Proto p, int instructions) {
         return code != null || (ran += instructions) >= x.compileAfter() && isCompiled(x, p);
     }
@@ -47,12 +48,14 @@ public final class CompileState {
         return code != null;
     }
 
-    /** Whether arithmetic at {@code pc} may give anything. */
+    /** True if the arithmetic at {@code pc} may produce a value of any type. */
     boolean isGeneric(int pc) {
         return generic || genericAt.get(pc / Op.SIZE);
     }
 
-    /** Arithmetic has met something else than numbers. The interpreter goes on; who is compiled next knows. */
+    /**
+     * Deoptimizes after arithmetic found a non-number: the interpreter continues, and recompilation accounts for it.
+     */
     static Object surprised(LuaState x, Frame f) {
         CompileState compileState = Interpreter.proto(f).compileState();
         if (!compileState.isGeneric(f.pc)) {
@@ -63,7 +66,7 @@ public final class CompileState {
         return Dispatch.run(x, f);
     }
 
-    /** A frame of the interpreter holds something else where the compiled form would have a number. */
+    /** Deoptimizes because an interpreter frame holds a non-number where the compiled form expects a number. */
     static Object refused(LuaState x, Frame f) {
         CompileState compileState = Interpreter.proto(f).compileState();
         compileState.generic = true;
@@ -71,13 +74,13 @@ public final class CompileState {
         return Dispatch.run(x, f);
     }
 
-    /** Compiling has failed, which it never should. */
+    /** Records a compilation failure, which should never happen. */
     @Nullable Code failed(Throwable why) {
         failure = why;
         return null;
     }
 
-    /** Why compiling has failed, or null. */
+    /** The cause of the compilation failure, or null. */
     @Nullable Throwable failure() {
         return failure;
     }

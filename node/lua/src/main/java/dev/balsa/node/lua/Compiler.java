@@ -11,13 +11,13 @@ import java.lang.invoke.MethodHandles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a class of a function: a hidden one, that goes when the function goes. Its constants are static and final, so
- * that Java's compiler takes them for what they are.
+ * Compiles a function to a hidden class, which is unloaded with the function. Its constants are static final fields, so
+ * that the JIT compiler treats them as constants.
  */
 final class Compiler {
-    /** HotSpot does not compile methods that are longer, and interpreted they are slower than our own interpreter. */
+    /** HotSpot does not compile longer methods, and its interpreter runs them slower than the Lua interpreter does. */
     private static final int BYTES_MAX = 8000;
-    /** More instructions than that never fit. */
+    /** A function with more instructions never fits. */
     private static final int INSTRUCTIONS_MAX = 800;
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final ClassDesc THIS = ClassDesc.of(Compiler.class.getPackageName(), "Compiled");
@@ -28,7 +28,7 @@ final class Compiler {
 
     private Compiler() {}
 
-    /** The compiled form of a function, or null if it is too long to have one. */
+    /** The compiled form of a function, or null if it is too long to compile. */
     static @Nullable Code compile(Proto p, CompileState compileState) {
         if (p.code().length > INSTRUCTIONS_MAX * Op.SIZE) {
             return null;
@@ -41,7 +41,7 @@ final class Compiler {
             Class<?> made = LOOKUP.defineHiddenClassWithClassData(bytes, p.constants(), true).lookupClass();
             return (Code) made.getDeclaredConstructor().newInstance();
         } catch (IllegalArgumentException | LinkageError | ReflectiveOperationException e) {
-            // Longer than a method can be, or our mistake: the interpreter can do it anyway.
+            // The method is too long, or the compiler has a bug. The interpreter can still run the function.
             return compileState.failed(e);
         }
     }
@@ -62,7 +62,7 @@ final class Compiler {
         });
     }
 
-    /** Takes the constants out of the data that comes with the class. */
+    /** Emits the initializer that loads the constants from the class data. */
     private static void constants(CodeBuilder out, Object[] constants) {
         ClassDesc handles = Emitter.descriptor(MethodHandles.class);
         ClassDesc lookup = Emitter.descriptor(MethodHandles.Lookup.class);

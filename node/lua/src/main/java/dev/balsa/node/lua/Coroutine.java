@@ -2,9 +2,8 @@ package dev.balsa.node.lua;
 
 import org.jspecify.annotations.Nullable;
 
-/** A coroutine: the frames of what it was doing. */
+/** A coroutine: its suspended frames and its status. */
 public final class Coroutine {
-    /** What it can be. */
     enum Status { SUSPENDED, RUNNING, NORMAL, DEAD }
 
     final @Nullable LuaFunction body;
@@ -12,9 +11,9 @@ public final class Coroutine {
     @Nullable Coroutine resumer;
     boolean started;
     Status status = Status.SUSPENDED;
-    /** How deep Java was when it was resumed. */
+    /** The Java nesting level at which it was resumed. */
     int baseLevels;
-    /** What it has given to yield. */
+    /** The values that it passed to yield. */
     Object[] yielded = LuaFunction.NONE;
     /** Bytes of frames that were charged for it. */
     long chargedBytes;

@@ -7,8 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coroutines without threads: a coroutine that is left keeps its frames, and who resumed it goes on. As in Lua 5.1, one
- * cannot leave from within a metamethod or a function of Java that calls back.
+ * Coroutines without threads: a coroutine that yields keeps its frames, and its resumer continues. As in Lua 5.1, it
+ * cannot yield from within a metamethod or a Java function that calls back into Lua.
  */
 @SuppressWarnings("ReferenceEquality") // a mark, not a value
 public final class Coroutines {
@@ -124,7 +124,7 @@ public final class Coroutines {
         }
     }
 
-    /** Many coroutines that are left may hold many frames. */
+    /** Charges the frames of a suspended coroutine, because many coroutines may hold many frames. */
     private static void charge(LuaState x, Coroutine thread) {
         long held = thread.frame == null ? 0 : thread.frame.bytes;
         if (held > thread.chargedBytes) {

@@ -3,12 +3,12 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 
-/** The loop over the instructions of one frame. */
+/** The interpreter's dispatch loop for one frame. */
 @SuppressWarnings("ReferenceEquality") // a mark, not a value
 final class Dispatch {
     private Dispatch() {}
 
-    /** Runs until the frame calls, returns, or leaves its coroutine. */
+    /** Runs until the frame calls, returns or yields. */
     static Object run(LuaState x, Frame f) {
         Proto p = Interpreter.proto(f);
         int[] code = p.code();
@@ -115,7 +115,7 @@ final class Dispatch {
         return false;
     }
 
-    /** The instructions that are rarer, or whose work is larger than the way here. */
+    /** Executes the instructions that are rare, or whose work outweighs the extra dispatch. */
     private static void rest(LuaState x, Frame f, int op, int a, int b, int c) {
         Closure function = closure(f);
         Object[] r = f.registers;

@@ -10,10 +10,9 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.BitSet;
 
 /**
- * Where the registers of a function are while it runs compiled, and how they get there. Each has two places among the
- * variables of the method, one for any value and one for a number; which of them counts is known at each instruction.
- * The registers of the frame are behind: they are read when the method is entered, and written when it is left before
- * its end.
+ * Emits the bytecode that accesses a compiled function's registers. Each register has two local variables in the
+ * method, one for any value and one for an unboxed number; which one is valid is known at each instruction. The frame's
+ * registers are stale meanwhile: they are read when the method is entered, and written when it exits before its end.
  */
 final class Emitter {
     static final ClassDesc OBJECT = ConstantDescs.CD_Object;
@@ -36,14 +35,14 @@ final class Emitter {
     private static final int REGISTERS = 3;
     private static final int BUDGET = 4;
     private static final int UPVALUES = 5;
-    /** A number in between. */
+    /** A temporary for a number. */
     private static final int SPARE = 6;
     private static final int FIRST = 8;
 
     private final CodeBuilder out;
     private final Proto p;
     private final ClassDesc type;
-    /** Which registers hold numbers now. */
+    /** The registers that currently hold unboxed numbers. */
     private BitSet numbers = new BitSet();
 
     Emitter(CodeBuilder out, Proto p, ClassDesc type) {
@@ -68,12 +67,12 @@ final class Emitter {
         return out;
     }
 
-    /** From here on these registers hold numbers, and no others. */
+    /** Declares that exactly these registers hold numbers from here on. */
     void numbers(BitSet now) {
         numbers = now;
     }
 
-    /** What the method needs again and again. */
+    /** Emits the prologue, which caches frequently used references in local variables. */
     void begin() {
         out.aload(F).getfield(FRAME, "registers", OBJECTS).astore(REGISTERS);
         out.aload(X).invokevirtual(STATE, "budget", MethodTypeDesc.of(BUDGET_TYPE)).astore(BUDGET);
@@ -91,13 +90,13 @@ final class Emitter {
         return this;
     }
 
-    /** The registers of the frame. */
+    /** Pushes the frame's register array. */
     Emitter registers() {
         out.aload(REGISTERS);
         return this;
     }
 
-    /** The instruction at which the frame is. */
+    /** Pushes the frame's program counter. */
     Emitter at() {
         out.aload(F).getfield(FRAME, "pc", INT);
         return this;
@@ -108,19 +107,19 @@ final class Emitter {
         return this;
     }
 
-    /** Calls a method that takes what is on the stack. */
+    /** Calls a static method with the arguments on the stack. */
     Emitter call(Class<?> owner, String name, ClassDesc result, ClassDesc... takes) {
         out.invokestatic(descriptor(owner), name, MethodTypeDesc.of(result, takes));
         return this;
     }
 
-    /** The frame is at this instruction: what is raised from here on names its line. */
+    /** Sets the frame's program counter, so that subsequent errors report this instruction's line. */
     Emitter at(int pc) {
         out.aload(F).loadConstant(pc).putfield(FRAME, "pc", INT);
         return this;
     }
 
-    /** Takes instructions from the budget. */
+    /** Charges instructions to the budget. */
     Emitter step(int cost) {
         out.aload(BUDGET).loadConstant((long) cost)
                 .invokevirtual(BUDGET_TYPE, "step", MethodTypeDesc.of(VOID, ConstantDescs.CD_long));
@@ -137,7 +136,7 @@ final class Emitter {
         return operand < 0 && p.constants()[~operand] instanceof LuaString;
     }
 
-    /** An operand as any value. */
+    /** Pushes an operand as an object. */
     Emitter load(int operand) {
         if (operand < 0) {
             out.getstatic(type, constantName(~operand), typeOf(p.constants()[~operand]));
@@ -149,7 +148,7 @@ final class Emitter {
         return this;
     }
 
-    /** An operand as a number, which it is sure to be. */
+    /** Pushes an operand that is known to be a number, unboxed. */
     Emitter loadNumber(int operand) {
         if (operand < 0) {
             out.loadConstant((double) (Double) p.constants()[~operand]);
@@ -166,7 +165,7 @@ final class Emitter {
         out.checkcast(DOUBLE).invokevirtual(DOUBLE, "doubleValue", MethodTypeDesc.of(NUMBER));
     }
 
-    /** Goes elsewhere if an operand is no number. */
+    /** Branches if an operand is not a number. */
     void check(int operand, Label otherwise) {
         if (!isNumber(operand)) {
             out.aload(place(operand)).instanceOf(DOUBLE).ifeq(otherwise);
@@ -178,13 +177,13 @@ final class Emitter {
         return this;
     }
 
-    /** The value on the stack into a register. */
+    /** Pops a value into a register. */
     Emitter store(int register) {
         out.astore(place(register));
         return this;
     }
 
-    /** The number on the stack into a register. */
+    /** Pops a number into a register. */
     Emitter storeNumber(int register) {
         out.dstore(numberPlace(register));
         return this;
@@ -208,7 +207,7 @@ final class Emitter {
         return FIRST + p.registers() + 2 * register;
     }
 
-    /** The number in a register becomes a value as any other. */
+    /** Boxes the number in a register. */
     private void box(int register) {
         out.dload(numberPlace(register)).invokestatic(DOUBLE, "valueOf", MethodTypeDesc.of(DOUBLE, NUMBER))
                 .astore(place(register));
@@ -220,7 +219,7 @@ final class Emitter {
         }
     }
 
-    /** An array of registers' values. */
+    /** Pushes an array with the values of a range of registers. */
     Emitter array(int from, int count) {
         if (count == 0) {
             out.getstatic(descriptor(LuaFunction.class), "NONE", OBJECTS);
@@ -230,7 +229,7 @@ final class Emitter {
         return fill(from, count);
     }
 
-    /** Registers' values into the array on the stack. */
+    /** Copies a range of registers into the array on the stack. */
     Emitter fill(int from, int count) {
         for (int i = 0; i < count; i++) {
             out.dup().loadConstant(i);
@@ -261,7 +260,7 @@ final class Emitter {
         }
     }
 
-    /** A register of the frame onto the stack. */
+    /** Pushes a register of the frame. */
     Emitter saved(int register) {
         out.aload(REGISTERS).loadConstant(register).aaload();
         return this;
@@ -278,8 +277,7 @@ final class Emitter {
     }
 
     /**
-     * Reads the registers of the frame that are needed; goes elsewhere, a value on the stack, if one should be a
-     * number.
+     * Loads the needed registers from the frame. If one should be a number and is not, branches with it on the stack.
      */
     void enter(BitSet needed, BitSet asNumbers, Label otherwise) {
         for (int i = needed.nextSetBit(0); i >= 0; i = needed.nextSetBit(i + 1)) {
@@ -316,13 +314,13 @@ final class Emitter {
         return this;
     }
 
-    /** What is open, onto the stack from there or from the stack into it. */
+    /** Pushes the frame's varargs. */
     Emitter varargs() {
         out.aload(F).getfield(FRAME, "varargs", OBJECTS);
         return this;
     }
 
-    /** The results on the stack are left open. */
+    /** Pops the results and leaves them open in the frame. */
     Emitter leaveOpen() {
         out.aload(F).swap().putfield(FRAME, "open", OBJECT);
         return this;

@@ -2,7 +2,7 @@ package dev.balsa.node.lua;
 
 import dev.balsa.node.lua.value.LuaString;
 
-/** What a metatable can answer to. */
+/** The events that a metatable can handle. */
 enum Event {
     INDEX("__index"),
     NEWINDEX("__newindex"),

@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What stands behind the instructions of a method: ways out, and detours. Ways that are the same are written once. */
+/** The exit stubs and boxing stubs that follow a method's instructions. Identical exits are emitted once. */
 final class Exits {
-    /** So many that the method would be too long. */
+    /** More exits would make the method too long. */
     private static final int EXITS_MAX = 400;
 
     private final CodeBuilder out;
@@ -19,7 +19,7 @@ final class Exits {
 
     private enum Kind { SURPRISE, MARK, BOXING }
 
-    /** @param numbers those of the registers that hold numbers */
+    /** @param numbers the subset of the registers that holds numbers */
     private record Exit(Kind kind, BitSet registers, BitSet numbers, Label label, Label target) {}
 
     Exits(CodeBuilder out, Emitter e) {
@@ -27,17 +27,17 @@ final class Exits {
         this.e = e;
     }
 
-    /** To the interpreter, which does the instruction at which the frame is. */
+    /** An exit to the interpreter, which executes the frame's current instruction. */
     Label surprise(BitSet live, BitSet numbers) {
         return shared(Kind.SURPRISE, live, numbers);
     }
 
-    /** To who runs the frame, with the mark that is on the stack. */
+    /** An exit to the code that runs the frame, returning the mark on the stack. */
     Label mark(BitSet live, BitSet numbers) {
         return shared(Kind.MARK, live, numbers);
     }
 
-    /** Boxes numbers on the way to {@code target}. */
+    /** A stub that boxes numbers and jumps to {@code target}. */
     Label boxing(BitSet registers, Label target) {
         Label label = out.newLabel();
         exits.add(new Exit(Kind.BOXING, registers, registers, label, target));
@@ -76,7 +76,7 @@ final class Exits {
         }
     }
 
-    /** Saves the registers and leaves; what a smaller exit does anyway, it does. */
+    /** Saves the registers and exits, jumping to a smaller exit for the registers that it saves. */
     private void leave(Exit exit, @Nullable Exit smaller) {
         if (smaller != null) {
             BitSet rest = (BitSet) exit.registers.clone();
@@ -92,7 +92,7 @@ final class Exits {
         out.areturn();
     }
 
-    /** Of the exits before {@code i} the largest whose registers are among its own, and of the same kinds. */
+    /** The largest exit before {@code i} of the same kind whose registers are a subset with the same types. */
     private @Nullable Exit largestWithin(int i) {
         Exit exit = exits.get(i);
         for (int k = i - 1; k >= 0; k--) {

@@ -2,7 +2,9 @@ package dev.balsa.node.lua;
 
 import java.util.BitSet;
 
-/** What an instruction reads and writes, and where it leads: what an analysis has to know of {@link Op}. */
+/**
+ * The data flow and control flow of each {@link Op}, for the analyses: registers read and written, and jump targets.
+ */
 final class Flow {
     private Flow() {}
 
@@ -52,14 +54,14 @@ final class Flow {
         }
     }
 
-    /** How many registers a count names: what is left open comes from elsewhere. */
+    /** The number of registers that a count operand covers, excluding open values. */
     static int fixed(int count) {
         return count >= 0 ? count : ~count;
     }
 
     /**
-     * Sets, or removes, the registers that the instruction at {@code pc} writes. Those that a loop's instruction writes
-     * only if the loop goes on are among them: nothing reads them where it ends.
+     * Sets or clears the registers that the instruction at {@code pc} writes. They include those that a loop
+     * instruction writes only if the loop continues, because they are not read after it ends.
      */
     static void mark(Proto p, int pc, BitSet written, boolean as) {
         int[] code = p.code();
@@ -86,7 +88,7 @@ final class Flow {
         }
     }
 
-    /** Where the instruction at {@code pc} may jump, or -1. */
+    /** The jump target of the instruction at {@code pc}, or -1. */
     static int target(int[] code, int pc) {
         int op = code[pc];
         return switch (op) {
@@ -95,7 +97,7 @@ final class Flow {
         };
     }
 
-    /** Whether the next instruction may follow the one at {@code pc}. */
+    /** True if the instruction at {@code pc} may fall through to the next one. */
     static boolean falls(int[] code, int pc) {
         return switch (code[pc]) {
             case Op.JUMP, Op.LOOP, Op.FOR_PREPARE, Op.RETURN -> false;

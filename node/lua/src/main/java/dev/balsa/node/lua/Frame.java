@@ -3,7 +3,7 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.syntax.Expr;
 import org.jspecify.annotations.Nullable;
 
-/** A function of Lua that is running, or, without function, one of Java that calls back. */
+/** The activation of a Lua function or, if the function is null, of a Java function that calls back into Lua. */
 final class Frame {
     static final Object[] NO_REGISTERS = {};
     private static final int BYTES = 80;
@@ -12,17 +12,17 @@ final class Frame {
     final @Nullable Closure function;
     final Object[] registers;
     final int depth;
-    /** Bytes of it and of its callers. */
+    /** The size of this frame and its callers. */
     final long bytes;
-    /** The instruction that runs, or that has called. */
+    /** The instruction that is executing or has made a call. */
     int pc;
     /** The values of {@code ...}. */
     Object[] varargs = LuaFunction.NONE;
-    /** What an open call has left: one value, or an array of them. */
+    /** The results of an open call: one value, or an array of values. */
     Object open = LuaFunction.NONE;
-    /** Whether who called it is Java. */
+    /** True if the caller is Java code. */
     boolean entry;
-    /** How many frames tail calls have replaced. */
+    /** The number of frames that tail calls have replaced. */
     int tailCalls;
 
     Frame(@Nullable Frame caller, @Nullable Closure function, Object[] registers) {
@@ -33,12 +33,12 @@ final class Frame {
         this.bytes = (caller == null ? 0 : caller.bytes) + BYTES + 4L * registers.length;
     }
 
-    /** The line that runs, or -1 in Java. */
+    /** The current line, or -1 for a Java function. */
     int line() {
         return function == null ? -1 : function.proto.lineAt(pc);
     }
 
-    /** The expression that was called at the instruction that runs, or null. */
+    /** The expression that the current instruction calls, or null. */
     @Nullable Expr called() {
         if (function == null) {
             return null;

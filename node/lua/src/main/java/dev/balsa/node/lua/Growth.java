@@ -3,14 +3,14 @@ package dev.balsa.node.lua;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large a table becomes when a new key finds no node: the sizes that C computes from the same keys.
+ * The new sizes of a table when there is no free node for a new key. They match what C Lua computes for the same keys.
  *
- * @param total how many keys there are, the new one too
+ * @param total the number of keys, including the new one
  */
 record Growth(int array, int nodes, int total) {
     private static final int ARRAY_BITS_MAX = 26;
 
-    /** For a table whose keys from 1 are in {@code array} and whose others are the first {@code used} nodes. */
+    /** Computes the sizes for a table with the given array part and the first {@code used} nodes of the hash part. */
     static Growth of(@Nullable Object[] array, @Nullable Object[] keys, @Nullable Object[] values, int used,
             Object extra) {
         int[] counts = new int[ARRAY_BITS_MAX + 1];
@@ -59,7 +59,7 @@ record Growth(int array, int nodes, int total) {
         return 1;
     }
 
-    /** The place of a key in an array that is long enough, or 0. */
+    /** The position of a key in a sufficiently long array part, or 0. */
     static int place(@Nullable Object key) {
         return key instanceof Double d && d == (int) (double) d ? Math.max(0, (int) (double) d) : 0;
     }

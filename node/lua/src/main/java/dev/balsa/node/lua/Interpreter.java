@@ -3,12 +3,12 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
 
-/** Runs code. Functions of Lua that call each other take frames here, none of Java's stack. */
-@SuppressWarnings("ReferenceEquality") // marks, and which function it is
+/** The interpreter. Calls between Lua functions use heap frames instead of the Java stack. */
+@SuppressWarnings("ReferenceEquality") // marks and functions are compared by identity
 final class Interpreter {
     private Interpreter() {}
 
-    /** Runs the frame and what it calls, until the frame's entry returns; YIELD if its coroutine was left. */
+    /** Runs the frame and its callees until the entry frame returns; returns YIELD if the coroutine yielded. */
     static Object run(LuaState x, Frame start) {
         Frame f = start;
         while (true) {
@@ -31,7 +31,7 @@ final class Interpreter {
         return f;
     }
 
-    /** Goes on after a yield, whose results these are. */
+    /** Resumes a frame after a yield, which returns {@code results}. */
     static Object resume(LuaState x, Frame f, Object[] results) {
         int[] code = proto(f).code();
         deliver(f, results, code[f.pc + 1], code[f.pc] == Op.TAIL_CALL ? -1 : code[f.pc + 3]);
@@ -46,7 +46,7 @@ final class Interpreter {
         return f.function.proto;
     }
 
-    /** Puts results where the calling instruction wants them. */
+    /** Stores results where the calling instruction expects them. */
     static void deliver(Frame f, Object results, int to, int wanted) {
         if (wanted < 0) {
             f.open = results;
@@ -67,7 +67,9 @@ final class Interpreter {
         }
     }
 
-    /** The values from register {@code from}: {@code count}, or ~count and the open ones. */
+    /**
+     * The values starting at register {@code from}: {@code count} of them or, if negative, ~count and the open ones.
+     */
     static Object[] values(Frame f, int from, int count) {
         if (count >= 0) {
             return count == 0 ? LuaFunction.NONE : java.util.Arrays.copyOfRange(f.registers, from, from + count);
@@ -91,7 +93,7 @@ final class Interpreter {
     }
 
     /**
-     * Begins a call. A function of Lua gets a frame; anything else has run afterwards. YIELD if the coroutine is left.
+     * Begins a call. Returns true if a Lua function got a frame or the coroutine yielded; otherwise the call is done.
      */
     static boolean call(LuaState x, Frame f, int a, int count, int wanted) {
         Object callee = f.registers[a];
@@ -132,7 +134,7 @@ final class Interpreter {
         return handler;
     }
 
-    /** A call in place of its caller. */
+    /** Performs a tail call. */
     static boolean tailCall(LuaState x, Frame f, int a, int count) {
         Object callee = f.registers[a];
         LuaFunction function = function(x, callee);
@@ -156,7 +158,7 @@ final class Interpreter {
         return true;
     }
 
-    /** Ends a frame; true if who called it is Java. */
+    /** Ends a frame; true if the caller is Java code. */
     static boolean leave(LuaState x, Frame f, Object results) {
         Frame caller = f.caller;
         x.frame = caller;
@@ -170,7 +172,7 @@ final class Interpreter {
         return false;
     }
 
-    /** The step of a for loop over an iterator; false if it is over. */
+    /** Performs one step of a generic for loop; false if the loop has ended. */
     static boolean iterate(LuaState x, Object[] r, int a, int variables) {
         Object callee = r[a];
         Object results;
@@ -201,7 +203,7 @@ final class Interpreter {
         return !(r[a + 3] instanceof Nil);
     }
 
-    /** Makes the three values of a numeric for numbers. */
+    /** Converts the three control values of a numeric for loop to numbers. */
     static void prepareFor(LuaState x, Object[] r, int a) {
         Double first = Numbers.toNumber(r[a]);
         Double last = Numbers.toNumber(r[a + 1]);
@@ -229,7 +231,7 @@ final class Interpreter {
         return new Closure(child, cells, parent.environment);
     }
 
-    /** Puts values into the array of a table that a constructor makes. */
+    /** Stores the values of a table constructor in the table's array part. */
     static void setList(LuaState x, Frame f, int a, int start, int count) {
         LuaTable table = (LuaTable) f.registers[a];
         Object[] values = values(f, a + 1, count);

@@ -2,11 +2,11 @@ package dev.balsa.node.lua;
 
 import dev.balsa.node.lua.value.Nil;
 
-/** Walks tables for loops, without the calls of next or of what ipairs gives. */
+/** Traverses tables for loops without calling next or the iterator function of ipairs. */
 final class Iteration {
     private Iteration() {}
 
-    /** One step of {@code for k, v in next, table}; the control variable is in R(a + 2). False if it is over. */
+    /** One step of {@code for k, v in next, table}; the control variable is in R(a + 2). False at the end. */
     static boolean next(LuaState x, Object[] r, int a, LuaTable table, int variables) {
         Object control = r[a + 2];
         int position = control == Nil.NIL ? x.walked(table).position(control) : table.position(control);
@@ -29,7 +29,7 @@ final class Iteration {
         return true;
     }
 
-    /** One step of {@code for i, v in ipairs(table)}; the control variable is {@code control}. False if it is over. */
+    /** One step of {@code for i, v in ipairs(table)}; the control variable is {@code control}. False at the end. */
     static boolean index(LuaState x, Object[] r, int a, LuaTable table, double control, int variables) {
         x.budget().step(2);
         int i = (int) Arguments.toLong(control) + 1;

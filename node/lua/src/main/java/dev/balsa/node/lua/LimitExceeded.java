@@ -1,6 +1,6 @@
 package dev.balsa.node.lua;
 
-/** A script has used up what its caller allowed. No script can catch it. */
+/** Thrown when a script exceeds one of its limits. Scripts cannot catch it. */
 public final class LimitExceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,14 +1,15 @@
 package dev.balsa.node.lua;
 
 /**
- * What one run of a script may use. Counted, never timed: a run that ends by a limit ends at the same place everywhere.
+ * The resource limits of one script run. They are counted, never timed, so a run that hits a limit stops at the same
+ * point on every replica.
  *
- * @param instructions steps of loops, calls, and work in the library
- * @param memoryBytes bytes allocated in all, tables that grow counted by what they grew
- * @param callDepth functions of Lua within each other
- * @param stringBytes the longest string
+ * @param instructions loop iterations, calls, and work in the library
+ * @param memoryBytes total bytes allocated; a growing table is charged for its growth
+ * @param callDepth the maximum nesting of Lua functions
+ * @param stringBytes the maximum length of a string
  */
 public record Limits(long instructions, long memoryBytes, int callDepth, int stringBytes) {
-    /** Enough for scripts as they are in use: some seconds of work, 512 MiB. */
+    /** Sufficient for scripts in practice: several seconds of work and 512 MiB. */
     public static final Limits DEFAULT = new Limits(1_000_000_000L, 512L << 20, 20_000, 128 << 20);
 }

@@ -2,7 +2,7 @@ package dev.balsa.node.lua;
 
 import java.util.BitSet;
 
-/** Which registers hold something that will still be read, before each instruction of a function. */
+/** Liveness analysis: the registers whose values will still be read, before each instruction of a function. */
 final class Liveness {
     private final BitSet[] before;
 
@@ -39,7 +39,7 @@ final class Liveness {
         return live;
     }
 
-    /** Those that are read at {@code pc} or later, before they are written. Not to be changed. */
+    /** The registers that are read at or after {@code pc} before they are written. Must not be modified. */
     BitSet before(int pc) {
         return before[pc / Op.SIZE];
     }

@@ -3,7 +3,7 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
 
-/** An error that a script raised or ran into. Its value is any value of Lua; pcall gives it to the script. */
+/** An error that a script raised or encountered. Its value can be any Lua value; pcall returns it to the script. */
 public final class LuaError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -21,22 +21,24 @@ public final class LuaError extends RuntimeException {
         this(LuaString.of(message));
     }
 
-    /** What the script gave to error, or the message with its position. */
+    /** The value that the script passed to error, or the message with its position. */
     public Object value() {
         return value;
     }
 
-    /** The chunk in which it was raised, as {@code [C]} if no Lua was there; empty until it has left a function. */
+    /**
+     * The chunk in which it was raised, or {@code =[C]} outside Lua code; empty until the error has left a function.
+     */
     public String source() {
         return source;
     }
 
-    /** The line on which it was raised, -1 if no Lua was there. */
+    /** The line on which it was raised, or -1 outside Lua code. */
     public int line() {
         return line;
     }
 
-    /** Notes where it was raised; what was noted first stands. */
+    /** Records where it was raised; only the first call has an effect. */
     void at(String chunk, int atLine) {
         if (source.isEmpty()) {
             source = chunk;

@@ -1,8 +1,8 @@
 package dev.balsa.node.lua;
 
 /**
- * What can be called. A call gives one value as itself, and none or several as an {@code Object[]}, which is no value
- * of Lua.
+ * A callable value. A call returns a single value as itself, and none or several as an {@code Object[]}, which is not a
+ * Lua value.
  */
 public abstract class LuaFunction {
     /** No values. */
@@ -10,10 +10,10 @@ public abstract class LuaFunction {
 
     private long id;
 
-    /** Calls with arguments in an array that then belongs to the callee. */
+    /** Calls the function, which takes ownership of the argument array. */
     public abstract Object call(LuaState x, Object[] args);
 
-    /** The number that stands for an address; given when it is first asked for. */
+    /** The number that substitutes for an address; assigned on first use. */
     long id(LuaState x) {
         if (id == 0) {
             id = x.nextId();
@@ -21,7 +21,7 @@ public abstract class LuaFunction {
         return id;
     }
 
-    /** Gives an object that outlives a run the number it keeps. */
+    /** Assigns a permanent number to an object that outlives a run. */
     void id(long fixed) {
         id = fixed;
     }

@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a script: its globals, what is left of its limits, and where it is. Used by one thread. What it does
- * depends on nothing but the script, the environment and the values that are given here.
+ * One run of a script: its globals, its remaining budget and its call stack. Used by one thread. A run is
+ * deterministic: it depends only on the script, the environment and the values passed in here.
  */
 public final class LuaState {
-    /** How often Java may be inside Java: callbacks of the library, metamethods, coroutines in each other. */
+    /** The maximum nesting of calls from Java: library callbacks, metamethods and nested coroutines. */
     static final int JAVA_LEVELS_MAX = 200;
-    /** How many functions one run compiles at most; those that are still slow after it are compiled by the next. */
+    /** The maximum number of functions that one run compiles; later runs compile the remaining hot functions. */
     private static final int COMPILATIONS_MAX = 64;
 
     private final Budget budget;
@@ -29,19 +29,16 @@ public final class LuaState {
     @Nullable Frame frame;
     int javaLevels;
     @Nullable Coroutine coroutine;
-    /** How deep those are who wait for the coroutine that runs. */
+    /** The total call depth of the resumers of the running coroutine. */
     int depthBelow;
     private long ids;
     private final List<Object> kept = new ArrayList<>();
     private int compileAfter = CompileState.COMPILE_AFTER;
     private int compilationsLeft = COMPILATIONS_MAX;
-    /** How many functions of Lua are within each other on Java's stack. */
+    /** The current nesting of Lua functions on the Java stack. */
     int nested;
 
-    /**
-     * {@code clockSeconds} is what os.clock gives; {@code firstId} is above the numbers of all objects of the
-     * environment.
-     */
+    /** {@code clockSeconds} supplies the result of os.clock. */
     public LuaState(Environment environment, Limits limits, long seed, DoubleSupplier clockSeconds) {
         this.budget = new Budget(limits);
         this.globals = environment.globals();
@@ -54,14 +51,15 @@ public final class LuaState {
     }
 
     /**
-     * What scripts find when they start: globals, and what strings can do.
+     * The initial state of scripts: the globals and the string metatable.
      *
-     * @param before72 whether it is as it was in entries that are not as 7.2: a walk over a table meets its keys in the
-     *     order in which they came, and not in C's
+     * @param lastId the highest number assigned to an object of the environment
+     * @param before72 true for log entries that predate the Redis 7.2 semantics: tables are then traversed in insertion
+     *     order instead of C Lua's order
      */
     public record Environment(LuaTable globals, @Nullable LuaTable stringMetatable, long lastId, boolean before72) {}
 
-    /** A walk over all keys of a table begins. */
+    /** Prepares a table for a traversal of all its keys. */
     public LuaTable walked(LuaTable table) {
         if (!before72) {
             table.arrange(budget);
@@ -69,7 +67,7 @@ public final class LuaState {
         return table;
     }
 
-    /** A table with one field, of which there may be very many. */
+    /** Creates a table with one field, cheaply enough for very many instances. */
     public LuaTable single(SharedNodes field) {
         if (!before72) {
             return new LuaTable(budget, field);
@@ -91,30 +89,30 @@ public final class LuaState {
         return stringMetatable;
     }
 
-    /** After how many instructions a function is compiled. */
+    /** The number of instructions after which a function is compiled. */
     int compileAfter() {
         return compileAfter;
     }
 
-    /** For tests: what comes out must not depend on it. */
+    /** For tests; results must not depend on this setting. */
     void compileAfter(int instructions) {
         compileAfter = instructions;
         compilationsLeft = Integer.MAX_VALUE;
     }
 
-    /** Whether this run may compile one more function: it takes time that no budget counts. */
+    /** Takes one compilation from this run's allowance, if any is left. The budget does not count compilation time. */
     boolean mayCompile() {
         boolean may = compilationsLeft > 0;
         compilationsLeft -= may ? 1 : 0;
         return may;
     }
 
-    /** The numbers of math.random. */
+    /** The generator for math.random. */
     public Random48 random() {
         return random;
     }
 
-    /** What os.clock gives. */
+    /** The result of os.clock. */
     public double clockSeconds() {
         return clockSeconds.getAsDouble();
     }
@@ -123,17 +121,17 @@ public final class LuaState {
         return ++ids;
     }
 
-    /** Gives a function that outlives runs the number that stands for its address. */
+    /** Assigns the number that substitutes for the address of a function that outlives runs. */
     public static void fix(LuaFunction function, long id) {
         function.id(id);
     }
 
-    /** Gives a table that outlives runs the number that stands for its address. */
+    /** Assigns the number that substitutes for the address of a table that outlives runs. */
     public static void fix(LuaTable table, long id) {
         table.id(id);
     }
 
-    /** The number that stands for the address of an object. */
+    /** The number that substitutes for the address of an object. */
     public long idOf(Object value) {
         return switch (value) {
             case LuaTable table -> table.id(this);
@@ -143,7 +141,7 @@ public final class LuaState {
         };
     }
 
-    /** What a library keeps for the length of this run under a key of its own; made when first asked for. */
+    /** Returns a library's per-run state under its own key, creating it on first use. */
     public Object kept(Object key, Supplier<Object> make) {
         for (int i = 0; i < kept.size(); i += 2) {
             if (kept.get(i).equals(key)) {
@@ -157,12 +155,12 @@ public final class LuaState {
         return made;
     }
 
-    /** Runs a chunk and gives what it returns. */
+    /** Runs a chunk and returns its results. */
     public Object[] run(Chunk chunk, Object... args) {
         return call(Closure.of(chunk, globals), args);
     }
 
-    /** Calls from Java: the functions below see a level between them that is no Lua. */
+    /** Calls a function from Java. The callee sees a non-Lua level between itself and its callers. */
     public Object[] call(Object function, Object... args) {
         Frame before = frame;
         frame = new Frame(before, null, Frame.NO_REGISTERS);
@@ -173,14 +171,14 @@ public final class LuaState {
         }
     }
 
-    /** Marks that Java runs, and will call back. What it gives is for {@link #leave}. */
+    /** Pushes a frame for Java code that will call back into Lua. Pass the result to {@link #leave}. */
     public Object enterJava() {
         Frame before = frame;
         frame = new Frame(before, null, Frame.NO_REGISTERS);
         return before == null ? Nil.NIL : before;
     }
 
-    /** Ends what {@link #enterJava} began. */
+    /** Pops the frame that {@link #enterJava} pushed. */
     public void leave(Object entered) {
         frame = entered instanceof Frame before ? before : null;
     }
@@ -190,7 +188,7 @@ public final class LuaState {
         return results instanceof Object[] array ? array : new Object[] {results};
     }
 
-    /** Calls whatever a value is; an error if it cannot be called. */
+    /** Calls any value; raises an error if it is not callable. */
     public Object invokeAny(Object function, Object... args) {
         if (function instanceof LuaFunction f) {
             return invoke(f, args);
@@ -209,7 +207,7 @@ public final class LuaState {
         return all;
     }
 
-    /** Calls a function from within Java without a level of its own, as metamethods are called. */
+    /** Calls a function from Java without adding a stack level, as for metamethods. */
     Object invoke(LuaFunction function, Object... args) {
         budget.step(2);
         if (javaLevels >= JAVA_LEVELS_MAX) {
@@ -227,7 +225,7 @@ public final class LuaState {
         }
     }
 
-    /** Runs a function of Lua to its end. */
+    /** Runs a Lua function to completion. */
     Object enter(Closure function, Object[] args) {
         Frame before = frame;
         int nestedBefore = nested;
@@ -244,7 +242,7 @@ public final class LuaState {
         }
     }
 
-    /** An error of a function of Java was raised where that was called. */
+    /** Records the error's position; an error of a Java function is attributed to its call site. */
     private void locate(LuaError error) {
         Frame at = frame != null && frame.function == null ? frame.caller : frame;
         if (at == null || at.function == null) {
@@ -254,7 +252,7 @@ public final class LuaState {
         }
     }
 
-    /** Puts a function with its arguments on top of the frames. */
+    /** Pushes a frame for a function and its arguments. */
     Frame push(Closure function, Object[] args) {
         Proto proto = function.proto;
         Object[] registers = new Object[proto.registers()];
@@ -269,7 +267,7 @@ public final class LuaState {
         return made;
     }
 
-    /** Puts a function whose first {@code given} parameters are in place on top of the frames. */
+    /** Pushes a frame for a function whose first {@code given} parameters are already in the registers. */
     Frame pushFilled(Closure function, Object[] registers, int given) {
         Proto proto = function.proto;
         for (int i = given; i < proto.parameters(); i++) {
@@ -285,7 +283,7 @@ public final class LuaState {
         return made;
     }
 
-    /** Gives a function of any number of arguments its old table of them, if it does not use {@code ...}. */
+    /** Gives a vararg function its legacy {@code arg} table, if it does not use {@code ...}. */
     void variadic(Frame made) {
         budget.allocate(made.varargs.length * 8L);
         Closure function = made.function;
@@ -304,7 +302,7 @@ public final class LuaState {
         made.registers[function.proto.parameters()] = arg;
     }
 
-    /** The frame that many levels up: 1 is who called the function of Java that runs. Null if there is none. */
+    /** The frame at a stack level, where 1 is the caller of the running Java function; null if there is none. */
     @Nullable Frame level(int level) {
         int left = level - 1;
         for (Frame f = frame; f != null; f = f.caller) {
@@ -319,31 +317,33 @@ public final class LuaState {
         return null;
     }
 
-    /** The function that many levels up; null if there is no such level, or if a tail call has replaced it. */
+    /**
+     * The function at a stack level: null if there is no such level, nil for Java or a frame replaced by a tail call.
+     */
     public @Nullable Object functionAt(int level) {
         Frame at = level(level);
         return at == null ? null : at.function == null ? Nil.NIL : at.function;
     }
 
-    /** The position that error puts before its message: {@code chunk:line: }, or nothing. */
+    /** The position that error prepends to its message: {@code chunk:line: }, or an empty string. */
     public String where(int level) {
         Frame at = level(level);
         return at == null || at.function == null ? "" : at.function.proto.source() + ":" + at.line() + ": ";
     }
 
-    /** An error of the language itself, with the position if Lua runs. */
+    /** A runtime error of the language, with the position if Lua code is running. */
     public LuaError runtimeError(String message) {
         Frame at = frame;
         return new LuaError(at == null || at.function == null ? message
                 : at.function.proto.source() + ":" + at.line() + ": " + message);
     }
 
-    /** An error of a function of Java, with the position of who called it. */
+    /** An error of a Java function, with the position of its caller. */
     public LuaError error(String message) {
         return new LuaError(where(1) + message);
     }
 
-    /** The error of doing something with a value that cannot be done; the operand's name if it has one. */
+    /** The error for an operation on a value of the wrong type. It includes the operand's name, if there is one. */
     LuaError typeError(String what, Object value, int operand) {
         Frame at = frame;
         Expr expr = null;

@@ -7,35 +7,36 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * An array for the keys 1..n, and beside it nodes for the rest, in the order in which their keys came:
+ * An array part for the keys 1..n, and nodes in insertion order for all other keys:
  *
  *     array   [v1][v2][v3][ ]                 nodes   keys   [k][k][-][k][ ][ ][ ][ ]
  *                                                     values [v][v][ ][v][ ][ ][ ][ ]
  *                                                             0  1  2  3 = used
- *     index: open addressing over the nodes, twice as large; small tables have room for four nodes at once
+ *     index: open addressing over the nodes, twice as large; small tables start with space for four nodes
  *
- * Both grow as in C: when a new key finds no node, the keys are counted and the array becomes the largest power of two
- * that is more than half full. Nil for a new key is one more key, as there. So # of a table with holes, which Lua
- * leaves open and which tells how large the array is, is the same as in C.
+ * Both parts grow as in C Lua: when there is no free node for a new key, the keys are counted and the array becomes the
+ * largest power of two that is more than half full. As in C, assigning nil to a new key adds a key. The result of # for
+ * a table with holes, which Lua leaves unspecified and which reveals the array size, therefore matches C.
  *
- * When a new key finds no node is clear as long as all keys have values: when there are as many keys as nodes. A key
- * that lost its value gives its node to a new one that belongs on just that node, so from then on a NodeVector tells.
- * It is made when the first key loses its value, by going through the insertions again: the nodes have their order.
+ * As long as all keys have values, the nodes are full exactly when there are as many keys as nodes. In C, however, a
+ * key that lost its value gives up its node to a new key that hashes to that node, so from then on a NodeVector
+ * decides. It is created when the first key loses its value, by replaying the insertions in node order.
  *
- * The order of the nodes depends on nothing but the order of the insertions, until a walk begins: it puts them into the
- * order of C. A value of null is nil; such a node goes with the next growth, one without key when room is short.
+ * The order of the nodes depends only on the order of the insertions, until a traversal begins and rearranges them into
+ * C's order. A null value means nil. Such a node is removed at the next growth, and a node without a key when space
+ * runs out.
  */
 
-/** A table of Lua. */
-@SuppressWarnings("ReferenceEquality") // the same object is the same key
+/** A Lua table. */
+@SuppressWarnings("ReferenceEquality") // identical objects are equal keys
 public final class LuaTable {
     private static final Object[] EMPTY = {};
     private static final int[] NO_INDEX = {};
     private static final int BYTES = 72;
-    /** With the objects of a key and a value that are numbers. */
+    /** Includes the boxed objects of a numeric key and value. */
     private static final int NODE_BYTES = 48;
     private static final int SLOT_BYTES = 20;
-    /** What a node costs more when there is a vector. */
+    /** The additional cost of a node if there is a NodeVector. */
     private static final int VECTOR_BYTES = 32;
     private static final int ROOM_MIN = 4;
 
@@ -44,19 +45,19 @@ public final class LuaTable {
     private @Nullable Object[] values = EMPTY;
     private int[] index = NO_INDEX;
     private int used;
-    /** Nodes that are paid for; the arrays have room for {@link #ROOM_MIN} at least. */
+    /** The nodes charged to the budget; the arrays have space for at least {@link #ROOM_MIN}. */
     private int capacity;
-    /** Null while the insertions into {@link #begun} empty nodes can be gone through again. */
+    /** Null while the insertions into {@link #begun} empty nodes can be replayed. */
     private @Nullable NodeVector vector;
     private int begun;
     private @Nullable LuaTable metatable;
-    /** Bit {@code e}: as a metatable it has no event {@code e}. */
+    /** Bit {@code e} is set if this table, used as a metatable, is known to lack event {@code e}. */
     private int absent;
     private boolean readOnly;
-    /** Whether the nodes are others', too. */
+    /** True if the nodes are shared with other tables. */
     private boolean shared;
     private long id;
-    /** How many nodes there were when they were put into C's order: they still are if there are as many. */
+    /** The number of nodes when they were last put into C's order; the order holds while the number is unchanged. */
     private int arranged;
     /** The node that {@link #next(int)} found last, where the next step is likely to begin. */
     private int walked;
@@ -65,7 +66,7 @@ public final class LuaTable {
         budget.allocate(BYTES);
     }
 
-    /** A table with room for {@code arraySize} elements and {@code nodes} other keys. */
+    /** Creates a table with space for {@code arraySize} elements and {@code nodes} other keys. */
     public LuaTable(Budget budget, int arraySize, int nodes) {
         budget.allocate(BYTES);
         if (arraySize > 0 || nodes > 0) {
@@ -73,7 +74,7 @@ public final class LuaTable {
         }
     }
 
-    /** A table with one field, whose nodes others have, too, until it is changed. */
+    /** Creates a table with one field, which shares its nodes until it is changed. */
     public LuaTable(Budget budget, SharedNodes nodes) {
         budget.allocate(BYTES);
         keys = nodes.keys();
@@ -85,7 +86,7 @@ public final class LuaTable {
         shared = true;
     }
 
-    /** A table for elements 1 to {@code size}, to be set in turn: as large as if it had grown with them. */
+    /** Creates a table for elements 1 to {@code size}, sized as if it had grown while they were set in order. */
     public static LuaTable list(Budget budget, int size) {
         return new LuaTable(budget, size == 0 ? 0 : 1 << Growth.ceilLog2(size), 0);
     }
@@ -98,17 +99,17 @@ public final class LuaTable {
         metatable = table;
     }
 
-    /** Whether a script may not change it. */
+    /** True if scripts may not change the table. */
     public boolean isReadOnly() {
         return readOnly;
     }
 
-    /** Whether a change of it is nothing but that: no metatable, and a script may change it. */
+    /** True if a write needs no checks: the table has no metatable and is not read-only. */
     boolean isPlain() {
         return metatable == null && !readOnly;
     }
 
-    /** From now on no script may change it. */
+    /** Makes the table read-only for scripts. */
     public void protect() {
         readOnly = true;
     }
@@ -124,7 +125,7 @@ public final class LuaTable {
         return id;
     }
 
-    /** The event of a metatable, or null. */
+    /** This metatable's handler for an event, or null. */
     @Nullable Object event(Event event) {
         if ((absent & event.bit()) != 0) {
             return null;
@@ -137,7 +138,7 @@ public final class LuaTable {
         return value;
     }
 
-    /** The value of a key, without metatables. */
+    /** The value of a key, without metamethods. */
     public Object get(Object key) {
         if (key instanceof LuaString s) {
             return get(s);
@@ -175,7 +176,7 @@ public final class LuaTable {
         return value == null ? Nil.NIL : value;
     }
 
-    /** Changes the value of a key that is neither nil nor NaN, without metatables. */
+    /** Sets the value of a key that is neither nil nor NaN, without metamethods. */
     public void set(Budget budget, Object key, Object value) {
         if (key instanceof LuaString s) {
             set(budget, s, value);
@@ -206,7 +207,7 @@ public final class LuaTable {
         put(budget, find(boxed), boxed, value);
     }
 
-    /** Sets a field by its name, for those who build tables in Java. */
+    /** Sets a field by name, for building tables in Java. */
     public void set(Budget budget, String key, Object value) {
         set(budget, LuaString.of(key), value);
     }
@@ -293,7 +294,7 @@ public final class LuaTable {
         }
     }
 
-    /** False if there is no node for it. */
+    /** Returns false if there is no free node for the key. */
     private boolean isInserted(Budget budget, Object key, @Nullable Object value) {
         NodeVector nodes = vector;
         if (nodes == null) {
@@ -321,7 +322,7 @@ public final class LuaTable {
         return true;
     }
 
-    /** Makes the vector by going through the insertions again. */
+    /** Creates the vector by replaying the insertions. */
     private NodeVector trace(Budget budget) {
         budget.step(used >> 3);
         budget.allocate((long) VECTOR_BYTES * capacity);
@@ -330,7 +331,7 @@ public final class LuaTable {
         return made;
     }
 
-    /** Drops the nodes whose keys have given way to others. Afterwards there is room for as many keys again. */
+    /** Drops the nodes whose keys were displaced by others, leaving space for as many keys again. */
     private void compact(Budget budget, NodeVector nodes) {
         budget.step(used >> 3);
         @Nullable Object[] oldKeys = keys;
@@ -347,7 +348,7 @@ public final class LuaTable {
         nodes.renumber(moved, keys.length);
     }
 
-    /** Puts the nodes into the order in which C has them, which is the order of its walks over a table. */
+    /** Rearranges the nodes into the order in which C Lua stores and traverses them. */
     public void arrange(Budget budget) {
         if (used < 2 || arranged == used) {
             return;
@@ -445,7 +446,7 @@ public final class LuaTable {
         renew(budget, moved, vanished);
     }
 
-    /** Whether some key that has a value would not go into an array of that size. */
+    /** True if some key with a value would not move into an array of that size. */
     private boolean staysInNodes(int arraySize) {
         for (int i = 0; i < used; i++) {
             int place = Growth.place(keys[i]);
@@ -456,7 +457,7 @@ public final class LuaTable {
         return false;
     }
 
-    /** Puts the keys on the nodes of a new vector, the {@code vanished} ones that were in the array before. */
+    /** Assigns the keys to the nodes of a new vector; the first {@code vanished} keys came from the array part. */
     private void renew(Budget budget, int[] moved, int vanished) {
         NodeVector old = vector;
         if (used == vanished) {
@@ -475,14 +476,14 @@ public final class LuaTable {
         }
     }
 
-    /** Makes room for elements that a constructor will set. */
+    /** Reserves space for the elements that a constructor will set. */
     void growArray(Budget budget, int size) {
         if (size > array.length) {
             resize(budget, size, capacity);
         }
     }
 
-    /** A border: # of Lua. */
+    /** Returns a border, the result of Lua's # operator. */
     public int length() {
         int j = array.length;
         if (j > 0 && array[j - 1] == null) {
@@ -525,7 +526,9 @@ public final class LuaTable {
         return i;
     }
 
-    /** The position from which {@link #next(int)} goes on after {@code key}; 0 for nil, -1 if there is no such key. */
+    /**
+     * The position from which {@link #next(int)} continues after {@code key}; 0 for nil, -1 if there is no such key.
+     */
     public int position(Object key) {
         if (key == Nil.NIL) {
             return 0;
@@ -543,7 +546,7 @@ public final class LuaTable {
         return node < 0 ? -1 : array.length + node + 1;
     }
 
-    /** As {@link #next(int)}; what it has to pass over costs. */
+    /** As {@link #next(int)}, and charges the budget for the skipped positions. */
     public int next(Budget budget, int position) {
         int next = next(position);
         int passed = (next == 0 ? array.length + used : next) - position;
@@ -553,12 +556,12 @@ public final class LuaTable {
         return next;
     }
 
-    /** How many keys have a value. */
+    /** The number of keys that have a value. */
     public int count() {
         return TableContents.count(array, array.length) + TableContents.count(values, used);
     }
 
-    /** The largest of its keys if all are whole numbers above 0, else -1; 0 if there is none. */
+    /** The largest key if all keys are positive integers, otherwise -1; 0 if the table is empty. */
     public double largestIndex() {
         return TableContents.largestIndex(array, keys, values, used);
     }
@@ -580,12 +583,12 @@ public final class LuaTable {
         return 0;
     }
 
-    /** The key at a position that {@link #next(int)} gave. */
+    /** The key at a position that {@link #next(int)} returned. */
     public Object keyAt(int position) {
         return position <= array.length ? (Object) (double) position : orNil(keys[position - array.length - 1]);
     }
 
-    /** The value at a position that {@link #next(int)} gave. */
+    /** The value at a position that {@link #next(int)} returned. */
     public Object valueAt(int position) {
         return orNil(position <= array.length ? array[position - 1] : values[position - array.length - 1]);
     }

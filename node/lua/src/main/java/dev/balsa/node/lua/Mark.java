@@ -1,9 +1,9 @@
 package dev.balsa.node.lua;
 
-/** What the run of a frame gives instead of results: no value of Lua. */
+/** A control signal that running a frame returns instead of results. It is not a Lua value. */
 enum Mark {
-    /** Another frame is on top now. */
+    /** A different frame is on top of the stack. */
     SWITCH,
-    /** The coroutine was left. */
+    /** The coroutine has yielded. */
     YIELD
 }

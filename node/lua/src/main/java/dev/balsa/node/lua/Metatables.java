@@ -5,7 +5,7 @@ import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
 import org.jspecify.annotations.Nullable;
 
-/** What values do that depends on metatables. */
+/** The operations that depend on metatables. */
 public final class Metatables {
     private static final int CHAIN_MAX = 100;
     private static final Event[] ARITHMETIC = {Event.ADD, Event.SUB, Event.MUL, Event.DIV, Event.MOD, Event.POW,
@@ -21,7 +21,7 @@ public final class Metatables {
         return value instanceof LuaString ? x.stringMetatable() : null;
     }
 
-    /** What a value's metatable has for a name, or nil. */
+    /** The named field of a value's metatable, or nil. */
     public static Object field(LuaState x, Object value, LuaString name) {
         LuaTable metatable = of(x, value);
         return metatable == null ? Nil.NIL : metatable.get(name);
@@ -37,7 +37,7 @@ public final class Metatables {
         return index(x, object, key, 0);
     }
 
-    /** {@code table[key]} of a table that has a metatable and not this key. */
+    /** {@code table[key]} for a table that has a metatable and lacks the key. */
     static Object missing(LuaState x, LuaTable table, LuaTable metatable, Object key) {
         Object next = metatable.event(Event.INDEX);
         if (next == null) {
@@ -99,7 +99,7 @@ public final class Metatables {
         throw x.runtimeError("loop in settable");
     }
 
-    /** Without metatables, but refusing what is no key and what must not change. */
+    /** Sets a field without metamethods, but rejects invalid keys and read-only tables. */
     public static void rawSet(LuaState x, LuaTable table, Object key, Object value) {
         if (table.isReadOnly()) {
             throw x.runtimeError("Attempt to modify a readonly table");
@@ -108,7 +108,7 @@ public final class Metatables {
         table.set(x.budget(), key, value);
     }
 
-    /** Makes a key without value of what is no key yet: C has done so when it calls __newindex. */
+    /** Adds a missing key without a value, as C Lua does before it calls __newindex. */
     private static void touch(LuaState x, LuaTable table, Object key) {
         checkKey(x, key);
         if (!table.isReadOnly()) {
@@ -217,7 +217,7 @@ public final class Metatables {
         throw x.typeError("get length of", value, 0);
     }
 
-    /** The values from {@code from}, joined from the right. */
+    /** Concatenates the values starting at {@code from}, from right to left. */
     static Object concat(LuaState x, Object[] r, int from, int count) {
         int last = from + count - 1;
         Object right = r[last];
@@ -273,10 +273,7 @@ public final class Metatables {
         return first(x.invokeAny(handler, a, b));
     }
 
-    /**
-     * The function that a call of a value calls, or null; if it is not the value itself, the value is its first
-     * argument.
-     */
+    /** The __call handler of a value, or null. The handler receives the value as its first argument. */
     static @Nullable LuaFunction callable(LuaState x, Object value) {
         return event(x, value, Event.CALL) instanceof LuaFunction function ? function : null;
     }

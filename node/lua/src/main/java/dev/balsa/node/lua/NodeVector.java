@@ -5,37 +5,39 @@ import dev.balsa.node.lua.value.LuaString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node each key of a table would have in C's Lua, whose nodes are a chained scatter table with Brent's variation.
- * Nothing is looked up here: it tells in which order C walks over the keys, and when C finds no node for a new one, for
- * that is when a table grows, and with it what # of a table with holes is. Keys are told by the numbers of their
- * entries in {@link LuaTable}.
+ * Models the node that each key of a table would occupy in C Lua, whose nodes form a chained scatter table with Brent's
+ * variation. It is not used for lookups. It determines C's traversal order, and when C finds no free node for a new
+ * key, which decides when a table grows and thus the result of # for a table with holes. Keys are identified by their
+ * entry numbers in {@link LuaTable}.
  *
- * <p>Where C takes the address of an object, this takes how many objects came before it.
+ * <p>Where C hashes the address of an object, this class uses the number of objects inserted before it.
  */
 final class NodeVector {
-    /** No node is left. */
+    /** No node is free. */
     static final int FULL = -2;
-    /** A node that had no key was taken. */
+    /** A node without a key was taken. */
     static final int NONE = -1;
 
-    /** Of each node: its entry + 1, or 0 if it never had a key. */
+    /** Per node: its entry + 1, or 0 if it never had a key. */
     private final int[] entries;
-    /** Of each entry. */
+    /** The hash of each entry. */
     private int[] hashes;
-    /** All nodes from here on have keys. */
+    /** All nodes from this index on have keys. */
     private int lastFree;
     private int objects;
     private int taken;
     private int hash;
 
-    /** Without keys: {@code size} nodes, a power of two or 0, for entries below {@code room}. */
+    /** Creates an empty vector of {@code size} nodes (a power of two, or 0) for entry numbers below {@code room}. */
     NodeVector(int size, int room) {
         entries = new int[size];
         hashes = new int[room];
         lastFree = size;
     }
 
-    /** As it is after the keys of the first {@code used} entries came, in their order; it began with {@code from}. */
+    /**
+     * The vector after inserting the keys of the first {@code used} entries in order, starting with {@code from} nodes.
+     */
     static NodeVector of(int from, int size, @Nullable Object[] keys, int used) {
         NodeVector made = new NodeVector(from, keys.length);
         for (int i = 0; i < used; i++) {
@@ -61,14 +63,14 @@ final class NodeVector {
         return entries.length;
     }
 
-    /** The entry that has a node, or -1. */
+    /** The entry that occupies a node, or -1. */
     int entry(int node) {
         return entries[node] - 1;
     }
 
     /**
-     * Takes a node for a new key, which {@link #put} gives its entry: FULL, NONE, or the entry of the key without value
-     * that had the node until now.
+     * Takes a node for a new key; {@link #put} then assigns its entry. Returns FULL, NONE, or the entry of the
+     * valueless key that was displaced.
      */
     int take(Object key, @Nullable Object[] keys, @Nullable Object[] values) {
         hash = hashOf(key);
@@ -80,7 +82,7 @@ final class NodeVector {
         return collides(keys, entry) ? NONE : FULL;
     }
 
-    /** The entry has the node: it stays if that is its main position, else it moves away. False if no node is free. */
+    /** Resolves a collision: the occupying entry stays only if this is its main position. False if no node is free. */
     private boolean collides(@Nullable Object[] keys, int entry) {
         int free = free();
         if (free < 0) {
@@ -103,13 +105,13 @@ final class NodeVector {
         return -1;
     }
 
-    /** The node that was taken last belongs to an entry from now on. */
+    /** Assigns the node that was taken last to an entry. */
     void put(int entry) {
         entries[taken] = entry + 1;
         hashes[entry] = hash;
     }
 
-    /** Takes a node for the key of an entry, in a vector that has one and in which all keys have values. */
+    /** Takes a node for the key of an entry. The vector must have a free node, and all its keys must have values. */
     void add(@Nullable Object[] keys, int entry) {
         Object key = keys[entry];
         if (key == null) {
@@ -128,7 +130,7 @@ final class NodeVector {
         put(entry);
     }
 
-    /** Takes over the keys of another vector in C's order. Each of its entries is 0 or one more here. */
+    /** Inserts the keys of another vector in C's order. {@code moved} maps each old entry to its new one + 1, or 0. */
     void addAll(NodeVector old, int[] moved, @Nullable Object[] keys) {
         objects += old.objects;
         for (int node = old.entries.length - 1; node >= 0; node--) {
@@ -139,7 +141,7 @@ final class NodeVector {
         }
     }
 
-    /** Its entries have other numbers now: those less one, or none where that is 0. */
+    /** Renumbers the entries. {@code moved} maps each old entry to its new one + 1, or to 0 if it was removed. */
     void renumber(int[] moved, int room) {
         int[] kept = new int[room];
         for (int i = 0; i < moved.length; i++) {

@@ -5,9 +5,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which registers are sure to hold numbers, before each instruction of a function. What arithmetic gives is taken for a
- * number: compiled code checks the operands, and leaves the work to the interpreter if they are something else. Where
- * that has happened, it is no longer taken for granted.
+ * Type inference: the registers known to hold numbers before each instruction of a function. Arithmetic is speculated
+ * to produce a number: compiled code checks the operands and falls back to the interpreter if they are not numbers.
+ * After such a fallback, the speculation is dropped for that instruction.
  */
 final class NumberTypes {
     private final Proto p;
@@ -49,12 +49,12 @@ final class NumberTypes {
         }
     }
 
-    /** Whether the instruction at {@code pc} can be reached at all. */
+    /** True if the instruction at {@code pc} is reachable. */
     boolean isReached(int pc) {
         return before[pc / Op.SIZE] != null;
     }
 
-    /** The registers that hold numbers whenever {@code pc} is reached. Not to be changed. */
+    /** The registers that hold numbers whenever {@code pc} is reached. Must not be modified. */
     BitSet before(int pc) {
         BitSet known = before[pc / Op.SIZE];
         if (known == null) {
@@ -63,7 +63,7 @@ final class NumberTypes {
         return known;
     }
 
-    /** Makes of the registers that hold numbers before an instruction those that do after it. */
+    /** The transfer function: updates the set of number registers with the effect of an instruction. */
     void apply(int pc, BitSet numbers) {
         int[] code = p.code();
         boolean number = switch (code[pc]) {
@@ -76,7 +76,7 @@ final class NumberTypes {
         Flow.mark(p, pc, numbers, number);
     }
 
-    /** Whether compiled arithmetic at {@code pc} gives nothing but numbers. */
+    /** True if the compiled arithmetic at {@code pc} always produces a number. */
     boolean givesNumber(int pc, BitSet numbers) {
         int[] code = p.code();
         int first = code[pc + 2];
@@ -87,7 +87,7 @@ final class NumberTypes {
         return !compileState.isGeneric(pc) && canBeNumber(first) && canBeNumber(second);
     }
 
-    /** Whether an operand is sure to be a number. */
+    /** True if an operand is known to be a number. */
     boolean isNumber(int operand, BitSet numbers) {
         return operand >= 0 ? numbers.get(operand) : p.constants()[~operand] instanceof Double;
     }

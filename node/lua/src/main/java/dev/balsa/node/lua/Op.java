@@ -1,8 +1,8 @@
 package dev.balsa.node.lua;
 
 /**
- * The instructions. R is a register, RK a register or, if negative, the constant ~RK; K a constant. A count n below
- * zero means ~n values and then those that the last open call or {@code ...} has left.
+ * The instruction set. R is a register; RK is a register or, if negative, the constant ~RK; K is a constant. A negative
+ * count n means ~n values, followed by the open results of the last call or {@code ...}.
  */
 public final class Op {
     /** R[a] = R[b]. */
@@ -11,7 +11,7 @@ public final class Op {
     public static final int LOAD = 1;
     /** R[a] .. R[a + b - 1] = nil. */
     public static final int NIL = 2;
-    /** R[a] becomes a cell of its value. */
+    /** R[a] = a cell that holds its value. */
     public static final int BOX = 3;
     /** R[a] = cell R[b]. */
     public static final int GET_CELL = 4;
@@ -31,7 +31,7 @@ public final class Op {
     public static final int SET_INDEX = 11;
     /** R[a + 1] = RK[b], R[a] = RK[b][K[c]]. */
     public static final int SELF = 12;
-    /** R[a] = a table with room for b elements and c other keys. */
+    /** R[a] = a table with space for b elements and c other keys. */
     public static final int TABLE = 13;
     /** R[a][b], R[a][b + 1] .. = n values from R[a + 1]; n is c. */
     public static final int SET_LIST = 14;
@@ -48,14 +48,14 @@ public final class Op {
     public static final int LENGTH = 23;
     /** R[a] = R[b] .. R[b + 1] .. and so on, c values. */
     public static final int CONCAT = 24;
-    /** To a. */
+    /** Jumps to a. */
     public static final int JUMP = 25;
-    /** Back to a, at the cost of b. */
+    /** Jumps back to a and charges b instructions. */
     public static final int LOOP = 26;
-    /** To a if RK[b] is true. */
+    /** Jumps to a if RK[b] is true. */
     public static final int IF_TRUE = 27;
     public static final int IF_FALSE = 28;
-    /** To a if RK[b] and RK[c] are so. */
+    /** Jumps to a if the comparison of RK[b] and RK[c] holds. */
     public static final int IF_EQ = 29;
     public static final int IF_NE = 30;
     public static final int IF_LT = 31;
@@ -64,7 +64,7 @@ public final class Op {
     public static final int IF_NOT_LE = 34;
     /** Calls R[a] with n values from R[a + 1], n is b; c results into R[a] .., or -1: all, left open. */
     public static final int CALL = 35;
-    /** Returns what the call of R[a] gives; if it is no function of Lua, leaves its results open. */
+    /** Returns the results of calling R[a]; if that is not a Lua function, leaves its results open. */
     public static final int TAIL_CALL = 36;
     /** Returns n values from R[a], n is b. */
     public static final int RETURN = 37;
@@ -72,14 +72,17 @@ public final class Op {
     public static final int VARARGS = 38;
     /** R[a] = a closure of child b. */
     public static final int CLOSURE = 39;
-    /** Makes R[a], R[a + 1], R[a + 2] numbers; to b. */
+    /** Converts R[a], R[a + 1], R[a + 2] to numbers and jumps to b. */
     public static final int FOR_PREPARE = 40;
-    /** The next number into R[a] and R[a + 3], and to b at the cost of c; or on, if that was the last. */
+    /** Unless the loop has ended, stores the next number in R[a] and R[a + 3], jumps to b and charges c. */
     public static final int FOR_LOOP = 41;
-    /** c results of R[a](R[a + 1], R[a + 2]) from R[a + 3]; if the first is nil to b, else R[a + 2] is it. */
+    /**
+     * Stores c results of R[a](R[a + 1], R[a + 2]) starting at R[a + 3]. Jumps to b if the first is nil, otherwise
+     * copies it to R[a + 2].
+     */
     public static final int FOR_CALL = 42;
 
-    /** Words an instruction. */
+    /** Words per instruction. */
     public static final int SIZE = 4;
 
     private Op() {}

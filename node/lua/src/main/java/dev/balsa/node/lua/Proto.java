@@ -4,12 +4,12 @@ import dev.balsa.node.lua.syntax.Expr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A function as it was compiled: what all its closures share.
+ * A function prototype: the compiled function that all its closures share.
  *
- * @param code four words an instruction: {@link Op}, a, b, c
- * @param captures for each upvalue the register of the function around, or ~ the upvalue of it
- * @param operands for each instruction the expressions of its two operands, for messages
- * @param compileState how much of it has run, and what was made of it then
+ * @param code four words per instruction: {@link Op}, a, b, c
+ * @param captures for each upvalue, the register of the enclosing function, or the complement (~) of its upvalue index
+ * @param operands for each instruction, the expressions of its two operands, for error messages
+ * @param compileState the function's execution count and JVM-compiled form
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Proto(
@@ -33,7 +33,7 @@ public record Proto(
         return lines[pc >> 2];
     }
 
-    /** What a call of it costs: to make a frame takes as long as that many instructions of a loop. */
+    /** The cost of a call in instructions: creating a frame takes as long as that many loop instructions. */
     int entryCost() {
         return CALL_COST + (code.length >> 5);
     }

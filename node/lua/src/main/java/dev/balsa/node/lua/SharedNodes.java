@@ -3,10 +3,10 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.LuaString;
 
 /**
- * The nodes of tables that all have the same one field, such as the status OK of a command, of which a script may
- * gather a million. Nobody changes the arrays.
+ * The nodes shared by tables that have the same single field, such as the OK status of a command, of which a script may
+ * collect millions. The arrays must not be modified.
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+@SuppressWarnings("ArrayRecordComponent") // never compared
 public record SharedNodes(Object[] keys, Object[] values, int[] index) {
     public static SharedNodes of(LuaString key, Object value) {
         int[] index = new int[2];

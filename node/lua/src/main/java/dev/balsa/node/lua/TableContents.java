@@ -2,11 +2,11 @@ package dev.balsa.node.lua;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the arrays of a table hold, of which the first {@code used} places count. Stateless. */
+/** Queries on the first {@code used} elements of a table's arrays. Stateless. */
 final class TableContents {
     private TableContents() {}
 
-    /** How many have a value. */
+    /** The number of non-nil values. */
     static int count(@Nullable Object[] values, int used) {
         int count = 0;
         for (int i = 0; i < used; i++) {
@@ -15,7 +15,7 @@ final class TableContents {
         return count;
     }
 
-    /** Whether a key is a number. */
+    /** True if any key is a number. */
     static boolean hasNumbers(@Nullable Object[] keys, int used) {
         for (int i = 0; i < used; i++) {
             if (keys[i] instanceof Double) {

@@ -9,11 +9,10 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Writes the method of a function: where it is entered, its instructions in their order, and behind them the ways out
- * that are seldom taken.
+ * Emits the JVM method of a function: its entry points, its instructions in order, and then the rarely taken exits.
  *
- * <p>It is entered at its beginning and at the ends of its loops; a frame that is anywhere else goes on in the
- * interpreter. So a loop has one way in, which Java's compiler likes.
+ * <p>The method can be entered at its beginning and at the ends of its loops; a frame at any other instruction
+ * continues in the interpreter. Each loop thus has a single entry, which the JIT compiler optimizes well.
  */
 final class Translator {
     private final int[] code;
@@ -24,7 +23,7 @@ final class Translator {
     private final Label[] labels;
     private final Exits exits;
     private final Calling calling;
-    /** Registers that hold numbers before the instruction in hand. */
+    /** The registers that hold numbers before the current instruction. */
     private BitSet numbers = new BitSet();
 
     Translator(Proto p, CompileState compileState, CodeBuilder out, ClassDesc type) {
@@ -56,7 +55,7 @@ final class Translator {
         exits.write();
     }
 
-    // -- ways in ------------------------------------------------------------------------------------------------
+    // -- entry points -------------------------------------------------------------------------------------------
 
     private void entries() {
         List<SwitchCase> cases = new ArrayList<>();
@@ -95,15 +94,15 @@ final class Translator {
         }
     }
 
-    // -- from one instruction to another ------------------------------------------------------------------------
+    // -- control flow edges -------------------------------------------------------------------------------------
 
-    /** The way to {@code target} with these registers as numbers: past where some of them become other values. */
+    /** The label for a jump to {@code target} with these number registers, through a boxing stub if one is needed. */
     private Label way(int target, BitSet from) {
         BitSet boxed = boxed(target, from);
         return boxed.isEmpty() ? labels[target / Op.SIZE] : exits.boxing(boxed, labels[target / Op.SIZE]);
     }
 
-    /** The numbers that have to be boxed for what stands at {@code target}. */
+    /** The numbers that must be boxed for the instruction at {@code target}. */
     private BitSet boxed(int target, BitSet from) {
         BitSet boxed = (BitSet) liveness.before(target).clone();
         boxed.and(from);
@@ -132,7 +131,7 @@ final class Translator {
                 }
             }
             case Op.BOX -> {
-                // Into the frame as well: there the closures take it from that are made later.
+                // Store the cell in the frame too, because closures created later capture it from there.
                 e.registers().number(a).x().load(a)
                         .call(Dispatch.class, "box", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT);
                 out.dup_x2().aastore();
@@ -189,7 +188,7 @@ final class Translator {
         }
     }
 
-    /** Loads an operand as a number if it is one for sure; gives its type. */
+    /** Loads an operand, unboxed if it is known to be a number; returns its type. */
     private ClassDesc loadAsIs(int operand) {
         if (e.isNumber(operand)) {
             e.loadNumber(operand);
@@ -320,7 +319,7 @@ final class Translator {
             return;
         }
         e.loadNumber(b).loadNumber(c);
-        // What is no number compares as greater: neither less nor equal.
+        // NaN compares as greater: neither less nor equal.
         out.dcmpg();
         if (less && when) {
             out.iflt(to);
@@ -333,7 +332,7 @@ final class Translator {
         }
     }
 
-    // -- loops over numbers -------------------------------------------------------------------------------------
+    // -- numeric for loops --------------------------------------------------------------------------------------
 
     private void prepareFor(int pc, int a, int target) {
         if (e.isNumber(a) && e.isNumber(a + 1) && e.isNumber(a + 2)) {

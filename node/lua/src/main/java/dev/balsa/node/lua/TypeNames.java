@@ -3,7 +3,7 @@ package dev.balsa.node.lua;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 
-/** What type() says. */
+/** The type names that type() returns. */
 public final class TypeNames {
     private TypeNames() {}
 

@@ -1,40 +1,41 @@
 /**
- * A Lua 5.1 that gives the same bytes everywhere, ends by itself, and can reach nothing but what it is given.
+ * A Lua 5.1 implementation that is deterministic, always terminates, and can access only what it is given.
  *
- * <p><b>From text to code.</b> {@link dev.balsa.node.lua.parse.Lexer} and {@link dev.balsa.node.lua.parse.Parser} make
- * a tree ({@link dev.balsa.node.lua.syntax.Expr}, {@link dev.balsa.node.lua.syntax.Statement}),
- * {@link dev.balsa.node.lua.parse.Generator} makes of each function a {@link dev.balsa.node.lua.Proto}: instructions
- * ({@link dev.balsa.node.lua.Op}) for a machine with registers.
+ * <p><b>From source to instructions.</b> {@link dev.balsa.node.lua.parse.Lexer} and
+ * {@link dev.balsa.node.lua.parse.Parser} build a syntax tree ({@link dev.balsa.node.lua.syntax.Expr},
+ * {@link dev.balsa.node.lua.syntax.Statement}). {@link dev.balsa.node.lua.parse.Generator} turns each function into a
+ * {@link dev.balsa.node.lua.Proto}: instructions ({@link dev.balsa.node.lua.Op}) for a register machine.
  *
- * <p><b>The interpreter</b> ({@link dev.balsa.node.lua.Interpreter}, {@link dev.balsa.node.lua.Dispatch}) keeps all that
- * a function does in its {@link dev.balsa.node.lua.Frame}, an object. So deep recursion takes nothing of Java's stack,
- * and a coroutine is a frame that was put aside.
+ * <p><b>The interpreter</b> ({@link dev.balsa.node.lua.Interpreter}, {@link dev.balsa.node.lua.Dispatch}) keeps the
+ * whole state of a call in a heap-allocated {@link dev.balsa.node.lua.Frame}. Deep recursion therefore does not use the
+ * Java stack, and a coroutine is a suspended frame.
  *
- * <p><b>Compiled code.</b> A function in which enough has run ({@link dev.balsa.node.lua.CompileState}) becomes a class of Java
- * with one method, {@link dev.balsa.node.lua.Code#run}, which does with a frame what {@code Dispatch.run} does:
+ * <p><b>Compiled code.</b> A function that has run enough instructions ({@link dev.balsa.node.lua.CompileState}) is
+ * compiled to a Java class with one method, {@link dev.balsa.node.lua.Code#run}, which has the same effect on a frame
+ * as {@code Dispatch.run}:
  *
  * <pre>
- * Proto ── Liveness      which registers will still be read
- *   │      NumberTypes   which registers are sure to hold numbers
+ * Proto ── Liveness      the registers that will still be read
+ *   │      NumberTypes   the registers known to hold numbers
  *   ▼
- * Translator ── Emitter  a register is a variable of Java: a double or an Object
+ * Translator ── Emitter  a register is a JVM local variable: a double or an Object
  *   │           Calling  calls, returns
- *   │           Exits    the ways back into the interpreter
+ *   │           Exits    the exits to the interpreter
  *   ▼
- * Compiler               a hidden class, which goes when its Proto goes
+ * Compiler               a hidden class, unloaded with its Proto
  * </pre>
  *
- * <p>The frame stays behind the variables of Java: code is entered by reading the frame's registers, at the beginning of
- * a function or at the end of a round of a loop, and left before its end by writing them. Either form can take a frame
- * over from the other, so whatever is rare is left to the interpreter: a coroutine that yields, recursion deeper than
- * Java's stack should be, arithmetic with what is no number, functions too long for Java's compiler.
+ * <p>The frame is stale while compiled code runs. The code reads the frame's registers on entry, at the start of a
+ * function or at the end of a loop iteration (on-stack replacement), and writes them back if it exits early. Either
+ * form can continue a frame of the other, so rare cases are left to the interpreter: a coroutine that yields, recursion
+ * too deep for the Java stack, arithmetic on non-numbers, and functions too long for the JIT compiler.
  *
- * <p>Arithmetic is taken to give numbers, which makes most variables of a loop doubles. Where an operand turns out to be
- * something else, the interpreter does the instruction, and the function is compiled again without that belief.
+ * <p>Arithmetic is speculated to produce numbers, which makes most loop variables doubles. If an operand has another
+ * type, the interpreter executes the instruction, and the function is recompiled without that assumption.
  *
- * <p><b>The same on every replica.</b> When a function is compiled may differ from replica to replica. It does not
- * matter, because both forms call the same methods for all that can fail, allocate or cost, at the same instructions and
- * in the same order, and note the instruction before: budgets, messages and lines are the same to the last unit.
+ * <p><b>Determinism.</b> Replicas may compile a function at different times. That is not observable, because both forms
+ * call the same methods for everything that can fail, allocate or be charged, at the same instructions and in the same
+ * order, and record the current instruction first. Budgets, messages and line numbers are therefore identical.
  */
 @NullMarked
 package dev.balsa.node.lua;

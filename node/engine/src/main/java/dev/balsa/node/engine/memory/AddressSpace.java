@@ -13,25 +13,25 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /*
- * The problem: a store wants one flat memory in which a 32-bit number is an address, it does not know how large that
- * memory will become, and it wants to hand pages back to the system.
+ * The problem: the store needs one flat memory range in which a 32-bit number is an address. Its eventual size is
+ * unknown, and unused pages must be returned to the operating system.
  *
- * java.lang.foreign's own allocation fills with zeros and cannot grow; an array of segments costs a look-up per access.
- * So the whole range is reserved once by mmap(PRIVATE | ANONYMOUS | NORESERVE): that takes address space and no memory.
- * A page becomes memory when it is first written and stops being memory with madvise(DONTNEED).
+ * The allocator of java.lang.foreign zero-fills and cannot grow a segment; an array of segments costs a lookup per
+ * access. The whole range is therefore reserved once with mmap(PRIVATE | ANONYMOUS | NORESERVE), which takes address
+ * space but no memory. A page becomes resident when it is first written and is released with madvise(DONTNEED).
  *
  *     reserve   one mmap                  0 bytes resident
- *     write     the system's page fault   4 KiB resident each
- *     expect    two madvise in 32 MiB     2 MiB resident at a time, while new memory is taken
- *     giveBack  one madvise, 1-5 µs       resident bytes fall
+ *     write     a page fault              4 KiB resident each
+ *     expect    two madvise per 32 MiB    2 MiB resident at a time, while new memory is allocated
+ *     giveBack  one madvise, 1-5 µs       resident bytes decrease
  *     close     munmap; later accesses throw instead of crashing, because the segment belongs to a shared
- *     java.lang.foreign.Arena
+ *               java.lang.foreign.Arena
  *
  * Source: mmap(2), madvise(2).
  */
 
 /**
- * A reserved range of addresses, memory only where it was written. Owned by the engine thread; a snapshot's thread
+ * A reserved address range that is resident only where it was written. Owned by the engine thread; a snapshot thread
  * may read the segment.
  */
 public final class AddressSpace implements AutoCloseable {
@@ -41,12 +41,12 @@ public final class AddressSpace implements AutoCloseable {
     private static final int MADV_HUGEPAGE = 14;
     private static final int MADV_NOHUGEPAGE = 15;
 
-    /** So much ahead is prepared at a time; a multiple of the huge page's 2 MiB. */
+    /** The size of the window that is marked for huge pages; a multiple of the 2 MiB huge page size. */
     private static final long HUGE_WINDOW_BYTES = 32L << 20;
 
     private static final Linker LINKER = Linker.nativeLinker();
 
-    // glibc and musl export __errno_location, macOS does not; the flags' numbers differ between the two families.
+    // glibc and musl export __errno_location, macOS does not; the flag values differ between the two families.
     private static final boolean LINUX = LINKER.defaultLookup().find("__errno_location").isPresent();
     private static final int MAP_ANONYMOUS = LINUX ? 0x20 : 0x1000;
     private static final int MAP_NORESERVE = LINUX ? 0x4000 : 0x40;
@@ -72,7 +72,7 @@ public final class AddressSpace implements AutoCloseable {
     }
 
     /** Reserves {@code bytes} of address space. Throws {@link AddressSpaceException} when the system refuses. */
-    @SuppressWarnings("MustBeClosedChecker") // close() is this class's own
+    @SuppressWarnings("MustBeClosedChecker") // closed by this class's close()
     public static AddressSpace reserve(long bytes) {
         Arena lifetime = Arena.ofShared();
         try {
@@ -90,10 +90,10 @@ public final class AddressSpace implements AutoCloseable {
     }
 
     /**
-     * What lies below {@code end} is about to be written for the first time, in rising order. Asks the system for huge
-     * pages there: a look-up of a key misses the TLB otherwise, which costs two walks on a virtual machine (measured: a
-     * GET with a pipeline takes a fifth less CPU). Only a window of 32 MiB is marked at any time: where pages have been
-     * given back behind it, the system must not fill them again to make a huge page.
+     * Declares that the range below {@code end} is about to be written for the first time, in ascending order, and
+     * requests huge pages for it. Without them a key lookup misses the TLB, which costs two page walks on a virtual
+     * machine (measured: a pipelined GET takes a fifth less CPU with huge pages). Only a 32 MiB window is marked at a
+     * time, so that the kernel does not refill released pages below it to assemble a huge page.
      */
     public void expect(long end) {
         if (!LINUX || end <= hugeEnd) {
@@ -104,7 +104,7 @@ public final class AddressSpace implements AutoCloseable {
         if (from > 0) {
             advise(0, from, MADV_NOHUGEPAGE);
         }
-        // A system without huge pages says no to both, and nothing is lost.
+        // On a system without huge pages both calls fail, which is harmless.
         advise(from, hugeEnd - from, MADV_HUGEPAGE);
     }
 
@@ -117,16 +117,16 @@ public final class AddressSpace implements AutoCloseable {
     }
 
     /**
-     * Gives the memory behind a range back; it reads as zero (Linux) afterwards. Offset and length are multiples of
-     * the system's page.
+     * Returns the memory of a range to the operating system; on Linux it reads as zero afterwards. Offset and length
+     * must be multiples of the system page size.
      */
     public void giveBack(long offset, long bytes) {
         if (advise(offset, bytes, MADV_DONTNEED) != 0) {
-            throw new AddressSpaceException("madvise refused to give back " + bytes + " bytes at offset " + offset);
+            throw new AddressSpaceException("madvise failed to release " + bytes + " bytes at offset " + offset);
         }
     }
 
-    /** Unmaps the range. Any access afterwards, also by another thread, throws IllegalStateException. */
+    /** Unmaps the range. Any later access, from any thread, throws IllegalStateException. */
     @Override
     public void close() {
         lifetime.close();
@@ -139,9 +139,9 @@ public final class AddressSpace implements AutoCloseable {
                     state, 0L, bytes, PROT_READ_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0L);
             if (base.address() == -1L) {
                 throw new AddressSpaceException("The system refused to reserve " + bytes + " bytes of address space"
-                        + " (mmap, errno " + (int) ERRNO.get(state, 0L) + "). Reserving takes no memory,"
-                        + " so look for a limit: `ulimit -v` or `-d`, or vm.overcommit_memory=2."
-                        + " Or configure a smaller range.");
+                        + " (mmap, errno " + (int) ERRNO.get(state, 0L) + "). A reservation uses no memory, so check"
+                        + " the limits `ulimit -v`, `ulimit -d` and vm.overcommit_memory=2, or configure a smaller"
+                        + " range.");
             }
             return base;
         } catch (AddressSpaceException e) {

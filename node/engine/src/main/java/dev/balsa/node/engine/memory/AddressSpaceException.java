@@ -1,6 +1,6 @@
 package dev.balsa.node.engine.memory;
 
-/** The operating system refused address space, or took none back. */
+/** The operating system refused to reserve address space or to release memory. */
 public final class AddressSpaceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

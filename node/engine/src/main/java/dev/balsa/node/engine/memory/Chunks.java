@@ -3,28 +3,28 @@ package dev.balsa.node.engine.memory;
 import java.util.BitSet;
 
 /*
- * An address space in chunks of 64 KiB, handed out as runs of neighbours: first fit over a bit set.
+ * Divides an address space into chunks of 64 KiB and allocates contiguous runs of them, first fit over a bit set.
  *
- * A chunk that is released keeps its memory until trim() gives it back to the system, which costs 15 us and more a
- * chunk. Whoever releases cannot bound that: one value may have 8,000 chunks, and the pages of a large set all become
- * empty with its last thousand members.
+ * A released chunk stays resident until trim() returns it to the operating system, which costs 15 µs or more per chunk.
+ * The releasing code cannot bound that cost: one value may have 8,000 chunks, and all pages of a large set become empty
+ * with its last thousand members.
  */
 
-/** Which chunks of an address space are in use. Owned by the engine thread. */
+/** Tracks which chunks of an address space are in use. Owned by the engine thread. */
 final class Chunks {
     static final int BYTES = 64 << 10;
 
-    /** So many keep their memory, for a page that comes and goes. */
+    /** The number of free chunks that stay resident, for pages that are repeatedly allocated and freed. */
     private static final int WARM_MAX = 64;
 
     private final AddressSpace space;
     private final int max;
     private final BitSet free = new BitSet();
-    /** Those of the free ones that still have memory. */
+    /** The free chunks that are still resident. */
     private final BitSet warm = new BitSet();
     private int freeCount;
     private int warmCount;
-    /** Chunks from here on were never used. Nor is chunk 0, so that 0 can mean none. */
+    /** The first chunk that was never used. Chunk 0 is reserved, so that 0 can mean none. */
     private int top = 1;
 
     Chunks(AddressSpace space, int max) {
@@ -32,7 +32,7 @@ final class Chunks {
         this.max = max;
     }
 
-    /** The first of {@code count} neighbours, which are in use from now on; 0 if there is no room. */
+    /** Allocates {@code count} contiguous chunks and returns the first; 0 if there is no space. */
     int take(int count) {
         int first = count == 1 && warmCount > 0 ? warm.nextSetBit(0) : firstFit(count);
         if (first == 0) {
@@ -75,7 +75,7 @@ final class Chunks {
         warmCount += count;
     }
 
-    /** Gives the memory of up to {@code limit} free chunks back, the highest first; true: there are more. */
+    /** Returns up to {@code limit} free chunks to the operating system, highest first; true if more remain. */
     boolean trim(int limit) {
         int left = Math.min(limit, warmCount - WARM_MAX);
         while (left > 0) {
@@ -92,12 +92,12 @@ final class Chunks {
         return warmCount > WARM_MAX;
     }
 
-    /** How many are in use. */
+    /** The number of chunks in use. */
     int used() {
         return top - 1 - freeCount;
     }
 
-    /** How many were never used: they are neighbours. */
+    /** The number of chunks that were never used; they are contiguous. */
     int unused() {
         return max - top;
     }

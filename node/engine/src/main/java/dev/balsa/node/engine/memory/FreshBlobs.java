@@ -4,15 +4,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which blobs were put into holes of pages that are older than a seal: a bit set for each such page. Owned by the
- * engine thread.
+ * Tracks the blobs allocated in holes of pages that predate a seal, with one bit set per page. Owned by the engine
+ * thread.
  */
 final class FreshBlobs {
     private long[] @Nullable [] bits = new long[64][];
     private int[] pages = new int[16];
     private int count;
 
-    /** @param blobsPerPage how many the page has room for */
+    /** @param blobsPerPage the capacity of the page in blobs */
     void add(int page, int place, int blobsPerPage) {
         if (page >= bits.length) {
             bits = Arrays.copyOf(bits, Math.max(page + 1, bits.length * 2));
@@ -41,7 +41,7 @@ final class FreshBlobs {
         }
     }
 
-    /** The page is given back. */
+    /** Called when the page is released. */
     void forget(int page) {
         if (page < bits.length) {
             bits[page] = null;

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * Debug check: one bit per possible reference, set while a blob lives there; freed memory is overwritten. Owned by
+ * Debug check: one bit per possible reference, set while a blob is allocated there. Freed memory is poisoned. Owned by
  * the engine thread.
  */
 final class LiveBlobs {
@@ -32,7 +32,7 @@ final class LiveBlobs {
         check(word < bits.length && ((bits[word] >>> ref) & 1) != 0, "Not a blob in use: ", ref);
     }
 
-    /** A page goes back: nothing in it may be alive. */
+    /** Called when a page is released; it must not contain allocated blobs. */
     void forget(int firstRef, int count) {
         for (int word = firstRef >>> 6; word < (firstRef + count) >>> 6 && word < bits.length; word++) {
             check(bits[word] == 0, "A page was released with blobs in use: ", word << 6);

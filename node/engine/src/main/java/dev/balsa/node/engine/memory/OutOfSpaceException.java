@@ -1,13 +1,13 @@
 package dev.balsa.node.engine.memory;
 
 /**
- * The reserved address space is used up. A bound of the configuration was passed that callers check beforehand (see
- * {@code Keyspace.roomBytes}); the keyspace is as it was before the refused change.
+ * The reserved address space is exhausted. Callers check this configured limit beforehand (see
+ * {@code Keyspace.freeBytes}); the rejected change leaves the keyspace unchanged.
  */
 public final class OutOfSpaceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     OutOfSpaceException(long wantedBytes, long reservedBytes) {
-        super("No room for " + wantedBytes + " bytes in an address space of " + reservedBytes + " bytes");
+        super("Cannot allocate " + wantedBytes + " bytes in an address space of " + reservedBytes + " bytes");
     }
 }

@@ -1,14 +1,14 @@
 package dev.balsa.node.engine.memory;
 
 /**
- * Rounds sizes up to the few that slabs are cut into: multiples of 8 bytes up to 512, from there eight steps per
- * doubling (at most 12.5 % more than asked for) up to 128 KiB. Immutable.
+ * Rounds sizes up to the size classes of the slabs: multiples of 8 bytes up to 512, then eight steps per doubling (at
+ * most 12.5 % more than requested) up to 128 KiB. Immutable.
  */
 final class SizeClasses {
     /** Number of classes; they are numbered from 1 so that 0 can mean "none". */
     static final int COUNT;
 
-    /** The largest size that is cut from a slab. */
+    /** The largest size that is allocated from a slab. */
     static final int LARGEST_BYTES = 128 << 10;
 
     private static final int FINE_MAX_BYTES = 512;
@@ -42,7 +42,7 @@ final class SizeClasses {
         return FINE_COUNT + 1 + (doubling - 9) * STEPS_PER_DOUBLING + step;
     }
 
-    /** Bytes of a class's blobs. */
+    /** The blob size of a class in bytes. */
     static int bytes(int sizeClass) {
         return BYTES[sizeClass];
     }

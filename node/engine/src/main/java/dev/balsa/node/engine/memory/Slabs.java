@@ -6,39 +6,40 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: millions of blobs of a few dozen bytes, allocated and freed at random, named by 32 bits each, with
- * little waste, exact accounting and memory that goes back to the system.
+ * The problem: allocate and free millions of blobs of a few dozen bytes in random order, with 32-bit references, little
+ * waste and exact accounting, and return unused memory to the operating system.
  *
  *     address space   | chunk 0 | chunk 1 | chunk 2 | chunk 3 ............ | chunk n |      64 KiB each
- *                       never     page of   page of   page of 16 chunks      a value
- *                       used      88-byte   32-byte   for 9 KiB blobs        of its own chunks
+ *                       never     page of   page of   page of 16 chunks      a value with
+ *                       used      88-byte   32-byte   for 9 KiB blobs        its own chunks
  *
- *     reference = byte offset / 8, unsigned: 32 bits reach 32 GiB. Chunk 0 stays unused so that 0 can mean "no blob".
+ *     reference = byte offset / 8, unsigned: 32 bits address 32 GiB. Chunk 0 is unused so that 0 can mean "no blob".
  *
- * A page serves one size class (SizeClasses). Within it, blobs that were never handed out lie behind a bump mark, freed
- * ones are chained through their first four bytes. A class's pages with room form a ring; full pages are in no ring. A
- * page whose last blob is freed goes back to the pool (Chunks), and its memory to the system with the next trim().
- * Blobs over 128 KiB take chunks of their own; memory is resident only as far as it was written.
+ * A page serves one size class (SizeClasses). Within a page, blobs that were never allocated lie beyond a bump pointer,
+ * and freed blobs form a free list through their first four bytes. The pages of a class that have free space form a
+ * ring; full pages are in no ring. A page whose last blob is freed returns to the pool (Chunks), and the next trim()
+ * returns its memory to the operating system. Blobs over 128 KiB get their own chunks, which are resident only as far
+ * as they were written.
  *
- *     allocate   one ring head, one chained word or the bump mark        ~5 ns
- *     free       chunk from the reference, push on the page's chain      ~5 ns + the blob's cache line
- *     new page   first fit over a bit set of free chunks                 8,192 words for 32 GiB
- *     waste      <= 7 bytes a blob up to 512 bytes, <= 12.5 % above, and partly filled pages (heldBytes - usedBytes)
+ *     allocate   one ring head, one free list word or the bump pointer       ~5 ns
+ *     free       chunk from the reference, push onto the page's free list    ~5 ns + the blob's cache line
+ *     new page   first fit over a bit set of free chunks                     8,192 words for 32 GiB
+ *     waste      <= 7 bytes per blob up to 512 bytes, <= 12.5 % above, and partly filled pages (heldBytes - usedBytes)
  *
- * Snapshots. Which blobs are younger than seal() (isFresh) is told by their page's birth epoch, without a byte in the
- * blob; of those that were put into holes of older pages, by a bit set that such a page has until unseal(). To leave
- * the holes alone meanwhile would be simpler, but every snapshot under load would leave the pages emptier: after half
- * an hour of snapshots four fifths of the memory were holes.
+ * Snapshots. A blob allocated after seal() (isFresh) is recognized by its page's birth epoch, which needs no space in
+ * the blob. Blobs allocated in holes of older pages are tracked in a per-page bit set until unseal(). Leaving the holes
+ * unused during a snapshot would be simpler, but every snapshot under load would increase fragmentation: in a
+ * measurement, four fifths of the memory were holes after half an hour of snapshots.
  *
- * Source: the slab idea is Bonwick's (USENIX 1994); classes as in jemalloc.
+ * Source: Bonwick's slab allocator (USENIX 1994); size classes as in jemalloc.
  */
 
 /** Allocates blobs in an address space. Owned by the engine thread. */
 public final class Slabs implements AutoCloseable {
-    /** Bytes between two references. */
+    /** The granularity of references in bytes. */
     public static final int UNIT_BYTES = 8;
 
-    /** The most that 32-bit references reach. */
+    /** The size that 32-bit references can address. */
     public static final long MAX_BYTES = (1L << 32) * UNIT_BYTES;
 
     private static final int CHUNK_BYTES = Chunks.BYTES;
@@ -48,7 +49,7 @@ public final class Slabs implements AutoCloseable {
     private static final int WORK_OF_CHUNK = 16;
     private static final int SYSTEM_PAGE_BYTES = 4096;
 
-    // What a chunk is, beside the class numbers of pages.
+    // Chunk kinds other than the size class numbers of pages.
     private static final byte FREE = 0;
     private static final byte LARGE = (byte) 0xff;
     private static final byte INNER = (byte) 0xfe;
@@ -59,27 +60,28 @@ public final class Slabs implements AutoCloseable {
     private final Chunks pool;
     private final @Nullable LiveBlobs live;
 
-    // Per chunk; of a page with several chunks only the first one's entries count, the others name it in `previous`.
+    // Per chunk. For a page of several chunks only the first chunk's entries apply; the others point to it in
+    // `previous`.
     private byte[] kind = new byte[64];
     private int[] birth = new int[64];
-    private int[] used = new int[64]; // blobs in use; of a large blob: its chunks
-    private int[] bump = new int[64]; // blobs ever handed out
+    private int[] used = new int[64]; // blobs in use; for a large blob, its chunks
+    private int[] bump = new int[64]; // blobs ever allocated
     private int[] chain = new int[64]; // first freed blob, 0 = none
     private int[] next = new int[64];
     private int[] previous = new int[64];
 
-    private final int[] rings = new int[SizeClasses.COUNT + 1]; // pages with room, allocated from; 0 = none
+    private final int[] rings = new int[SizeClasses.COUNT + 1]; // pages with free space; 0 = none
     private final FreshBlobs fresh = new FreshBlobs();
     private int epoch = 1;
     private boolean sealed;
     private long usedBytes;
-    private int prepared; // a large blob's chunks that nobody has taken yet; 0 = none
+    private int prepared; // chunks reserved for a future large blob; 0 = none
     private int preparedChunks;
-    private long preparedBytes; // of them resident
+    private long preparedBytes; // the resident part of them
 
     /**
      * @param maxBytes address space to reserve, rounded to 64 KiB, at most {@link #MAX_BYTES}
-     * @param checked whether every reference is checked to be a live blob's (slow; for tests)
+     * @param checked whether each reference is verified to be allocated (slow; for tests)
      */
     public Slabs(long maxBytes, boolean checked) {
         chunksMax = (int) Math.max(2, Math.min(maxBytes, MAX_BYTES) / CHUNK_BYTES);
@@ -143,28 +145,28 @@ public final class Slabs implements AutoCloseable {
     }
 
     /**
-     * Gives some memory of free pages back to the system; true: there is more.
+     * Returns some memory of free pages to the operating system; true if more remains.
      *
-     * @param work how many blobs the caller would free in one go
+     * @param work the work budget, as the number of blobs that the caller would free in one batch
      */
     public boolean trim(int work) {
         return pool.trim(Math.ceilDiv(work, WORK_OF_CHUNK));
     }
 
-    /** Bytes that a blob has room for. */
+    /** The capacity of a blob in bytes. */
     public long capacity(int ref) {
         int page = page(ref);
         return kind[page] == LARGE ? (long) used[page] * CHUNK_BYTES : SizeClasses.bytes(kind[page] & 0xff);
     }
 
-    /** What {@link #capacity} would be after {@link #allocate}{@code (bytes)}. */
+    /** The {@link #capacity} that {@link #allocate}{@code (bytes)} would provide. */
     public static long capacityFor(long bytes) {
         return bytes <= SizeClasses.LARGEST_BYTES
                 ? SizeClasses.bytes(SizeClasses.classFor((int) bytes))
                 : (bytes + CHUNK_BYTES - 1) / CHUNK_BYTES * CHUNK_BYTES;
     }
 
-    /** From now on {@link #isFresh} tells blobs that are allocated from those that exist. */
+    /** Starts an epoch in which {@link #isFresh} distinguishes newly allocated blobs from existing ones. */
     public void seal() {
         check(!sealed, "sealed twice");
         sealed = true;
@@ -178,13 +180,13 @@ public final class Slabs implements AutoCloseable {
         fresh.clear();
     }
 
-    /** Whether the blob was allocated after {@link #seal}. */
+    /** True if the blob was allocated after {@link #seal}. */
     public boolean isFresh(int ref) {
         int page = page(ref);
         return birth[page] == epoch || sealed && fresh.contains(page, placeInPage(ref, page));
     }
 
-    /** Fails if checks are on and {@code ref} is not a blob in use. */
+    /** Throws if checks are enabled and {@code ref} is not an allocated blob. */
     public void verify(int ref) {
         if (live != null) {
             live.verify(ref);
@@ -197,14 +199,13 @@ public final class Slabs implements AutoCloseable {
     }
 
     /**
-     * Bytes of all pages and large blobs: what may be resident; the difference to {@link #usedBytes} is
-     * fragmentation.
+     * Bytes of all pages and large blobs, which may be resident. The excess over {@link #usedBytes} is fragmentation.
      */
     public long heldBytes() {
         return (long) pool.used() * CHUNK_BYTES;
     }
 
-    /** Bytes that can be allocated at least, in small blobs. */
+    /** A lower bound of the bytes that can still be allocated in small blobs. */
     public long freeBytes() {
         return (long) (chunksMax - 1 - pool.used()) * CHUNK_BYTES;
     }
@@ -219,12 +220,12 @@ public final class Slabs implements AutoCloseable {
         space.close();
     }
 
-    // -- room that is wanted soon -------------------------------------------------------------------------------
+    // -- preallocation ------------------------------------------------------------------------------------------
 
     /**
-     * A blob of about {@code bytes} will be wanted. With each call {@code more} bytes of its memory become resident:
-     * the system may take long to give memory, and all at once would hold everybody up. Not in use until a blob takes
-     * it; {@link #forgetPrepared} gives back what none has taken.
+     * Preallocates a blob of about {@code bytes}. Each call makes {@code more} bytes of it resident, because page
+     * faults can be slow and faulting everything in one step would stall the engine. The memory does not count as used
+     * until a blob takes it; {@link #forgetPrepared} releases it otherwise.
      */
     public void prepare(long bytes, int more) {
         if (prepared == 0) {
@@ -255,7 +256,7 @@ public final class Slabs implements AutoCloseable {
         return page;
     }
 
-    /** Nobody wants what {@link #prepare} has made ready. */
+    /** Releases the unused memory that {@link #prepare} preallocated. */
     public void forgetPrepared() {
         if (prepared != 0) {
             int chunks = preparedChunks;
@@ -325,18 +326,18 @@ public final class Slabs implements AutoCloseable {
         return chunksPerPage(sizeClass) * CHUNK_BYTES / SizeClasses.bytes(sizeClass);
     }
 
-    /** Which blob of its page it is; of a large one, 0. */
+    /** The index of a blob in its page; 0 for a large blob. */
     private int placeInPage(int ref, int page) {
         int units = ref - (page << UNITS_PER_CHUNK_SHIFT);
         return units == 0 ? 0 : units / (SizeClasses.bytes(kind[page] & 0xff) / UNIT_BYTES);
     }
 
-    // -- rings of pages with room -------------------------------------------------------------------------------
+    // -- rings of pages with free space -------------------------------------------------------------------------
 
     private void link(int sizeClass, int page) {
         next[page] = page;
         previous[page] = page;
-        // A page with room goes behind the one in use: fuller pages get time to empty.
+        // A page with free space is appended behind the one in use, which gives it time to empty.
         rings[sizeClass] = join(rings[sizeClass], page);
     }
 

@@ -1,4 +1,4 @@
-/** Bytes off the heap: the arena and its size classes. */
+/** Off-heap memory: the arena and its size classes. */
 @NullMarked
 package dev.balsa.node.engine.memory;
 

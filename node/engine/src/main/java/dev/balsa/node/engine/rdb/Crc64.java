@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 
 /**
  * The checksum of RDB files and DUMP payloads: CRC-64 with Jones' polynomial, reflected, starting at 0, without a final
- * xor. Sixteen bytes a step by as many tables ("slicing", Kounavis and Berry 2005). Its check value for
- * {@code 123456789} is {@code e9c6d914c4b8d9ca}. Stateless.
+ * xor. It processes sixteen bytes per step with sixteen tables ("slicing-by-16", Kounavis and Berry 2005). Its check
+ * value for {@code 123456789} is {@code e9c6d914c4b8d9ca}. Stateless.
  */
 final class Crc64 {
     private static final long POLYNOMIAL_REFLECTED = 0x95ac_9329_ac4b_c9b5L;
@@ -15,21 +15,21 @@ final class Crc64 {
     private static final int STEP = 16;
 
     /**
-     * At {@code 256 * k + b}: the effect of byte b that is followed by k more bytes of the step. One array, so that the
-     * compiler knows its length and checks no index.
+     * Entry {@code 256 * k + b} is the contribution of byte b followed by k more bytes of the step. A single array lets
+     * the compiler know its length and omit the bounds checks.
      */
     private static final long[] TABLE = table();
 
     private Crc64() {}
 
-    /** The checksum of what {@code crc} covers, followed by {@code bytes[from, to)}. */
+    /** Extends the checksum {@code crc} with {@code bytes[from, to)}. */
     static long update(long crc, byte[] bytes, int from, int to) {
         long state = crc;
         int at = from;
         for (; at + STEP <= to; at += STEP) {
             long first = state ^ (long) LONG.get(bytes, at);
             long second = (long) LONG.get(bytes, at + 8);
-            // The second half does not wait for the step before.
+            // The second half does not depend on the previous step.
             state = effect((int) second, 4) ^ effect((int) (second >>> 32), 0)
                     ^ (effect((int) first, 12) ^ effect((int) (first >>> 32), 8));
         }
@@ -40,8 +40,8 @@ final class Crc64 {
     }
 
     /**
-     * Returns the checksum of what {@code crc} covers, followed by zero bytes. The checksum is linear, so this tells
-     * how a change at the beginning of a file changes it, in logarithmic time.
+     * Extends the checksum {@code crc} with {@code count} zero bytes. The checksum is linear, so this computes the
+     * effect of a change at the start of a file in logarithmic time.
      */
     static long withZeros(long crc, long count) {
         long result = crc;
@@ -63,7 +63,7 @@ final class Crc64 {
         return product;
     }
 
-    /** Of four bytes that are followed by so many more. */
+    /** The contribution of four bytes that are followed by {@code more} bytes. */
     private static long effect(int four, int more) {
         return TABLE[256 * (more + 3) + (four & 0xff)] ^ TABLE[256 * (more + 2) + ((four >>> 8) & 0xff)]
                 ^ (TABLE[256 * (more + 1) + ((four >>> 16) & 0xff)] ^ TABLE[256 * more + (four >>> 24)]);

@@ -8,15 +8,15 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of one key as DUMP gives and RESTORE takes it: type, value as in an RDB file, RDB version (two bytes),
- * CRC64 of all that. Stateless.
+ * The serialized value of one key for DUMP and RESTORE: type, value in RDB format, RDB version (two bytes), and a CRC64
+ * of these. Stateless.
  */
 public final class DumpPayload {
     private static final int FOOTER_BYTES = 2 + RdbFormat.CHECKSUM_BYTES;
 
     private DumpPayload() {}
 
-    /** How a RESTORE ended. */
+    /** The outcome of a RESTORE. */
     public enum Restored {
         DONE,
         /** "DUMP payload version or checksum are wrong". */
@@ -30,7 +30,7 @@ public final class DumpPayload {
         return dump(database.entry(ref));
     }
 
-    /** As the other; null if it is longer than {@code most} bytes, which takes no memory for all of it. */
+    /** As the other overload, but returns null, without buffering it all, if the payload exceeds {@code most} bytes. */
     public static byte @Nullable [] dump(Database database, int ref, int most) {
         EntryView entry = database.entry(ref);
         try {
@@ -48,19 +48,19 @@ public final class DumpPayload {
         return dump(entry, RdbDialect.REDIS_8_8);
     }
 
-    /** Returns the nearest payload that a dialect has. */
+    /** Returns the closest payload that a dialect can express. */
     public static byte[] dump(EntryView entry, RdbDialect dialect) {
         int code = ValueFormat.code(entry, dialect);
         return payload(code, out -> ValueFormat.write(entry, code, out));
     }
 
-    /** The payload of a stream without entries that has the consumer groups of this one. */
+    /** The payload of an empty stream with the consumer groups of the given stream. */
     public static byte[] dumpGroups(Stream stream) {
         int code = StreamFormat.wholeCode(stream);
         return payload(code, out -> StreamFormat.writeWithoutEntries(stream, code, out));
     }
 
-    /** As {@link #dump}, and with what Redis 7.0 could not read: when the consumers of a stream were active. */
+    /** As {@link #dump}, but includes the active times of stream consumers, which Redis 7.0 cannot read. */
     public static byte[] dumpWhole(EntryView entry) {
         if (entry.isLarge() && entry.large() instanceof Stream stream) {
             int code = StreamFormat.wholeCode(stream);
@@ -90,7 +90,7 @@ public final class DumpPayload {
         return out.toByteArray();
     }
 
-    /** Whether the checksum of {@code payload[offset, offset + length)} is right. Every version is accepted. */
+    /** True if the checksum of {@code payload[offset, offset + length)} is correct. Every version is accepted. */
     public static boolean verify(byte[] payload, int offset, int length) {
         if (length < FOOTER_BYTES) {
             return false;
@@ -109,7 +109,7 @@ public final class DumpPayload {
         return (payload[end - FOOTER_BYTES] & 0xff) | ((payload[end - FOOTER_BYTES + 1] & 0xff) << 8);
     }
 
-    /** Returns how the previous release refuses a payload that only cluster level 3 accepts; null for any other. */
+    /** Returns the previous release's refusal of a payload that requires cluster version 3; null for any other. */
     public static @Nullable Restored refusalBelowLevel3(byte[] payload, int offset, int length) {
         if (length <= FOOTER_BYTES) {
             return length == FOOTER_BYTES && version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY
@@ -120,14 +120,14 @@ public final class DumpPayload {
                 : null;
     }
 
-    /** Whether a payload holds a stream that only {@link RdbDialect#REDIS_8_8} has. */
+    /** True if a payload holds a stream that only {@link RdbDialect#REDIS_8_8} can express. */
     public static boolean hasStreamExtensions(byte[] payload, int offset) {
         return payload[offset] == RdbFormat.TYPE_STREAM_5;
     }
 
     /**
-     * Sets {@code key} (all of it) to the payload's value, replacing what is there; unless the result is DONE
-     * nothing has changed.
+     * Sets {@code key} (the whole array) to the payload's value, replacing any existing value. Nothing has changed
+     * unless the result is DONE.
      */
     public static Restored restore(
             byte[] payload, int offset, int length, Database database, byte[] key, long deadlineMillis) {

@@ -7,15 +7,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Libraries of functions as FUNCTION DUMP gives and FUNCTION RESTORE takes them: each as in an RDB file, RDB version
- * (two bytes), CRC64 of all that. Stateless.
+ * Serialized function libraries for FUNCTION DUMP and FUNCTION RESTORE: each library in RDB format, RDB version (two
+ * bytes), and a CRC64 of these. Stateless.
  */
 public final class FunctionPayload {
     private static final int FOOTER_BYTES = 2 + RdbFormat.CHECKSUM_BYTES;
 
     private FunctionPayload() {}
 
-    /** The payload of these libraries' codes. */
+    /** The payload for the source code of these libraries. */
     public static byte[] dump(Collection<byte[]> codes) {
         try {
             RdbOutput out = new RdbOutput(64);
@@ -35,15 +35,15 @@ public final class FunctionPayload {
         out.writeString(code, code.length);
     }
 
-    /** Whether version and checksum are right. */
+    /** True if {@link DumpPayload#verify} accepts the payload. */
     public static boolean verify(byte[] payload) {
         return DumpPayload.verify(payload, 0, payload.length);
     }
 
     /**
-     * The codes in a payload that {@link #verify} has approved.
+     * Returns the source code of the libraries in a payload that has passed {@link #verify}.
      *
-     * @throws IllegalArgumentException with Redis' error line if they cannot be read
+     * @throws IllegalArgumentException with Redis' error line if the payload cannot be read
      */
     public static List<byte[]> read(byte[] payload) {
         RdbInput in = new RdbInput(payload, 0, payload.length - FOOTER_BYTES);

@@ -16,22 +16,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     4    count, field, value ...        read and written, of large hashes
+ *     4    count, field, value ...        read and written, for large hashes
  *     9    a zipmap                       read (2.4 and older)
  *     13   a ziplist                      read (6.2 and older)
  *     16   a listpack                     read and written
- *     22   as 24, without the first deadline; deadlines as they are       read (7.4 before its release)
- *     23   as 25, without the first deadline                              read (7.4 before its release)
- *     24   first deadline (8 bytes), count, { deadline, field, value } ...     read and written, of large hashes; a
- *          deadline is written like a length: 0 = none, else how much it is after the first, and 1
- *     22   count, { field, value, deadline (8 bytes, -1 = none) } ...       read and written, for Valkey 9
- *     25   first deadline (8 bytes), a listpack of field, value, deadline (0 = none) ..., rising     read and written
+ *     22   as 24, without the first expiry time; times are absolute  read (7.4 release candidates)
+ *     23   as 25, without the first expiry time                      read (7.4 release candidates)
+ *     24   first expiry (8 bytes), count, { expiry, field, value } ...     read and written, for large hashes;
+ *          an expiry is encoded as a length: 0 = none, otherwise its offset from the first expiry plus 1
+ *     22   count, { field, value, expiry (8 bytes, -1 = none) } ...       read and written, for Valkey 9
+ *     25   first expiry (8 bytes), a listpack of field, value, expiry (0 = none) ..., ascending     read and written
  *
  * zipmap:  count (1)  { length, field, length, spare (1), value, spare bytes } ...  0xff
- *          a length is one byte up to 253, or 254 and four little-endian ones
+ *          a length is one byte up to 253, or 254 and four little-endian bytes
  */
 
-/** Hashes in files and payloads. Stateless. */
+/** The RDB encoding of hashes. Stateless. */
 final class HashFormat {
     private static final int TYPE_HASH = 4;
     private static final int TYPE_ZIPMAP = 9;
@@ -42,7 +42,7 @@ final class HashFormat {
     private static final int TYPE_TIMED = 24;
     private static final int TYPE_TIMED_LISTPACK = 25;
 
-    /** What stands for Valkey's type 22, which is another one than Redis' type of that number. */
+    /** The internal code for Valkey's type 22, which differs from Redis' type 22. */
     static final int TYPE_VALKEY_TIMED = 0x100 | TYPE_TIMED_EARLY;
 
     private static final int OWN_DEADLINE_BYTES = 8;
@@ -61,7 +61,7 @@ final class HashFormat {
                 || isTimed(code) || code == TYPE_VALKEY_TIMED;
     }
 
-    /** Whether the form came with field expiry, in version 12. */
+    /** True for the types that version 12 introduced for field expiry. */
     static boolean isTimed(int code) {
         return code >= TYPE_TIMED_EARLY && code <= TYPE_TIMED_LISTPACK;
     }
@@ -79,7 +79,7 @@ final class HashFormat {
         return ((LargeHash) entry.large()).timed() > 0 ? TYPE_TIMED : TYPE_HASH;
     }
 
-    /** What a reader has to be told to keep the hash in the same form, or null. */
+    /** The form hint that makes a reader keep the hash's encoding, or null. */
     static @Nullable String form(EntryView entry) {
         return entry.isLarge() ? Target.HASHTABLE : null;
     }
@@ -188,7 +188,7 @@ final class HashFormat {
         try {
             fields.addTo(hash);
             if (hash.hasTwins()) {
-                throw in.problem("a hash has a field twice");
+                throw in.problem("a hash has a duplicate field");
             }
             read = true;
         } finally {
@@ -209,7 +209,7 @@ final class HashFormat {
             case TYPE_VALKEY_TIMED -> readValkeyFields(in, hash);
             case TYPE_TIMED_LISTPACK_EARLY, TYPE_TIMED_LISTPACK -> {
                 if (code == TYPE_TIMED_LISTPACK) {
-                    in.readLong(); // the first deadline: its fields tell it, too
+                    in.readLong(); // the first expiry time, which the fields repeat
                 }
                 in.readString();
                 readListpack(in, in.copyOfString(), hash, true);
@@ -242,7 +242,7 @@ final class HashFormat {
         }
     }
 
-    /** @param first a field's deadline is that many milliseconds, less one, after its number */
+    /** @param first the base time: a field's expiry time is {@code first} plus its stored number, minus one */
     private static void readTimedFields(RdbInput in, HashBuilder hash, long first) throws IOException {
         int count = in.readCount(3);
         hash.keepExpiry();
@@ -295,7 +295,7 @@ final class HashFormat {
                 deadline = !pack.isInteger(p) ? -1 : pack.integer(p) == 0 ? 0 : expireAt(in, pack.integer(p));
                 long rank = deadline == 0 ? Long.MAX_VALUE : deadline;
                 if (deadline < 0 || rank < before) {
-                    throw in.problem("the fields of a hash are not in the order of their deadlines");
+                    throw in.problem("the fields of a hash are not sorted by expiry time");
                 }
                 before = rank;
             }
@@ -303,10 +303,10 @@ final class HashFormat {
         }
     }
 
-    /** A deadline, if it is one. */
+    /** Validates and returns an expiry time. */
     private static long expireAt(RdbInput in, long millis) throws IOException {
         if (millis <= 0 || millis > DEADLINE_MAX_MILLIS) {
-            throw in.problem("impossible deadline of a field: " + millis);
+            throw in.problem("invalid expiry time of a hash field: " + millis);
         }
         return millis;
     }
@@ -344,7 +344,7 @@ final class HashFormat {
         return (bytes[at] & 0xff) == ZIPMAP_WIDE ? 5 : 1;
     }
 
-    /** The length at {@code at}; the string it belongs to is within the bytes. */
+    /** Returns the length at {@code at}, after checking that its string lies within the bytes. */
     private static int zipmapLength(RdbInput in, byte[] bytes, int at) throws IOException {
         int first = at < bytes.length ? bytes[at] & 0xff : ZIPMAP_END;
         long length = first;

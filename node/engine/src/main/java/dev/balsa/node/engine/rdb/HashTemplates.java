@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * fields:  0, a listpack of field ...     or     1, count, field ...
  */
 
-/** Reads the hashes of RDB 15 that share their field names. They become ordinary hashes. One for each input. */
+/** Reads RDB 15 hashes that share their field names, and stores them as ordinary hashes. One instance per input. */
 final class HashTemplates {
     private static final int TYPE_LISTPACK = 29;
     private static final int TYPE_LISTPACK_REFERENCE = 30;

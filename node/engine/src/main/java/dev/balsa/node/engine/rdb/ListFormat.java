@@ -13,13 +13,13 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     number of nodes, then for each  kind (1 = one element as it is, 2 = listpack)  string
+ *     number of nodes, then for each  kind (1 = one plain element, 2 = listpack)  string
  *
- * is what Redis 7 writes and we write, always in listpacks. Older files have a list of strings, one ziplist, or a
- * number of ziplists. Nodes become chunks as they are, so a list that was saved and loaded goes on as before.
+ * Redis 7 and Balsa write this format; Balsa always writes listpacks. Older files have a list of strings, one ziplist,
+ * or several ziplists. Each node becomes one chunk, so a list behaves the same after it was saved and loaded.
  */
 
-/** How a list stands in a file or a DUMP. Stateless. */
+/** The encoding of lists in RDB files and DUMP payloads. Stateless. */
 final class ListFormat {
     static final int TYPE_STRINGS = 1;
     static final int TYPE_ZIPLIST = 10;
@@ -29,7 +29,7 @@ final class ListFormat {
     private static final int PLAIN = 1;
     private static final int PACKED = 2;
 
-    /** What is noted of a large list whose only chunk would make a packed one when it is loaded. */
+    /** The form hint for a large list with a single chunk, which would otherwise be loaded as a listpack. */
     private static final String LARGE = "quicklist";
 
     private ListFormat() {}
@@ -45,7 +45,7 @@ final class ListFormat {
                 || code == TYPE_QUICKLIST_2;
     }
 
-    /** What the value's bytes do not tell, or null. */
+    /** The form hint that makes a reader keep the list's encoding, or null. */
     static @Nullable String form(EntryView entry) {
         return entry.isLarge() && ((QuickList) entry.large()).isSingleChunk() ? LARGE : null;
     }
@@ -75,7 +75,7 @@ final class ListFormat {
         }
     }
 
-    /** Reads a list of any form; nothing has changed if it throws. */
+    /** Reads a list in any format; nothing has changed if this throws. */
     static void read(int code, RdbInput in, Database database, byte[] key, long deadlineMillis, @Nullable String form)
             throws IOException {
         Keyspace keyspace = database.keyspace();
@@ -100,7 +100,7 @@ final class ListFormat {
         for (long i = 0; i != nodes; i++) {
             int kind = code == TYPE_QUICKLIST_2 ? in.readByte() : PACKED;
             if (kind != PLAIN && kind != PACKED) {
-                throw in.problem("unknown kind of a list's node: " + kind);
+                throw in.problem("unknown list node type: " + kind);
             }
             in.readString();
             if (code == TYPE_STRINGS || kind == PLAIN) {
@@ -110,7 +110,7 @@ final class ListFormat {
             } else {
                 byte[] packed = Ziplist.toListpack(in.string(), in.stringOffset(), in.stringLength());
                 if (packed == null) {
-                    throw in.problem("a ziplist that is none");
+                    throw in.problem("a damaged ziplist");
                 }
                 addListpack(in, MemorySegment.ofArray(packed), 0, packed.length, list);
             }
@@ -121,7 +121,7 @@ final class ListFormat {
             throws IOException {
         Listpack pack = new Listpack(from);
         if (!pack.isValid(at, bytes)) {
-            throw in.problem("a listpack that is none");
+            throw in.problem("a damaged listpack");
         }
         if (bytes > Listpack.EMPTY_BYTES) {
             list.addChunk(from, at, bytes);

@@ -5,19 +5,19 @@ import java.util.Arrays;
 /*
  * The compression of strings in RDB files: LZF (Marc Lehmann), a byte-wise LZ77 without entropy coding.
  *
- *     000lllll  l+1 bytes follow as they are                               (1 to 32)
+ *     000lllll  l+1 literal bytes follow                                   (1 to 32)
  *     lllooooo oooooooo             copy l+2 bytes from o+1 bytes back     (3 to 8)
  *     111ooooo llllllll oooooooo    copy l+9 bytes from o+1 bytes back     (9 to 264)
  */
 
-/** Compresses and expands LZF. Owned by one thread (the compressor's table is reused). */
+/** Compresses and decompresses LZF. Owned by one thread (the compressor's table is reused). */
 final class Lzf {
     private static final int HASH_BITS = 14;
     private static final int LITERAL_MAX = 32;
     private static final int DISTANCE_MAX = 1 << 13;
     private static final int MATCH_MAX = 264;
 
-    /** No input expands to more than this many times its length. */
+    /** The maximum ratio of decompressed to compressed length. */
     static final int EXPANSION_MAX = MATCH_MAX / 3;
 
     private final int[] lastSeen = new int[1 << HASH_BITS]; // position + 1 of three bytes with that hash
@@ -65,8 +65,8 @@ final class Lzf {
     }
 
     /**
-     * Expands {@code from[offset, offset + length)} to exactly {@code into[0, intoLength)}; false if the input is no
-     * LZF of that length.
+     * Decompresses {@code from[offset, offset + length)} to exactly {@code into[0, intoLength)}; false if the input is
+     * not valid LZF of that length.
      */
     static boolean expand(byte[] from, int offset, int length, byte[] into, int intoLength) {
         int at = offset;

@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /*
- *     module      nine letters of 6 bits, then 10 bits of a version of its own        a length
- *     kind value  kind value ...  0                                                each kind says how long its value is
+ *     module      nine letters of 6 bits, then the module's 10-bit version        encoded as a length
+ *     kind value  kind value ...  0                                               the kind determines the value's
+ *     length
  */
 
-/** What modules have written into a file: it can be passed over, and its keys be named. Owned by one thread. */
+/** Skips the module data in a file and records the names of module keys. Owned by one thread. */
 final class ModuleData {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     private static final int NAME_LETTERS = 9;
@@ -21,7 +22,7 @@ final class ModuleData {
     private long keys;
     private long keysWithMetadata;
 
-    /** Passes over a module's data; returns its name. */
+    /** Skips a module's data; returns the module's name. */
     static String skip(RdbInput in) throws IOException {
         String name = name(in.readLength());
         skipValues(in);
@@ -65,7 +66,7 @@ final class ModuleData {
         return name.toString();
     }
 
-    /** Passes over a key's value, and notes the key. */
+    /** Skips a key's value and records the key. */
     void skipKey(RdbInput in, String key) throws IOException {
         String module = skip(in);
         keys++;
@@ -74,7 +75,7 @@ final class ModuleData {
         }
     }
 
-    /** Ends the loading if keys were passed over: nobody may believe that they are here. */
+    /** Fails the load if keys were skipped, so that they are not lost silently. */
     void refuseKeys(RdbInput in) throws RdbException {
         if (keys > 0) {
             String more = keys > named.size() ? " and " + (keys - named.size()) + " more" : "";

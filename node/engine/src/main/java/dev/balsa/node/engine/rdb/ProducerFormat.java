@@ -44,7 +44,7 @@ final class ProducerFormat {
         long seconds = in.readLength();
         long idsMax = in.readLength();
         if (seconds < 1 || seconds > Integer.MAX_VALUE || idsMax < 1 || idsMax > Integer.MAX_VALUE) {
-            throw in.problem("a stream has impossible limits for idempotent producers");
+            throw in.problem("a stream has invalid limits for idempotent producers");
         }
         stream.configureProducers((int) seconds, (int) idsMax);
         for (long producers = in.readLength(); producers != 0; producers--) {

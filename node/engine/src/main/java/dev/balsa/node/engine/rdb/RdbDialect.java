@@ -2,7 +2,7 @@ package dev.balsa.node.engine.rdb;
 
 import java.util.Locale;
 
-/** What a reader of RDB files and DUMP payloads understands. A writer leaves out the rest. */
+/** The features that a reader of RDB files and DUMP payloads supports. The writer omits all others. */
 public enum RdbDialect {
     /** Also Redis 7.2, and Valkey 7.2 and 8. */
     REDIS_7_0,
@@ -12,7 +12,7 @@ public enum RdbDialect {
     REDIS_8_8,
     VALKEY_9;
 
-    /** What a dialect may lack, as log lines and INFO name it. */
+    /** The features that a dialect may lack, as named in log lines and INFO. */
     public static final String FIELD_TTLS = "field-ttls";
     public static final String STREAM_EXTENSIONS = "xnack-and-idmp";
 
@@ -20,7 +20,7 @@ public enum RdbDialect {
         return this != REDIS_7_0;
     }
 
-    /** Whether streams can have released entries and idempotent producers. */
+    /** True if streams can have released entries and idempotent producers. */
     public boolean hasStreamExtensions() {
         return this == REDIS_8_8;
     }

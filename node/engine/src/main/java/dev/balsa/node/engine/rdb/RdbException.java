@@ -3,8 +3,8 @@ package dev.balsa.node.engine.rdb;
 import java.io.IOException;
 
 /**
- * A file that is no RDB file, or is damaged, or holds what this version does not know. The message names the byte
- * offset.
+ * Thrown for a file that is not an RDB file, is damaged, or uses a feature that this release does not support. The
+ * message includes the byte offset.
  */
 public final class RdbException extends IOException {
     private static final long serialVersionUID = 1;
@@ -20,7 +20,7 @@ public final class RdbException extends IOException {
         this.emptyValue = emptyValue;
     }
 
-    /** Whether nothing is wrong but that a key holds a collection without elements; the file goes on behind it. */
+    /** True if the only problem is a key with an empty collection; reading can continue after it. */
     boolean isEmptyValue() {
         return emptyValue;
     }

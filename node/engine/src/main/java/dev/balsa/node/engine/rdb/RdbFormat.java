@@ -3,31 +3,31 @@ package dev.balsa.node.engine.rdb;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Numbers of the RDB format, as Redis documents them in its rdb.h. */
+/** Constants of the RDB format, as documented in Redis' rdb.h. */
 final class RdbFormat {
     /**
-     * The version that is written: the lowest that knows all we write, so that redis-server 7.0 (which refuses 11)
-     * loads it, and all later ones.
+     * The default version to write: the lowest that has all the basic types, so that redis-server 7.0 (which rejects
+     * 11) and all later releases can load the file.
      */
     static final int VERSION = 10;
 
-    /** The version that is written where fields of hashes have deadlines: Redis 7.4 and later read it. */
+    /** The version that is written if hash fields have TTLs; Redis 7.4 and later read it. */
     static final int VERSION_FIELD_EXPIRY = 12;
 
-    /** The version that is written where streams have released entries or idempotent producers: that of Redis 8.8. */
+    /** The version that is written if streams have released entries or idempotent producers; that of Redis 8.8. */
     static final int VERSION_STREAM_EXTENSIONS = 14;
 
     /** From this version on, Redis replicates payloads whose checksum is 0. */
     static final int VERSION_HASH_TEMPLATES = 15;
-    /** Valkey counts its versions from here on, and has types of its own from 22 on. */
+    /** Valkey's version numbers start here. Its type numbers differ from Redis' from 22 on. */
     static final int VERSION_VALKEY = 80;
 
     static final int MAGIC_BYTES = 9;
 
-    /** How snapshots of Balsa 0.1 begin where the machine's language has digits of its own; the rest is whole. */
+    /** The header that Balsa 0.1 wrote under a locale with non-ASCII digits. The rest of such a snapshot is intact. */
     static final String MAGIC_LOST = "REDIS????";
 
-    /** The version of such a file: newer than any, so that it must have a checksum. */
+    /** The version assumed for such a file: newer than any other, so that a checksum is required. */
     static final int VERSION_LOST = Integer.MAX_VALUE;
 
     static final int CHECKSUM_BYTES = 8;
@@ -35,10 +35,12 @@ final class RdbFormat {
     /** From this version on a file ends with a checksum. */
     static final int CHECKSUM_SINCE_VERSION = 5;
 
-    /** The AUX field that says something of the key that follows ({@link ValueFormat#form}). */
+    /** The AUX field that holds the form hint for the next key ({@link ValueFormat#form}). */
     static final String NEXT_FIELD = "balsa-next";
 
-    /** A field in the head of our own files: values have the forms in which they are written, whatever the limits. */
+    /**
+     * A header field of Balsa's files: values keep the encoding in which they were written, regardless of the limits.
+     */
     static final String FORMS_FIELD = "balsa-forms";
 
     static final int TYPE_STRING = 0;
@@ -49,10 +51,10 @@ final class RdbFormat {
     static final int TYPE_STREAM_4 = 26;
     static final int TYPE_STREAM_5 = 27;
 
-    /** A hash whose fields have deadlines, in files of Valkey. */
+    /** Valkey's type for a hash with field TTLs. */
     static final int TYPE_VALKEY_HASH = 22;
 
-    /** No type has so high a number. */
+    /** All value types are below this number. */
     static final int OPCODE_MIN = 200;
     static final int OPCODE_HASH_TEMPLATE = 242;
     static final int OPCODE_KEY_METADATA = 243;
@@ -81,7 +83,7 @@ final class RdbFormat {
     static final int LENGTH_64_BITS = 0x81;
     static final int ENCODED = 0xc0;
 
-    // What follows a string's "length" that is no length.
+    // The special string encodings, selected by the first byte of the length.
     static final int ENCODED_INT8 = 0;
     static final int ENCODED_INT16 = 1;
     static final int ENCODED_INT32 = 2;
@@ -106,7 +108,7 @@ final class RdbFormat {
 
     private RdbFormat() {}
 
-    /** A value type's name for people. */
+    /** The human-readable name of a value type. */
     static String typeName(int type) {
         return type >= 0 && type < TYPES.length ? TYPES[type] : "unknown";
     }
@@ -122,7 +124,7 @@ final class RdbFormat {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns the code by which a type of Valkey is known here; -1 for one that is not known. */
+    /** Returns the internal code for a Valkey type, or -1 if it is unknown. */
     static int ofValkey(int type) {
         return type < TYPE_VALKEY_HASH ? type : type == TYPE_VALKEY_HASH ? HashFormat.TYPE_VALKEY_TIMED : -1;
     }

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the format's numbers and strings from a file or an array, and keeps the checksum of what was read. Every read
- * beyond the end and every impossible number is an {@link RdbException}; lengths are compared with what is left before
- * anything is allocated. Owned by one thread.
+ * Reads RDB numbers and strings from a file or an array, and maintains the checksum of the bytes read. A read past the
+ * end or an invalid number throws {@link RdbException}; lengths are checked against the remaining bytes before anything
+ * is allocated. Owned by one thread.
  */
 final class RdbInput {
     private static final int BUFFER_BYTES = 1 << 20;
@@ -29,7 +29,7 @@ final class RdbInput {
     private final @Nullable FileChannel channel;
     private final long totalBytes;
     private final byte[] buffer;
-    private int start; // of the array's part that counts, so offsets begin at 0
+    private int start; // of the input within the array, so that offsets begin at 0
     private int at;
     private int end;
     private int summed; // the checksum covers the buffer up to here
@@ -45,7 +45,7 @@ final class RdbInput {
     private @Nullable Consumer<String> repaired;
     private @Nullable HashTemplates hashTemplates;
 
-    /** From a file, from its beginning. */
+    /** Reads a file from its beginning. */
     RdbInput(FileChannel channel) throws IOException {
         this.channel = channel;
         totalBytes = channel.size();
@@ -54,7 +54,7 @@ final class RdbInput {
         string = digits;
     }
 
-    /** From an array. */
+    /** Reads from an array. */
     RdbInput(byte[] bytes, int offset, int length) {
         channel = null;
         totalBytes = length;
@@ -102,17 +102,17 @@ final class RdbInput {
         return new RdbException(offset(), text);
     }
 
-    /** A collection without elements, of which everything has been read. */
+    /** Returns the exception for an empty collection that has been read completely. */
     RdbException empty(String text) {
         return new RdbException(offset(), text, true);
     }
 
-    /** From now on what can be mended is, and told. */
+    /** Enables the repair of tolerable defects, which are reported to {@code listener}. */
     void enableRepair(Consumer<String> listener) {
         repaired = listener;
     }
 
-    /** Something is wrong that redis-server puts up with. Throws, unless the file is one to be mended. */
+    /** Reports a defect that redis-server tolerates. Throws unless repair is enabled. */
     void repair(String problem) throws RdbException {
         if (repaired == null) {
             throw problem(problem);
@@ -143,7 +143,7 @@ final class RdbInput {
         return (long) LONG.get(buffer, at - 8);
     }
 
-    /** A length or a number written like one. */
+    /** Reads a length, or a number in length encoding. */
     long readLength() throws IOException {
         int first = readByte();
         if (first >= RdbFormat.ENCODED) {
@@ -152,7 +152,7 @@ final class RdbInput {
         return readLength(first);
     }
 
-    /** A number of elements, at least one, of at least {@code elementBytes} each. */
+    /** Reads a count of at least one element; each element takes at least {@code elementBytes}. */
     int readCount(int elementBytes) throws IOException {
         long count = readLength();
         if (count == 0) {
@@ -184,7 +184,7 @@ final class RdbInput {
         throw problem("unknown form of a length: 0x" + Integer.toHexString(first));
     }
 
-    /** Reads a string in any of its encodings; it lies in {@link #string} then. */
+    /** Reads a string in any encoding into {@link #string}. */
     void readString() throws IOException {
         int first = readByte();
         switch (first) {
@@ -201,7 +201,7 @@ final class RdbInput {
         }
     }
 
-    /** Passes over bytes. */
+    /** Skips bytes. */
     void skip(int bytes) throws IOException {
         need(bytes);
         at += bytes;
@@ -279,7 +279,7 @@ final class RdbInput {
         return large;
     }
 
-    /** Has {@code bytes} (at most the buffer's length) in the buffer. */
+    /** Ensures that {@code bytes} bytes (at most the buffer's length) are buffered. */
     private void need(int bytes) throws IOException {
         if (end - at < bytes) {
             fill(bytes);

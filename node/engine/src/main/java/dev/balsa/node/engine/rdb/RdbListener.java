@@ -1,10 +1,10 @@
 package dev.balsa.node.engine.rdb;
 
-/** Hears what a file says beside its keys. It may throw to end the loading. */
+/** Listener for the contents of a file other than its keys. It may throw to abort the load. */
 public interface RdbListener extends RdbProgress {
-    /** An AUX field; its names are Redis' or, beginning with {@code balsa-}, ours. */
+    /** Called for each AUX field. The names are Redis', or Balsa's if they begin with {@code balsa-}. */
     void field(String name, byte[] value);
 
-    /** Something in a foreign file was not as it should be, and was mended or left out. */
+    /** Called when a defect in a file from another server was repaired or skipped. */
     default void repaired(String what) {}
 }

@@ -10,9 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Joins files that {@link RdbWriter} has written for keyspaces without common keys to one that Redis loads. Their keys
- * are copied as they stand; of their heads only the first counts, because all that serve have the same functions.
- * Single use.
+ * Merges files that {@link RdbWriter} wrote for disjoint keyspaces into one file that Redis can load. Keys are copied
+ * verbatim. Only one header is used, because all groups that serve slots have the same functions. Single use.
  */
 public final class RdbMerge {
     /** Interprets the AUX field that records which slots the group of a file had. An absent field is empty. */
@@ -21,7 +20,7 @@ public final class RdbMerge {
 
         boolean hasSlots(byte[] field);
 
-        /** Whether each key is in exactly one of the files, given the field of each group. */
+        /** True if each key is in exactly one of the files, given the field of each group. */
         boolean isConsistent(SortedMap<Integer, byte[]> fields);
     }
 
@@ -43,8 +42,8 @@ public final class RdbMerge {
     /**
      * Writes to a channel, without forcing it.
      *
-     * @param files by their groups
-     * @param fields further ones for its head
+     * @param files the files by group
+     * @param fields additional header fields
      */
     public static void write(SortedMap<Integer, FileChannel> files, Ownership ownership, Map<String, byte[]> fields,
             FileChannel into, RdbProgress progress) throws IOException {
@@ -67,7 +66,7 @@ public final class RdbMerge {
         out.flush();
     }
 
-    /** Reads up to the first database; returns where it begins. */
+    /** Reads up to the first database; returns its offset. */
     private long readHead(FileChannel file, int group, boolean first) throws IOException {
         slots.put(group, new byte[0]);
         RdbInput in = new RdbInput(file);
@@ -109,7 +108,7 @@ public final class RdbMerge {
         if (name.equals("used-mem")) {
             usedBytes += Long.parseLong(new String(value, StandardCharsets.US_ASCII));
         }
-        // The others of ours are one group's state, and nobody reads them but that group.
+        // Balsa's other fields hold the state of one group, and only that group reads them.
         if (first && (!name.startsWith("balsa-") || name.equals(RdbFormat.FORMS_FIELD))) {
             fields.put(name, value);
         }

@@ -17,14 +17,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the format's numbers and strings into a buffer that flows into a channel, or grows when there is none.
- * Keeps the checksum. Owned by one thread.
+ * Writes RDB numbers and strings into a buffer that is flushed to a channel, or grows if there is none. Maintains the
+ * checksum. Owned by one thread.
  */
 final class RdbOutput {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int SCRATCH_BYTES = 64;
 
-    /** Larger values are left uncompressed: compressing needs them twice in the heap. */
+    /** Larger values are not compressed, because compression needs two copies on the heap. */
     private static final int COMPRESS_MAX_BYTES = 16 << 20;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -47,17 +47,17 @@ final class RdbOutput {
     private long crc;
     private long keys;
 
-    /** What is written is longer than it may be. */
+    /** Thrown when the output exceeds its limit. */
     static final class TooLongException extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Into memory. */
+    /** Writes into memory. */
     RdbOutput(int bytes) {
         this(bytes, Integer.MAX_VALUE);
     }
 
-    /** Into memory, but no more than {@code most} bytes: beyond them it throws a {@link TooLongException}. */
+    /** Writes into memory, and throws a {@link TooLongException} beyond {@code most} bytes. */
     RdbOutput(int bytes, int most) {
         this.most = most;
         channel = null;
@@ -66,7 +66,7 @@ final class RdbOutput {
         buffer = new byte[bytes + SCRATCH_BYTES];
     }
 
-    /** Into a channel. */
+    /** Writes into a channel. */
     RdbOutput(WritableByteChannel channel, RdbProgress progress, boolean compress) {
         lzf = compress ? new Lzf() : null;
         this.channel = channel;
@@ -92,7 +92,7 @@ final class RdbOutput {
         used += 8;
     }
 
-    /** A length or another number, unsigned. */
+    /** Writes a length or another unsigned number. */
     void writeLength(long length) throws IOException {
         ensure(9);
         if (length >>> 6 == 0) {
@@ -112,7 +112,7 @@ final class RdbOutput {
         }
     }
 
-    /** A number as a string: encoded in up to 32 bits, else as text. */
+    /** Writes a number as a string: integer-encoded if it fits in 32 bits, otherwise as text. */
     void writeInteger(long value) throws IOException {
         ensure(5);
         if (value == (byte) value) {
@@ -137,7 +137,7 @@ final class RdbOutput {
         writeString(bytes, bytes.length);
     }
 
-    /** A string of a collection. */
+    /** Writes a string of a collection. */
     void writeString(StringView string) throws IOException {
         if (string.isNumber()) {
             writeInteger(string.number());
@@ -182,7 +182,7 @@ final class RdbOutput {
         }
     }
 
-    /** Room for a value in another form; valid until the next call. */
+    /** Returns a buffer for converting a value; valid until the next call. */
     MemorySegment scratch(int bytes) {
         if (scratch.byteSize() < bytes) {
             scratch = MemorySegment.ofArray(new byte[Math.max(bytes, (int) Math.min(4096, 2 * scratch.byteSize()))]);
@@ -190,7 +190,7 @@ final class RdbOutput {
         return scratch;
     }
 
-    /** A string that is compressed if that is on and pays. */
+    /** Writes a string, compressed if compression is enabled and makes it smaller. */
     void writeValue(MemorySegment memory, long offset, int length) throws IOException {
         if (lzf != null && length >= RdbFormat.COMPRESS_MIN_BYTES && length <= COMPRESS_MAX_BYTES) {
             if (plain.length < length) {
@@ -221,7 +221,7 @@ final class RdbOutput {
         }
     }
 
-    /** Notes that a key is complete. */
+    /** Counts a completed key. */
     void keyDone() {
         keys++;
     }
@@ -240,7 +240,7 @@ final class RdbOutput {
         return Arrays.copyOf(buffer, used);
     }
 
-    /** Hands what is buffered to the channel; returns the bytes written so far. */
+    /** Writes the buffer to the channel; returns the bytes written so far. */
     long flush() throws IOException {
         if (channel != null && used > 0) {
             crc = Crc64.update(crc, buffer, 0, used);

@@ -1,17 +1,17 @@
 package dev.balsa.node.engine.rdb;
 
 /**
- * Hears how far writing or reading has come, about once per MiB. It may block, to slow the work down, and may throw,
- * to end it.
+ * Progress listener for writing or reading, called about once per MiB. It may block to throttle the operation, or throw
+ * to abort it.
  */
 @FunctionalInterface
 public interface RdbProgress {
-    /** Hears nothing. */
+    /** A listener that ignores all progress. */
     RdbProgress NONE = (_, _) -> {};
 
     /**
-     * @param bytes moved so far
-     * @param keys moved so far
+     * @param bytes the bytes transferred so far
+     * @param keys the keys transferred so far
      */
     void moved(long bytes, long keys);
 }

@@ -13,11 +13,11 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads RDB files of any version into a keyspace: values, deadlines, access statistics, libraries of
- * functions; data of modules are passed over. A value of an unknown type ends the loading. Whatever is wrong with a
- * file becomes an {@link RdbException} that names the byte; the keyspace then holds a part and is to be thrown away. Of
- * a foreign file only that is wrong which redis-server refuses, too: what it puts up with is mended, and told. Files of
- * Valkey are such. Used by the thread that owns the keyspace.
+ * Loads RDB files of any version into a keyspace: values, expiry times, access statistics and function libraries.
+ * Module data is skipped, and a value of an unknown type aborts the load. Any defect causes an {@link RdbException}
+ * with the byte offset; the keyspace is then incomplete and must be discarded. A foreign file (from Redis or Valkey) is
+ * rejected only for defects that redis-server also rejects; the others are repaired and reported. Used by the thread
+ * that owns the keyspace.
  */
 public final class RdbReader {
     private static final long PROGRESS_BYTES = 1 << 20;
@@ -34,7 +34,7 @@ public final class RdbReader {
     private long cutAt;
     private long keysCut;
 
-    // What applies to the next key only.
+    // Attributes that apply only to the next key.
     private long deadlineMillis;
     private long idleSeconds = -1;
     private int frequency = -1;
@@ -42,7 +42,7 @@ public final class RdbReader {
     private final boolean foreign;
     private final ModuleData modules = new ModuleData();
     private boolean valkey;
-    private @Nullable String unmarked; // the form of a key of which nothing is said: empty in our own files
+    private @Nullable String unmarked; // the form of a key without a hint: empty in Balsa's files
 
     private RdbReader(RdbInput in, Keyspace keyspace, RdbListener listener, boolean foreign) {
         this.foreign = foreign;
@@ -52,7 +52,7 @@ public final class RdbReader {
         database = keyspace.database(0);
     }
 
-    /** False for a file that loads here and not in Redis, because it begins with {@link RdbFormat#MAGIC_LOST}. */
+    /** False for a file that Balsa can load but Redis cannot, because it begins with {@link RdbFormat#MAGIC_LOST}. */
     public static boolean namesItsVersion(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             String magic = new String(in.readNBytes(RdbFormat.MAGIC_BYTES), StandardCharsets.ISO_8859_1);
@@ -75,9 +75,9 @@ public final class RdbReader {
     }
 
     /**
-     * Loads a file that another server wrote, from its beginning; more may follow behind its end.
+     * Loads a file that another server wrote, from its beginning. Other data may follow the RDB content.
      *
-     * @return where it ends
+     * @return the offset at which the RDB content ends
      */
     public static long loadForeign(FileChannel channel, Keyspace keyspace, RdbListener listener) throws IOException {
         RdbInput in = new RdbInput(channel);
@@ -86,8 +86,8 @@ public final class RdbReader {
     }
 
     /**
-     * As {@link #loadForeign} for a file of any size: whenever some of it is there, {@code slice} takes the keys, which
-     * then go.
+     * As {@link #loadForeign}, for a file of any size: after each part is loaded, {@code slice} consumes its keys,
+     * which are then removed.
      */
     public static void loadSlices(FileChannel channel, Keyspace keyspace, RdbListener listener, Runnable slice)
             throws IOException {
@@ -102,7 +102,7 @@ public final class RdbReader {
         taker.run();
         keyspace.clear();
         while (keyspace.reclaim(RECLAIMED)) {
-            // Gives the memory back.
+            // Free the memory.
         }
         cutAt = in.offset();
         keysCut = keys;
@@ -131,13 +131,13 @@ public final class RdbReader {
             long written = in.readLong();
             // Redis writes 0 when rdbchecksum is off; Balsa never does.
             if ((written != 0 || version == RdbFormat.VERSION_LOST) && written != expected) {
-                throw in.problem("wrong checksum: the file says " + Long.toHexString(written) + ", its bytes give "
+                throw in.problem("wrong checksum: stored " + Long.toHexString(written) + ", computed "
                         + Long.toHexString(expected));
             }
         }
         modules.refuseKeys(in);
         if (in.left() != 0 && !foreign) {
-            throw in.problem(in.left() + " bytes follow the end");
+            throw in.problem(in.left() + " bytes follow the end of the RDB data");
         }
         checkKeys();
         listener.moved(in.offset(), keys);
@@ -158,7 +158,7 @@ public final class RdbReader {
         }
         int version = Integer.parseInt(header.substring(valkey ? 6 : 5));
         if (version < 1) {
-            throw in.problem("version " + version + " is not known");
+            throw in.problem("unsupported RDB version " + version);
         }
         return version;
     }
@@ -192,7 +192,7 @@ public final class RdbReader {
             case RdbFormat.OPCODE_MODULE_AUX -> {
                 String module = ModuleData.skip(in);
                 if (foreign) {
-                    listener.repaired("what the module " + module + " has written beside the keys is left out");
+                    listener.repaired("skipped the auxiliary data of module " + module);
                 }
             }
             case RdbFormat.OPCODE_HASH_TEMPLATE, RdbFormat.OPCODE_KEY_METADATA -> readRedisSection(opcode);
@@ -201,14 +201,14 @@ public final class RdbReader {
         return true;
     }
 
-    /** Valkey gives other meanings to these opcodes. */
+    /** These opcodes have other meanings in Valkey. */
     private void readRedisSection(int opcode) throws IOException {
         if (valkey || !foreign) {
             throw unknownOpcode(opcode);
         } else if (opcode == RdbFormat.OPCODE_HASH_TEMPLATE) {
             in.hashTemplates().readTemplate();
         } else if (modules.skipKeyMetadata(in)) {
-            listener.repaired("the metadata that modules have attached to keys is left out");
+            listener.repaired("skipped the metadata that modules have attached to keys");
         }
     }
 
@@ -219,12 +219,12 @@ public final class RdbReader {
     private void select(long index) throws IOException {
         if (index < 0 || index >= keyspace.databases()) {
             throw in.problem("database " + Long.toUnsignedString(index)
-                    + " is beyond the " + keyspace.databases() + " there are");
+                    + " is out of range: there are " + keyspace.databases() + " databases");
         }
         database = keyspace.database((int) index);
     }
 
-    /** A key that died before 1970 is as dead as one that died at its first millisecond; 0 means "no deadline" here. */
+    /** Clamps an expiry time before 1970 to 1, which has equally expired, because 0 means "no TTL" here. */
     private static long positive(long millis) {
         return Math.max(1, millis);
     }
@@ -264,7 +264,7 @@ public final class RdbReader {
         form = unmarked;
     }
 
-    /** False if the key is left out, because it holds nothing. */
+    /** Returns false if the key is skipped because its collection is empty. */
     private boolean readValue(int written, byte[] key) throws IOException {
         int type = valkey ? RdbFormat.ofValkey(written) : written;
         if (!ValueFormat.isKnown(type)) {
@@ -284,7 +284,7 @@ public final class RdbReader {
             if (!foreign || !e.isEmptyValue()) {
                 throw e;
             }
-            listener.repaired("key '" + shown(key) + "' holds nothing and is left out");
+            listener.repaired("key '" + shown(key) + "' is empty and was skipped");
             return false;
         }
     }

@@ -3,15 +3,15 @@ package dev.balsa.node.engine.rdb;
 import java.util.function.Consumer;
 
 /**
- * What a file is written with. Immutable.
+ * The options for writing a file. Immutable.
  *
- * @param createdSeconds time of creation since 1970, for the field {@code ctime}: the engine has no clock
- * @param usedBytes for the field {@code used-mem}
- * @param fields further AUX fields
- * @param compress whether strings of more than 20 bytes are compressed by LZF where that makes them smaller. Off: it
- *     multiplies the CPU time of a save
- * @param progress told about once per MiB; a {@link Throttle} slows the writer down
- * @param lost receives, for each value, the name of what the dialect cannot represent
+ * @param createdSeconds the creation time in Unix seconds, for the field {@code ctime} (the engine has no clock)
+ * @param usedBytes the value of the field {@code used-mem}
+ * @param fields additional AUX fields
+ * @param compress whether strings of more than 20 bytes are LZF-compressed if that makes them smaller. Off by default,
+ *     because it multiplies the CPU time of a save
+ * @param progress called about once per MiB; a {@link Throttle} slows the writer down
+ * @param lost receives, for each value, the name of the feature that the dialect cannot represent
  */
 public record RdbSaveOptions(
         long createdSeconds,
@@ -21,13 +21,13 @@ public record RdbSaveOptions(
         RdbProgress progress,
         RdbDialect dialect,
         Consumer<String> lost) {
-    /** A file that holds everything. */
+    /** Options for a file that omits nothing. */
     public RdbSaveOptions(long createdSeconds, long usedBytes, AuxFields fields, boolean compress,
             RdbProgress progress) {
         this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.REDIS_8_8, _ -> {});
     }
 
-    /** No fields of our own, no compression, full speed. */
+    /** No additional fields, no compression, no throttling. */
     public static RdbSaveOptions plain(long createdSeconds, long usedBytes) {
         return new RdbSaveOptions(createdSeconds, usedBytes, AuxFields.NONE, false, RdbProgress.NONE);
     }

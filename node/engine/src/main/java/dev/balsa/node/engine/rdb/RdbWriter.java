@@ -12,15 +12,16 @@ import java.nio.file.StandardOpenOption;
 
 /*
  *     "REDIS0010"
- *     AUX   redis-ver, redis-bits, ctime, used-mem, aof-base, balsa-forms, then our own
+ *     AUX   redis-ver, redis-bits, ctime, used-mem, aof-base, balsa-forms, then the caller's fields
  *     FUNCTION2  code                                             for each library
- *     SELECTDB n   RESIZEDB keys deadlines                        for each database with keys
+ *     SELECTDB n   RESIZEDB keys expires                          for each database with keys
  *         [AUX balsa-next form]  [EXPIRETIME_MS millis]  type  key  value
  *                                                     for each key, in the snapshot's order
  *     EOF   CRC64 of everything before it, little-endian
  *
- * Replicas write their keys in the same order, because a snapshot's order depends on the keys only. Their files may
- * still differ: one keeps as text what another, restored from a file, keeps as a number. StateDigest compares states.
+ * Replicas write their keys in the same order, because a snapshot's order depends only on the keys. Their files may
+ * still differ: one replica may store a value as text that another, restored from a file, stores as a number.
+ * DataDigest compares states.
  */
 
 /**
@@ -28,7 +29,7 @@ import java.nio.file.StandardOpenOption;
  * unless a value needs more. Used by one thread: the snapshot's reader.
  */
 public final class RdbWriter {
-    /** The Redis version whose formats and replies we follow; tools show it. */
+    /** The Redis version whose formats and replies Balsa follows; tools display it. */
     private static final String REDIS_VERSION = "7.2.0";
 
     private final RdbOutput out;
@@ -44,8 +45,8 @@ public final class RdbWriter {
     }
 
     /**
-     * Writes a new file and has it on disk when it returns (the directory is the caller's to fsync, after renaming).
-     * Returns its length. The snapshot is read but not closed.
+     * Writes a new file, syncs it and returns its length. The caller must fsync the directory after renaming the file.
+     * The snapshot is read but not closed.
      */
     public static long save(Snapshot snapshot, Path file, RdbSaveOptions options) throws IOException {
         try (FileChannel channel = FileChannel.open(

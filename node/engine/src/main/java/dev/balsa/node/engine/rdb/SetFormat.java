@@ -13,15 +13,15 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     2    count, member ...     read and written: Redis 7.0 knows no other form for strings
+ *     2    count, member ...     read and written: the only format for strings in Redis 7.0
  *     11   an intset             read and written
  *     20   a listpack            read (7.2)
  *
- * A reader gives a set of type 2 the form that its members call for, unless the file says something before the key:
- * "hashtable" of a large set (it may have few members by now), "listpack" of one whose strings are gone.
+ * A reader chooses the encoding of a type 2 set from its members, unless a form hint precedes the key: "hashtable" for
+ * a large set (which may have shrunk), or "listpack" for a listpack that holds only integers.
  */
 
-/** Sets in files and payloads. Stateless. */
+/** The RDB encoding of sets. Stateless. */
 final class SetFormat {
     private static final int TYPE_SET = 2;
     private static final int TYPE_INTSET = 11;
@@ -39,7 +39,7 @@ final class SetFormat {
         return entry.isIntset() ? TYPE_INTSET : TYPE_SET;
     }
 
-    /** What a reader has to be told to keep the set in the same form, or null. */
+    /** The form hint that makes a reader keep the set's encoding, or null. */
     static @Nullable String form(EntryView entry) {
         if (entry.isLarge()) {
             return Target.HASHTABLE;
@@ -92,7 +92,7 @@ final class SetFormat {
                 readListpack(in, set);
             }
             if (set.hasTwins()) {
-                throw in.problem("a set has a member twice");
+                throw in.problem("a set has a duplicate member");
             }
             read = true;
         } finally {
@@ -118,7 +118,7 @@ final class SetFormat {
         }
     }
 
-    /** Byte for byte: the width of its numbers is part of the state. */
+    /** Copies the intset verbatim, because the width of its numbers is part of the state. */
     private static void readIntset(RdbInput in, Target target) throws IOException {
         in.readString();
         byte[] bytes = in.copyOfString();

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  *          254 = infinite, 255 = minus infinite                               Redis 1.0 to 2.8
  *     12   a string: a ziplist like the listpack of 17                        up to Redis 6.2
  *
- * Members of 5 are written from the greatest to the least, as Redis does: there each then goes to the head of its list.
+ * The members of type 5 are written in descending order, as in Redis, which then inserts each at the head of its skip
+ * list.
  */
 
-/** Sorted sets in files and dumps. Stateless. */
+/** The RDB encoding of sorted sets. Stateless. */
 final class SortedSetFormat {
     private static final int TYPE_TEXT_SCORES = 3;
     private static final int TYPE_BINARY_SCORES = 5;
@@ -34,7 +35,7 @@ final class SortedSetFormat {
     private static final int TEXT_INFINITE = 254;
     private static final int TEXT_MINUS_INFINITE = 255;
 
-    /** What is said of a large set: few members would otherwise make it a packed one. */
+    /** The form hint for a large set, which would otherwise be loaded as a listpack if it has few members. */
     private static final String LARGE = "skiplist";
 
     private SortedSetFormat() {}
@@ -43,7 +44,7 @@ final class SortedSetFormat {
         return entry.isLarge() ? TYPE_BINARY_SCORES : TYPE_LISTPACK;
     }
 
-    /** What a replica must know beside the file's type to have the same form, or null. */
+    /** The form hint that makes a replica keep the set's encoding, or null. */
     static @Nullable String form(EntryView entry) {
         return entry.isLarge() ? LARGE : null;
     }
@@ -90,7 +91,7 @@ final class SortedSetFormat {
                     in.readString();
                     byte[] listpack = Ziplist.toListpack(in.string(), in.stringOffset(), in.stringLength());
                     if (listpack == null) {
-                        throw in.problem("a sorted set is no valid ziplist");
+                        throw in.problem("a sorted set has a damaged ziplist");
                     }
                     addPacked(in, MemorySegment.ofArray(listpack), 0, listpack.length, builder);
                 }
@@ -110,7 +111,7 @@ final class SortedSetFormat {
             throw in.empty("a sorted set without members");
         }
         if (count < 0 || count > in.left()) {
-            throw in.problem("impossible number of members: " + Long.toUnsignedString(count));
+            throw in.problem("invalid number of members: " + Long.toUnsignedString(count));
         }
         for (long i = 0; i < count; i++) {
             in.readString();
@@ -142,19 +143,19 @@ final class SortedSetFormat {
         }
     }
 
-    /** Adds what a listpack holds, checking all of it: structure, scores, and that they rise. */
+    /** Adds the members of a listpack, validating its structure, the scores and their ascending order. */
     private static void addPacked(
             RdbInput in, MemorySegment memory, long at, int length, SortedSetBuilder builder) throws IOException {
         Listpack listpack = new Listpack(memory);
         if (!listpack.isValid(at, length)) {
-            throw in.problem("a sorted set is no valid listpack");
+            throw in.problem("a sorted set has a damaged listpack");
         }
         int count = listpack.count(at);
         if (count == 0) {
             throw in.empty("a sorted set without members");
         }
         if (count % 2 != 0) {
-            throw in.problem("a sorted set has " + count + " members and scores");
+            throw in.problem("a sorted set has an odd number of listpack entries: " + count);
         }
         byte[] name = new byte[length + 20];
         byte[] text = new byte[length + 20];
@@ -165,7 +166,7 @@ final class SortedSetFormat {
                     ? listpack.integer(scoreAt)
                     : Score.parse(text, 0, listpack.text(scoreAt, text));
             if (score < before) {
-                in.repair("the scores of a sorted set fall");
+                in.repair("the scores of a sorted set are not in ascending order");
             }
             add(in, builder, name, listpack.text(p, name), score);
             before = score;

@@ -17,21 +17,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     nodes, of each:   id of its first entry (string of 16 bytes, big-endian), listpack (string)
- *     entries now, last id                                           an id: two lengths
- *     first id, highest deleted id, entries ever                     from type 19 on
- *     groups, of each:  name, last id, [entries read: from 19 on]
- *         pending, of each:   id (16 bytes), delivered at (8 bytes), deliveries
- *         consumers, of each: name, seen at (8 bytes), [active at (8 bytes): from 21 on], pending ids (16 bytes each)
- *         released ids (16 bytes each), in the order of their release          type 27
- *     seconds, ids per producer, producers, of each: name, { idempotent id, entry's id } ...     from type 26 on
- *     ids added, duplicates                                                                      from type 26 on
+ *     for each node:      ID of its first entry (string of 16 bytes, big-endian), listpack (string)
+ *     entry count, last ID                                                       an ID is two lengths
+ *     first ID, highest deleted ID, entries added                                from type 19 on
+ *     for each group:     name, last ID, [entries read: from 19 on]
+ *         for each pending entry: ID (16 bytes), delivered at (8 bytes), deliveries
+ *         for each consumer: name, seen at (8 bytes), [active at (8 bytes): from 21 on], pending IDs (16 bytes each)
+ *         released IDs (16 bytes each), in the order of their release            type 27
+ *     seconds, IDs per producer, for each producer: name, { idempotent ID, entry ID } ...    from type 26 on
+ *     IDs added, duplicates                                                                  from type 26 on
  *
- * Type 27 is written only for a stream that needs it. Otherwise it is type 19, which redis-server 7.0 loads; when
- * consumers were active stands in the form (ValueFormat): "active" and a number for each consumer, in file order.
+ * Type 27 is written only for a stream that needs it. Otherwise type 19 is written, which redis-server 7.0 loads, and
+ * the consumers' active times are stored in the form hint (ValueFormat): "active" and a number for each consumer, in
+ * file order.
  */
 
-/** How a stream stands in a file. Stateless. */
+/** The RDB encoding of streams. Stateless. */
 final class StreamFormat {
     static final int CODE = RdbFormat.TYPE_STREAM_2;
     private static final String ACTIVE = "active";
@@ -45,7 +46,7 @@ final class StreamFormat {
 
     // -- writing ------------------------------------------------------------------------------------------------
 
-    /** The first type that has all there is to the stream. */
+    /** The lowest type that represents the stream completely. */
     static int wholeCode(Stream stream) {
         return hasExtensions(stream) ? RdbFormat.TYPE_STREAM_5 : form(stream) == null ? CODE : RdbFormat.TYPE_STREAM_3;
     }
@@ -79,7 +80,7 @@ final class StreamFormat {
         writeGroups(stream, code, out);
     }
 
-    /** Writes a stream without entries that has the groups of this one. */
+    /** Writes an empty stream with the groups of the given one. */
     static void writeWithoutEntries(Stream stream, int code, RdbOutput out) throws IOException {
         out.writeLength(0);
         out.writeLength(0);
@@ -128,7 +129,7 @@ final class StreamFormat {
             }
         }
         if (substitutes) {
-            // An older type has no released entries: they belong to a consumer with the shortest unused name.
+            // Older types have no released entries, so assign them to a consumer with the shortest unused name.
             byte[] name = {};
             while (group.findConsumer(name, 0, name.length) >= 0) {
                 name = new byte[name.length + 1];
@@ -155,7 +156,7 @@ final class StreamFormat {
         out.writeLong(Long.reverseBytes(ids.seq(place)));
     }
 
-    /** When consumers were active, if that is not when they were seen. */
+    /** The form hint with the consumers' active times, or null if they all equal the seen times. */
     static @Nullable String form(Stream stream) {
         StringBuilder text = new StringBuilder(ACTIVE);
         boolean differs = false;
@@ -179,7 +180,7 @@ final class StreamFormat {
         database.putLarge(key, 0, key.length, ValueType.STREAM, stream, deadlineMillis);
     }
 
-    /** Reads a stream that belongs to no key yet; what it took is given back if this throws. */
+    /** Reads a stream that belongs to no key yet. Its memory is freed if this throws. */
     private static Stream read(int code, RdbInput in, @Nullable String form, ValueSpace space) throws IOException {
         Stream stream = new Stream(space);
         boolean done = false;
@@ -227,16 +228,16 @@ final class StreamFormat {
         long length = in.readLength();
         StreamId last = readId(in);
         if (length != stream.size()) {
-            in.repair("a stream that says it has " + length + " entries has " + stream.size());
+            in.repair("a stream declares " + length + " entries but contains " + stream.size());
         }
         if (stream.last().compareTo(last) > 0) {
-            in.repair("a stream has entries behind its last id");
+            in.repair("a stream has entries after its last ID");
             last = stream.last();
         }
         StreamId maxDeleted = StreamId.ZERO;
         long added = stream.size();
         if (code != RdbFormat.TYPE_STREAM) {
-            readId(in); // the first id, which the entries tell
+            readId(in); // the first ID, which follows from the entries
             maxDeleted = readId(in);
             added = in.readLength();
         }
@@ -268,7 +269,7 @@ final class StreamFormat {
             StreamId id = readRaw(in);
             long deliveredAt = in.readLong();
             if (!group.restore(id, deliveredAt, in.readLength())) {
-                throw in.problem("a stream's group has an id pending twice");
+                throw in.problem("a stream's group has a duplicate pending ID");
             }
         }
         long consumers = in.readLength();
@@ -284,7 +285,7 @@ final class StreamFormat {
             owned++;
         }
         if (owned != pending) {
-            in.repair("a stream's group has " + (pending - owned) + " ids pending that no consumer has");
+            in.repair("a stream's group has " + (pending - owned) + " pending IDs without a consumer");
             group.removeUnowned();
         }
     }
@@ -305,7 +306,7 @@ final class StreamFormat {
             if (group.restoreOwner(readRaw(in), consumer)) {
                 owned++;
             } else {
-                in.repair("a stream's consumer has an id pending that its group has not, or another has");
+                in.repair("a consumer's pending ID is not pending in its group, or belongs to another consumer");
             }
         }
         return owned;
@@ -322,10 +323,10 @@ final class StreamFormat {
                 }
             }
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-            throw in.problem("what is said of the next key is not understood: " + form);
+            throw in.problem("invalid balsa-next field before a stream: " + form);
         }
         if (at != words.length || !words[0].equals(ACTIVE)) {
-            throw in.problem("what is said of the next key is not understood: " + form);
+            throw in.problem("invalid balsa-next field before a stream: " + form);
         }
     }
 }

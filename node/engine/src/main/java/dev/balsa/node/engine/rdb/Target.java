@@ -4,25 +4,25 @@ import dev.balsa.node.engine.Database;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a value that is read is to be put. Immutable.
+ * The destination of a value that is being read. Immutable.
  *
- * @param key all of it; what it holds is replaced
- * @param deadlineMillis 0 = none
- * @param form what the field {@link RdbFormat#NEXT_FIELD} before the key says of the value's form; empty: nothing, so a
- *     packed value stays packed; null: the file says nothing of any, so the form is that which Redis would give the
- *     value
+ * @param key the key (the whole array); its value is replaced
+ * @param deadlineMillis the expiry time; 0 = none
+ * @param form the form hint from the field {@link RdbFormat#NEXT_FIELD} before the key. If empty, the key has no hint,
+ *     and a packed value stays packed. If null, the file uses no hints, and the value gets the encoding that Redis
+ *     would choose
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+@SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
 record Target(Database database, byte[] key, long deadlineMillis, @Nullable String form) {
-    /** The form of a value that is large, whatever its elements are. */
+    /** The form hint for a value that is large regardless of its elements. */
     static final String HASHTABLE = "hashtable";
 
-    /** Whether the value is to have this form, whatever its elements are. */
+    /** True if the value must have this form regardless of its elements. */
     boolean isForm(String name) {
         return name.equals(form);
     }
 
-    /** Whether the value is to stay packed, whatever the limits are. */
+    /** True if the value must stay packed regardless of the limits. */
     boolean isPacked() {
         return form != null && !isForm(HASHTABLE);
     }

@@ -3,7 +3,10 @@ package dev.balsa.node.engine.rdb;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Slows a writer to a number of bytes per second. Clock and pause come from outside. Owned by the writing thread. */
+/**
+ * Limits a writer to a number of bytes per second. The caller supplies the clock and the sleep function. Owned by the
+ * writing thread.
+ */
 public final class Throttle implements RdbProgress {
     private final long bytesPerSecond;
     private final LongSupplier nanoClock;

@@ -6,11 +6,14 @@ import dev.balsa.node.engine.value.Stream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** How a value stands in a file or a DUMP, behind its type code. One class for each type does the work. Stateless. */
+/**
+ * The encoding of a value after its type code, in RDB files and DUMP payloads. Delegates to one class per type.
+ * Stateless.
+ */
 final class ValueFormat {
     private ValueFormat() {}
 
-    /** The code of the form in which the value will be written. */
+    /** The type code with which the value will be written. */
     static int code(EntryView entry, RdbDialect dialect) {
         return switch (entry.type()) {
             case STRING -> RdbFormat.TYPE_STRING;
@@ -23,8 +26,9 @@ final class ValueFormat {
     }
 
     /**
-     * What a replica must know of the value that its code does not tell and Redis needs not know, so that its form is
-     * the same there; null: nothing. A file has it in the AUX field {@link RdbFormat#NEXT_FIELD} before the key.
+     * Returns the form hint, or null: information beyond the type code that a replica needs to reproduce the value's
+     * encoding, and that Redis does not need. A file stores it in the AUX field {@link RdbFormat#NEXT_FIELD} before the
+     * key.
      */
     static @Nullable String form(EntryView entry) {
         return switch (entry.type()) {
@@ -55,7 +59,7 @@ final class ValueFormat {
         }
     }
 
-    /** Whether values of this code can be read. */
+    /** True if values with this type code can be read. */
     static boolean isKnown(int code) {
         return code == RdbFormat.TYPE_STRING
                 || ListFormat.isKnown(code)
@@ -67,10 +71,11 @@ final class ValueFormat {
     }
 
     /**
-     * Reads a value and puts it under {@code key}, replacing what is there. Nothing has changed if it throws.
+     * Reads a value and stores it under {@code key}, replacing any existing value. Nothing has changed if this throws.
      *
-     * @param deadlineMillis 0 = none
-     * @param form what {@link #form} said when it was written, empty if it said nothing, null if it was not asked
+     * @param deadlineMillis the expiry time; 0 = none
+     * @param form the writer's result of {@link #form}: empty if there was no hint, null if the writer does not use
+     *     hints
      */
     static void read(int code, RdbInput in, Database database, byte[] key, long deadlineMillis, @Nullable String form)
             throws IOException {
@@ -90,7 +95,7 @@ final class ValueFormat {
         } else if (StreamFormat.isKnown(code)) {
             StreamFormat.read(code, in, database, key, deadlineMillis, form);
         } else {
-            throw in.problem("values of type " + code + " (" + RdbFormat.typeName(code) + ") are not known");
+            throw in.problem("unsupported value type " + code + " (" + RdbFormat.typeName(code) + ")");
         }
     }
 }

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A 32-bit hash of bytes in the manner of wyhash (Wang Yi, public domain): 16 bytes a step are folded by one
- * 64 × 64 → 128-bit multiplication. It has no seed and never changes: the order of SCAN, of large sets and of
- * snapshots depends on it.
+ * A 32-bit hash in the style of wyhash (Wang Yi, public domain): each step folds 16 bytes with one 64 × 64 → 128-bit
+ * multiplication. It has no seed and must never change, because the order of SCAN, large sets and snapshots depends on
+ * it.
  */
 public final class ByteHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -51,7 +51,7 @@ public final class ByteHash {
         return (int) (fold(mixed ^ P0, P1) >>> 32);
     }
 
-    /** The eight bytes at an index in the order in which memory off the heap holds a long. */
+    /** The eight bytes at an index, as a long in the byte order of off-heap memory. */
     static long longAt(byte[] bytes, int at) {
         return (long) NATIVE_LONG.get(bytes, at);
     }

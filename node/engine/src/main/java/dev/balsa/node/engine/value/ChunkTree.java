@@ -3,32 +3,32 @@ package dev.balsa.node.engine.value;
 import java.util.Arrays;
 
 /*
- * The problem: the chunks of a list in their order, found by the index of an element, added and taken out anywhere, and
- * shared with a snapshot for the price of the path that is changed.
+ * The problem: keep the chunks of a list in order, find one by element index, insert and remove anywhere, and share the
+ * structure with a snapshot by path copying.
  *
  *     inner   [ 4,210 | 3,977 | ... ]      counts: elements below each child
  *               |       |
- *     leaf    [ 451 | 449 | 460 | ... ]    counts: elements in each chunk; beside them the blob that holds the chunk
- *               |                          and where in the blob it begins
+ *     leaf    [ 451 | 449 | 460 | ... ]    counts: elements in each chunk; also the blob that holds the chunk
+ *               |                          and the chunk's offset in the blob
  *             chunk
  *
- * A B+tree by position: no keys, the counts tell the way. A node has at most 64 children; its arrays grow with it. A
- * full node is split in halves, or, when something is added at its end, so that it stays full: lists grow at their
- * ends. A node goes when it is empty, not before (free-at-empty: Johnson and Shasha, PODS 1989), the root when it has
- * one child.
+ * The structure is a counted B+tree: it has no keys, and the counts guide the search. A node has at most 64 children,
+ * and its arrays grow on demand. A full node is split in half, unless the insertion is at one of its ends: then it
+ * stays full, because lists grow at their ends. A node is removed only when it is empty (free-at-empty: Johnson and
+ * Shasha, PODS 1989), and the root when it has one child.
  *
- *     seek                O(log n)      two levels reach 4,096 chunks, some 32 MB
+ *     seek                O(log n)      two levels hold 4,096 chunks, about 32 MB
  *     next, previous      O(1), O(log n) at the end of a leaf
  *     set                 O(log n)      counts on the path change
  *     insert, remove      O(log n)
- *     memory              16 bytes a chunk in full leaves
+ *     memory              16 bytes per chunk in full leaves
  *
- * Snapshots: a node carries the epoch in which it was made; writable() copies those of the path that a view needs.
+ * Snapshots: each node records the epoch of its creation; writable() copies the nodes on the path that a view needs.
  */
 
 /**
- * Where the chunks of a list are. It has a place, which {@link #seek} and the like set; what is said of "the chunk" is
- * said of the one there. Owned by the engine thread; a view's reader uses {@link #forEach} of its own tree only.
+ * The index of a list's chunks. It has a cursor, set by {@link #seek} and similar methods; "the chunk" means the one at
+ * the cursor. Owned by the engine thread; a view's reader uses only {@link #forEach}, on its own tree.
  */
 final class ChunkTree {
     private static final int FANOUT = 64;
@@ -40,7 +40,7 @@ final class ChunkTree {
     private Node root;
     private long size;
 
-    // The place: node and position on each level, the last one a leaf's; and how many elements are before.
+    // The cursor: node and position on each level, ending at a leaf, and the number of preceding elements.
     private Node[] path = new Node[1];
     private int[] places = new int[1];
     private int depth = 1;
@@ -63,7 +63,7 @@ final class ChunkTree {
         Arrays.fill(path, root);
     }
 
-    /** A tree over the same nodes that is changed in place of this one. */
+    /** Returns a tree that shares this one's nodes and receives all further changes. */
     ChunkTree fork(ValueSpace to) {
         return new ChunkTree(this, to);
     }
@@ -73,14 +73,14 @@ final class ChunkTree {
         return size;
     }
 
-    /** Whether there is exactly one chunk. */
+    /** True if there is exactly one chunk. */
     boolean isSingle() {
         return root.isLeaf() && root.used == 1;
     }
 
-    // -- the place ----------------------------------------------------------------------------------------------
+    // -- cursor -------------------------------------------------------------------------------------------------
 
-    /** Goes to the chunk that holds the element at an index; returns the element's index within the chunk. */
+    /** Moves to the chunk that holds the element at an index; returns the element's index within the chunk. */
     int seek(long index) {
         long left = index;
         Node node = root;
@@ -122,7 +122,7 @@ final class ChunkTree {
         base = size - count();
     }
 
-    /** Goes to the following chunk; false, without moving, if there is none. */
+    /** Moves to the next chunk; false, without moving, if there is none. */
     boolean next() {
         long after = base + count();
         if (after == size) {
@@ -137,7 +137,7 @@ final class ChunkTree {
         return true;
     }
 
-    /** Goes to the chunk before; false, without moving, if there is none. */
+    /** Moves to the previous chunk; false, without moving, if there is none. */
     boolean previous() {
         if (base == 0) {
             return false;
@@ -161,7 +161,7 @@ final class ChunkTree {
         return leaf().refs[places[depth - 1]];
     }
 
-    /** Where in its blob the chunk begins. */
+    /** The offset of the chunk in its blob. */
     int start() {
         return leaf().starts[places[depth - 1]];
     }
@@ -177,7 +177,7 @@ final class ChunkTree {
 
     // -- changing -----------------------------------------------------------------------------------------------
 
-    /** Says where the chunk is and what it holds now ({@code count} > 0). */
+    /** Updates the chunk's location and its element count, which must be positive. */
     void set(int ref, int start, int count) {
         writable();
         Node leaf = leaf();
@@ -190,7 +190,7 @@ final class ChunkTree {
         }
     }
 
-    /** Adds a chunk before ({@code after} = 0) or behind (1) the chunk, or the first one; the place is there then. */
+    /** Inserts a chunk before ({@code after} = 0) or after (1) the chunk, or into an empty tree, and moves to it. */
     void insert(int after, int ref, int start, int count) {
         if (size == 0) {
             first();
@@ -208,7 +208,7 @@ final class ChunkTree {
         countsChanged(count);
     }
 
-    /** Takes the chunk out. The place is lost; the blob is the caller's. */
+    /** Removes the chunk. The cursor becomes invalid, and the caller owns the blob. */
     void remove() {
         writable();
         countsChanged(-count());
@@ -226,7 +226,7 @@ final class ChunkTree {
         }
     }
 
-    /** Has every node of the path be one that no view needs. */
+    /** Copies every node on the path that a view still needs. */
     private void writable() {
         for (int level = 0; level < depth; level++) {
             Node node = path[level];
@@ -250,7 +250,7 @@ final class ChunkTree {
         }
     }
 
-    /** Splits the full nodes of the path, from the top, so that one more chunk fits in at the place. */
+    /** Splits the full nodes of the path, top down, so that one more chunk fits at the cursor. */
     private void splitFull() {
         if (root.used == FANOUT) {
             addLevel();
@@ -279,7 +279,7 @@ final class ChunkTree {
         }
     }
 
-    /** Where a full node is split: at its end if the new one comes there, so that lists that grow leave full nodes. */
+    /** The split point of a full node: its end if the insertion is there, so that growing lists leave full nodes. */
     private static int splitPoint(int place, boolean leaf) {
         if (leaf) {
             return place == FANOUT ? FANOUT : place == 0 ? 0 : FANOUT / 2;
@@ -310,14 +310,14 @@ final class ChunkTree {
         space.heapChanged(node.heapBytes() - before);
     }
 
-    // -- the whole ----------------------------------------------------------------------------------------------
+    // -- whole tree ---------------------------------------------------------------------------------------------
 
     /** Receives chunks in their order. */
     interface Visitor {
         void visit(int ref, int start, int count);
     }
 
-    /** Visits all chunks; uses nothing but the tree, so a view's reader may call it. */
+    /** Visits all chunks. It does not use the cursor, so a view's reader may call it. */
     void forEach(Visitor visitor) {
         visit(root, visitor);
     }
@@ -332,7 +332,7 @@ final class ChunkTree {
         }
     }
 
-    /** Frees up to {@code limit} blobs from the end on and the nodes that held them; returns how many. */
+    /** Frees up to {@code limit} blobs from the end, and the nodes that held them; returns the number freed. */
     int free(int limit) {
         int freed = 0;
         while (freed < limit && size > 0) {
@@ -344,12 +344,12 @@ final class ChunkTree {
         return freed;
     }
 
-    /** Gives up the nodes of a tree without chunks. */
+    /** Releases the nodes of an empty tree. */
     void close() {
         space.heapChanged(-root.heapBytes());
     }
 
-    /** Children on neighbouring places, either nodes or chunks. Arrays are of one length and grow. */
+    /** A contiguous run of children, either nodes or chunks. The arrays have equal length and grow on demand. */
     private static final class Node {
         private static final int OBJECT_BYTES = 40;
         private static final int ARRAY_HEADER_BYTES = 16;
@@ -396,7 +396,7 @@ final class ChunkTree {
             return sum;
         }
 
-        /** Makes an empty place. */
+        /** Opens a gap at a position. */
         void openAt(int place) {
             if (used == counts.length) {
                 int capacity = Math.min(FANOUT, used * 2);
@@ -418,7 +418,7 @@ final class ChunkTree {
             move(this, place + 1, place, used - place);
         }
 
-        /** Moves the children from a place on to an empty node. */
+        /** Moves the children starting at a position to an empty node. */
         void moveTo(Node right, int from) {
             move(right, from, 0, used - from);
             right.used = used - from;

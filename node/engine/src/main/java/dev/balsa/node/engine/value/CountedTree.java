@@ -4,36 +4,36 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: members by score (ties by name), the rank of each, the n-th of all, from either end, with few cache
- * misses; a snapshot keeps the old state for the price of what is written meanwhile.
+ * The problem: order members by score (ties by name), and find the rank of a member and the n-th member from either
+ * end, with few cache misses. A snapshot must cost only as much as is written while it is open.
  *
- *     inner   scores [ 1.0 | 7.5 | 9.0 ]        first member below each child, once more
+ *     inner   scores [ 1.0 | 7.5 | 9.0 ]        a copy of the first member below each child
  *             refs   [  a  |  k  |  q  ]
- *             sizes  [ 200 | 256 | 131 ]        members below each child: a rank is a sum on the way down
+ *             sizes  [ 200 | 256 | 131 ]        members below each child: a rank is a sum along the path
  *             children  .     .     .
  *                       |
  *     leaf    scores [ 1.0 | 1.0 | 1.5 ... ]    up to 256 members, 12 bytes each
  *             refs   [  a  |  c  |  b  ... ]    the elements' blobs, which hold the names
  *
- * A B+tree whose inner nodes count (order-statistic tree, Knuth vol. 3, 6.2.3). A search is a binary one over scores,
- * which lie side by side; names are read where scores are equal only. The first member of each child stands in its
- * parent and is written anew on the way back from every change below, so it never refers to a freed blob.
+ * The structure is a B+tree with counts in its inner nodes (order-statistic tree, Knuth vol. 3, 6.2.3). A node is
+ * searched by binary search over its contiguous scores; names are read only if scores are equal. The parent's copy of
+ * each child's first member is refreshed after every change below it, so it never refers to a freed blob.
  *
- *     insert, remove, rank, select    O(log n): 3 levels for a million members, and moving half a leaf
+ *     insert, remove, rank, select    O(log n): 3 levels for a million members, plus moving half a leaf
  *     range of m                      O(log n + m): leaves are read in turn, each found by its rank
  *     memory                          12 bytes / fill: 12 when filled in order (a split at either end of the tree
  *                                     leaves the full leaf full), 17 when filled at random
  *
- * A leaf that falls under a quarter joins a neighbour if the two fill no more than three quarters; so nodes are never
- * empty, and there is no run of removals and insertions that splits and joins each time.
+ * A leaf that falls below a quarter is merged with a neighbour if the result is at most three quarters full. Nodes are
+ * therefore never empty, and no sequence of removals and insertions causes a split or merge at every step.
  *
- * Snapshots: nodes carry the epoch they were written in and are copied from the root down before the first change
- * (see ValueSpace). Nothing that can be observed depends on where the nodes' limits are.
+ * Snapshots: each node records the epoch in which it was written, and the path from the root is copied before the first
+ * change (see ValueSpace). No observable behaviour depends on the node boundaries.
  */
 
 /**
- * References of elements in the order of (score, name). The blobs are its user's. Owned by the engine thread; a tree
- * that was forked may be read by a snapshot's thread.
+ * Element references ordered by (score, name). The caller owns the blobs. Owned by the engine thread; a tree that was
+ * forked may be read by a snapshot thread.
  */
 public final class CountedTree {
     private static final int LEAF_MAX = 256;
@@ -48,7 +48,7 @@ public final class CountedTree {
     private int size;
     private long usedBytes;
 
-    /** A tree without members. */
+    /** Creates an empty tree. */
     public CountedTree(ValueSpace space, Elements elements) {
         this.space = space;
         this.elements = elements;
@@ -64,7 +64,7 @@ public final class CountedTree {
         usedBytes = other.usedBytes;
     }
 
-    /** A leaf, or with children an inner node. */
+    /** A leaf, or an inner node if it has children. */
     private static final class Node {
         int epoch;
         int count;
@@ -76,7 +76,7 @@ public final class CountedTree {
         private static final int[] NO_SIZES = {};
         private static final Node[] NO_CHILDREN = {};
 
-        /** A leaf. */
+        /** Creates a leaf. */
         Node(int epoch, int capacity) {
             this.epoch = epoch;
             scores = new double[capacity];
@@ -121,7 +121,7 @@ public final class CountedTree {
             return copy;
         }
 
-        /** Opens a gap of one entry, for which there is room. */
+        /** Opens a gap of one entry; the node must have space for it. */
         void open(int at) {
             int behind = count - at;
             System.arraycopy(scores, at, scores, at + 1, behind);
@@ -140,12 +140,12 @@ public final class CountedTree {
             if (!isLeaf()) {
                 System.arraycopy(sizes, at + 1, sizes, at, behind);
                 System.arraycopy(children, at + 1, children, at, behind);
-                children[count - 1] = this; // lets the child go
+                children[count - 1] = this; // drops the reference to the child
             }
             count--;
         }
 
-        /** Puts the entries from {@code from} on behind those of {@code other}. */
+        /** Appends the entries starting at {@code from} to {@code other} and removes them here. */
         void moveTo(Node other, int from) {
             int moved = count - from;
             System.arraycopy(scores, from, other.scores, other.count, moved);
@@ -159,7 +159,7 @@ public final class CountedTree {
             count = from;
         }
 
-        /** Entry {@code at} becomes {@code child}. */
+        /** Sets entry {@code at} to {@code child}. */
         void setChild(int at, Node child, int members) {
             children[at] = child;
             scores[at] = child.scores[0];
@@ -168,7 +168,7 @@ public final class CountedTree {
         }
     }
 
-    /** A tree with the same members that goes on in place of this one, which a view reads from now on. O(1). */
+    /** Returns a tree with the same members that receives all further changes; a view keeps this one. O(1). */
     public CountedTree fork(ValueSpace to) {
         return new CountedTree(this, to);
     }
@@ -182,7 +182,7 @@ public final class CountedTree {
         return usedBytes;
     }
 
-    /** Gives the nodes back; the tree is not used afterwards. */
+    /** Releases the nodes; the tree must not be used afterwards. */
     public void release() {
         space.heapChanged(-usedBytes);
         usedBytes = 0;
@@ -192,7 +192,7 @@ public final class CountedTree {
 
     // -- change -------------------------------------------------------------------------------------------------
 
-    /** Adds a member that is not there. */
+    /** Adds a member that is not in the tree. */
     public void insert(double score, int ref) {
         root = own(root);
         Node right = insert(root, score, ref, true, true);
@@ -207,7 +207,7 @@ public final class CountedTree {
         }
     }
 
-    /** Takes out the member with this score whose element is {@code ref}. */
+    /** Removes the member with this score whose element is {@code ref}. */
     public void remove(double score, int ref) {
         root = own(root);
         remove(root, score, ref);
@@ -218,7 +218,7 @@ public final class CountedTree {
         }
     }
 
-    /** The member of element {@code old} gets another score and the element {@code ref}, of the same name. */
+    /** Gives the member of element {@code old} a new score and the element {@code ref}, which has the same name. */
     public void replace(double oldScore, int old, double score, int ref) {
         root = own(root);
         if (!replaced(root, oldScore, old, score, ref)) {
@@ -227,7 +227,7 @@ public final class CountedTree {
         }
     }
 
-    /** Inserts below a node of ours; returns what had to be split off to its right, or null. */
+    /** Inserts below a writable node; returns the new right sibling if the node was split, otherwise null. */
     private @Nullable Node insert(
             Node node, double score, int ref, boolean first, boolean last) {
         int at = notAfter(node, score, ref);
@@ -244,7 +244,7 @@ public final class CountedTree {
         int members = right.members();
         node.setChild(i, child, node.sizes[i] + 1 - members);
         Node half = add(node, i + 1, right.scores[0], right.refs[0], first, last);
-        // The new entry lies in the one or the other half, at the place where its first member is.
+        // The new entry is in either half, at the position of its first member.
         if (half != null && node.count <= i + 1) {
             half.setChild(i + 1 - node.count, right, members);
         } else {
@@ -253,7 +253,7 @@ public final class CountedTree {
         return half;
     }
 
-    /** Adds an entry, in a full node after splitting it; returns the right half or null. */
+    /** Adds an entry, first splitting the node if it is full; returns the right half or null. */
     private @Nullable Node add(
             Node node, int at, double score, int ref, boolean first, boolean last) {
         Node right = null;
@@ -305,7 +305,7 @@ public final class CountedTree {
         }
     }
 
-    /** Joins the children {@code i} and {@code i + 1} if that leaves room. */
+    /** Merges the children {@code i} and {@code i + 1} if the result is at most three quarters full. */
     private void join(Node node, int i) {
         Node right = node.children[i + 1];
         int together = node.children[i].count + right.count;
@@ -327,7 +327,7 @@ public final class CountedTree {
         node.setChild(i, left, members);
     }
 
-    /** Changes score and element where they stand, unless the member has to move. */
+    /** Updates score and element in place; false if the member has to move. */
     private boolean replaced(Node node, double oldScore, int old, double score, int ref) {
         int at = Math.max(notAfter(node, oldScore, old) - 1, 0);
         if (!node.isLeaf()) {
@@ -351,7 +351,7 @@ public final class CountedTree {
 
     // -- search -------------------------------------------------------------------------------------------------
 
-    /** How many members come before the one with this score and element. */
+    /** The number of members before the one with this score and element. */
     public int rank(double score, int ref) {
         int before = 0;
         Node node = root;
@@ -366,7 +366,7 @@ public final class CountedTree {
         }
     }
 
-    /** How many members have a score below {@code score}, or with {@code orEqual} not above it. */
+    /** The number of members with a score below {@code score}, or also equal to it if {@code orEqual}. */
     public int countBelow(double score, boolean orEqual) {
         int before = 0;
         Node node = root;
@@ -456,7 +456,7 @@ public final class CountedTree {
         return sum;
     }
 
-    /** A place in a tree that nobody changes meanwhile. Reused; owned by one thread. */
+    /** A position in a tree, which must not change while the cursor is in use. Reused; owned by one thread. */
     public static final class Cursor {
         private static final Node NOWHERE = new Node(0, 0);
 
@@ -465,7 +465,7 @@ public final class CountedTree {
         private int at;
         private int rank;
 
-        /** Goes to the member of a rank (0 to size - 1) of a tree. */
+        /** Moves to the member with the given rank (0 to size - 1) of a tree. */
         public void seek(CountedTree in, int toRank) {
             tree = in;
             rank = toRank;
@@ -490,7 +490,7 @@ public final class CountedTree {
             return leaf.refs[at];
         }
 
-        /** Goes to the next member; false if there is none. */
+        /** Moves to the next member; false if there is none. */
         public boolean next() {
             if (at + 1 < leaf.count) {
                 rank++;
@@ -504,7 +504,7 @@ public final class CountedTree {
             return true;
         }
 
-        /** Goes to the previous member; false if there is none. */
+        /** Moves to the previous member; false if there is none. */
         public boolean previous() {
             if (at > 0) {
                 rank--;

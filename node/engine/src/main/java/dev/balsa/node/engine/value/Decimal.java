@@ -1,8 +1,8 @@
 package dev.balsa.node.engine.value;
 
 /**
- * Decimal text of 64-bit integers, by Redis' rule for strings that are kept as numbers: exactly the text that the
- * number prints as.
+ * Decimal text of 64-bit integers, following Redis' rule for storing a string as a number: the string must be exactly
+ * the number's canonical text.
  */
 public final class Decimal {
     /** Longest text of a long: sign and 19 digits. */
@@ -10,7 +10,7 @@ public final class Decimal {
 
     private Decimal() {}
 
-    /** Whether the text is a long and prints back the same (no plus, no leading zeros, no minus zero). */
+    /** True if the text is a long and prints back the same (no plus sign, leading zeros or minus zero). */
     public static boolean isCanonical(byte[] text, int offset, int length) {
         if (length == 0 || length > LENGTH_MAX) {
             return false;
@@ -21,7 +21,7 @@ public final class Decimal {
         if (digits == 0 || digits > 19 || (text[at] == '0' && length > 1)) {
             return false;
         }
-        long value = 0; // kept negative: the range below zero is larger by one
+        long value = 0; // accumulated as a negative number, whose range is larger by one
         for (int end = at + digits; at < end; at++) {
             int digit = text[at] - '0';
             if (digit < 0 || digit > 9 || value < Long.MIN_VALUE / 10 || value * 10 < Long.MIN_VALUE + digit) {
@@ -32,7 +32,7 @@ public final class Decimal {
         return negative || value != Long.MIN_VALUE;
     }
 
-    /** The number of a canonical text. */
+    /** Parses a canonical text. */
     public static long parse(byte[] text, int offset, int length) {
         boolean negative = text[offset] == '-';
         long value = 0;

@@ -2,7 +2,7 @@ package dev.balsa.node.engine.value;
 
 import java.util.Arrays;
 
-/** The leaves of a slot that outgrew one. Leaves of depth d fill 2^(depth - d) neighbouring places. */
+/** The leaves of a slot that outgrew a single leaf. A leaf of depth d fills 2^(depth - d) adjacent entries. */
 final class Directory {
     final int epoch;
     final int depth;

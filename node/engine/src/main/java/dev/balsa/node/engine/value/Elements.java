@@ -6,9 +6,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /*
- *     | name length: 1 byte, or 0xff and 4 | name | what the type adds |
+ *     | name length: 1 byte, or 0xff and 4 | name | type-specific data |
  *
- * A set adds nothing, a hash the value, a sorted set the score.
+ * The type-specific data is empty for a set, the value for a hash, and the score for a sorted set.
  */
 
 /** Reads and writes the blobs of the elements of large sets, hashes and sorted sets. Immutable: holds no state. */
@@ -30,12 +30,12 @@ public final class Elements implements SlotTable.Names {
         return memory;
     }
 
-    /** Bytes that a name and its length take: where the rest begins. */
+    /** The size of a name and its length, which is the offset of the type-specific data. */
     public static int nameBytes(int length) {
         return length + (length <= NARROW_MAX ? 1 : 5);
     }
 
-    /** Allocates an element with {@code restBytes} undefined bytes behind its name. */
+    /** Allocates an element with {@code restBytes} uninitialized bytes after its name. */
     public int create(ValueSpace space, byte[] name, int offset, int length, int restBytes) {
         int ref = space.allocate((long) nameBytes(length) + restBytes);
         long at = Slabs.offset(ref);
@@ -49,7 +49,7 @@ public final class Elements implements SlotTable.Names {
         return ref;
     }
 
-    /** Allocates an element whose name lies in memory. */
+    /** Allocates an element whose name is copied from off-heap memory. */
     public int create(ValueSpace space, long nameAt, int length, int restBytes) {
         byte[] name = new byte[length];
         MemorySegment.copy(memory, BYTE, nameAt, name, 0, length);
@@ -64,7 +64,7 @@ public final class Elements implements SlotTable.Names {
         return nameOffset(Slabs.offset(ref));
     }
 
-    /** Where the rest begins. */
+    /** The offset of the type-specific data. */
     public long restOffset(int ref) {
         long at = Slabs.offset(ref);
         return nameOffset(at) + nameLength(at);
@@ -145,7 +145,7 @@ public final class Elements implements SlotTable.Names {
         return length - other;
     }
 
-    /** Compares eight bytes each, read in the machine's order, by the first that differs. */
+    /** Compares two groups of eight bytes, read in native byte order, by the first byte that differs. */
     private static int compareBytes(long a, long b) {
         return LITTLE_ENDIAN
                 ? Long.compareUnsigned(Long.reverseBytes(a), Long.reverseBytes(b))

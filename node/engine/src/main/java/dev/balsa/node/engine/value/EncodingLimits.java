@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Up to which size a value stays packed: Redis' directives with Redis' defaults. Every replica of a group must have the
- * same, for order and chance depend on the form.
+ * The size limits of the packed encodings: Redis' directives with Redis' defaults. They must be identical on all
+ * replicas of a group, because iteration order and random picks depend on the encoding.
  *
- * @param listMaxListpackSize entries of a list's node, or if negative its bytes: -1 = 4 KiB, -2 = 8 KiB ... -5 = 64 KiB
+ * @param listMaxListpackSize the entries of a list node or, if negative, its size: -1 = 4 KiB, -2 = 8 KiB ... -5 = 64
+ *     KiB
  */
 public record EncodingLimits(
         int hashMaxListpackEntries,
@@ -35,11 +36,11 @@ public record EncodingLimits(
             "stream-node-max-entries",
             "hll-sparse-max-bytes");
 
-    /** What Redis 7.2 does without configuration. */
+    /** The defaults of Redis 7.2. */
     public static final EncodingLimits DEFAULT =
             new EncodingLimits(512, 64, 512, 128, 64, 128, 64, -2, 4096, 100, 3000);
 
-    /** The limits of which {@link #values} gave these. */
+    /** The inverse of {@link #values}. */
     public static EncodingLimits of(List<Integer> v) {
         return new EncodingLimits(
                 v.get(0), v.get(1), v.get(2), v.get(3), v.get(4), v.get(5), v.get(6), v.get(7), v.get(8), v.get(9),
@@ -62,7 +63,7 @@ public record EncodingLimits(
                 hllSparseMaxBytes);
     }
 
-    /** These limits with one changed; the same if there is no such directive. */
+    /** Returns these limits with one value changed, or unchanged if there is no such directive. */
     public EncodingLimits with(String directive, int value) {
         int place = DIRECTIVES.indexOf(directive);
         if (place < 0) {

@@ -3,18 +3,20 @@ package dev.balsa.node.engine.value;
 import java.util.Arrays;
 
 /*
- * The problem: which field of a large hash dies next, when fields get, change and lose deadlines all the time.
+ * The problem: find the field of a large hash that expires next, while field TTLs are constantly set, changed and
+ * removed.
  *
- *     deadlines  [ d0 | d1 | d2 | ... ]     a binary heap, the earliest first
- *     hashes     [ h0 | h1 | h2 | ... ]     the hash of the field's name, to find it by
+ *     deadlines  [ d0 | d1 | d2 | ... ]     a binary min-heap of expiry times
+ *     hashes     [ h0 | h1 | h2 | ... ]     the hash of the field's name, for looking it up
  *
- * A field that loses its deadline leaves its entry behind: whoever takes it out later finds no such field, or one with
- * a later deadline, and drops it. The owner builds the heap anew when most entries are such.
+ * Deletion is lazy: a field that loses its TTL leaves a stale entry. When that entry is removed later, the lookup finds
+ * no such field, or one that expires later, and the entry is discarded. The owner rebuilds the heap when most entries
+ * are stale.
  *
- *     add, removeFirst O(log n), first O(1), 12 bytes an entry
+ *     add, removeFirst O(log n), first O(1), 12 bytes per entry
  */
 
-/** Deadlines of the fields of one hash. Owned by the engine thread; no snapshot reads it. */
+/** The expiry times of the fields of one hash. Owned by the engine thread; no snapshot reads it. */
 final class ExpiryHeap {
     private static final int FIRST_ROOM = 8;
     private static final long ARRAY_HEADER_BYTES = 16;
@@ -32,7 +34,7 @@ final class ExpiryHeap {
         return 2 * ARRAY_HEADER_BYTES + 12L * deadlines.length;
     }
 
-    /** The earliest deadline; Long.MAX_VALUE when there is none. */
+    /** The earliest expiry time; Long.MAX_VALUE if there is none. */
     long first() {
         return size == 0 ? Long.MAX_VALUE : deadlines[0];
     }

@@ -3,13 +3,13 @@ package dev.balsa.node.engine.value;
 import java.util.function.IntPredicate;
 
 /**
- * The elements of a large set, hash or sorted set by name: a {@link SlotTable} of one slot over {@link Elements}. Their
- * order (hash, then name) and every pick depend on the elements only, not on how they came. The table owns its arrays;
- * the blobs are its user's to allocate and free, but for {@link #freeAll}. Owned by the engine thread; a forked table
- * may be read by a snapshot's thread.
+ * The elements of a large set, hash or sorted set by name: a single-slot {@link SlotTable} over {@link Elements}. Their
+ * order (hash, then name) and every random pick depend only on the elements, not on the history of changes. The table
+ * owns its arrays; the caller allocates and frees the blobs, except in {@link #freeAll}. Owned by the engine thread; a
+ * forked table may be read by a snapshot thread.
  */
 public final class HashTable {
-    /** Places of a bucket among which {@link #random} draws: few buckets have more elements. */
+    /** The number of bucket positions from which {@link #random} draws; few buckets have more elements. */
     private static final int BUCKET_PLACES = 24;
     private static final int SAMPLE = 16;
 
@@ -28,12 +28,12 @@ public final class HashTable {
         this.elements = elements;
     }
 
-    /** A table with the same elements that goes on in place of this one, which a view reads from now on. O(1). */
+    /** Returns a table with the same elements that receives all further changes; a view keeps this one. O(1). */
     public HashTable fork(ValueSpace to) {
         return new HashTable(to, table.fork(), elements);
     }
 
-    /** How its elements are read. */
+    /** The accessor for the elements. */
     public Elements elements() {
         return elements;
     }
@@ -44,7 +44,7 @@ public final class HashTable {
 
     // -- find and change ----------------------------------------------------------------------------------------
 
-    /** The element of this name, or 0; remembers the place for the change that follows. */
+    /** Returns the element with this name, or 0, and records the position for a subsequent change. */
     public int find(byte[] name, int offset, int length) {
         return table.locate(0, ByteHash.of(name, offset, length), name, offset, length);
     }
@@ -56,12 +56,12 @@ public final class HashTable {
         space.heapChanged(table.usedBytes() - before);
     }
 
-    /** Puts another blob with the same name in place of the one found; that is the caller's to free. */
+    /** Replaces the element found with another blob of the same name. The caller frees the old blob. */
     public void replace(int ref) {
         table.replace(ref, space.epoch(), space.isViewOpen());
     }
 
-    /** Takes out the element found; its blob is the caller's to free. */
+    /** Removes the element found. The caller frees its blob. */
     public void remove() {
         long before = table.usedBytes();
         table.remove(space.epoch(), space.isViewOpen());
@@ -70,16 +70,17 @@ public final class HashTable {
 
     // -- order --------------------------------------------------------------------------------------------------
 
-    /** Visits all elements in their order; nothing may change meanwhile. */
+    /** Visits all elements in order; the table must not change meanwhile. */
     public void forEach(LeafWalk.Visitor visitor) {
         new LeafWalk(table).next(Integer.MAX_VALUE, visitor);
     }
 
     /**
-     * Visits elements from {@code cursor} on until at least {@code count} were visited; all of the same hash together.
-     * Every element present during a whole scan from 0 to 0 is visited at least once, whatever is written in between.
+     * Visits elements starting at {@code cursor} until at least {@code count} were visited; elements with the same hash
+     * are visited together. Every element that exists throughout a full scan from 0 to 0 is visited at least once,
+     * regardless of concurrent writes.
      *
-     * @return the cursor to go on with, 0 = the end
+     * @return the next cursor, or 0 at the end
      */
     public long scan(long cursor, int count, LeafWalk.Visitor visitor) {
         long hash = cursor & 0xffff_ffffL;
@@ -107,16 +108,16 @@ public final class HashTable {
         return 0;
     }
 
-    /** An element picked by {@code seed}, each with the same chance; the table must not be empty. */
+    /** An element picked uniformly by {@code seed}; the table must not be empty. */
     public int random(long seed) {
         return random(seed, table.size(), _ -> true);
     }
 
     /**
-     * As {@link #random(long)}, among the {@code size} elements that are taken, which are not none. The pick depends on
-     * seed and elements only, not on the leaves they lie in: a replica that was restored picks the same. So the hashes
-     * are divided into buckets of 4 to 8 elements on average; a bucket is drawn and a place in it, again until there is
-     * an element at the place.
+     * As {@link #random(long)}, among the {@code size} (at least one) elements that {@code taken} accepts. The pick
+     * depends only on the seed and the elements, not on the leaf layout, so a restored replica picks the same element.
+     * It uses rejection sampling: the hash range is divided into buckets of 4 to 8 elements on average, and a bucket
+     * and a position in it are drawn until the position holds an element.
      */
     public int random(long seed, long size, IntPredicate taken) {
         SplitMix64 random = new SplitMix64(seed);
@@ -137,8 +138,8 @@ public final class HashTable {
     }
 
     /**
-     * The element at a place of a bucket, or 0. Of a bucket with more elements than places (hashes may be made to
-     * collide) all can be picked, though more seldom.
+     * The element at a position of a bucket, or 0. If a bucket has more elements than positions (hash collisions can be
+     * forced), they can still be picked, but with lower probability.
      */
     private int inBucket(long from, long to, int place, IntPredicate taken) {
         long walked = walkBucket(from, to, place, taken);
@@ -149,7 +150,7 @@ public final class HashTable {
         return (int) (walked >>> 32);
     }
 
-    /** How many elements a bucket has, and above these 32 bits the one after {@code wanted} others, or 0. */
+    /** Returns the bucket's element count in the low 32 bits, and element {@code wanted} (or 0) in the high 32 bits. */
     private long walkBucket(long from, long to, int wanted, IntPredicate taken) {
         int count = 0;
         int found = 0;
@@ -171,11 +172,11 @@ public final class HashTable {
         return (long) found << 32 | count;
     }
 
-    // -- the end ------------------------------------------------------------------------------------------------
+    // -- freeing ------------------------------------------------------------------------------------------------
 
     /**
-     * Frees all blobs and the table in slices: to be called again with the same {@code walk} until it is done. Returns
-     * how much work it was.
+     * Frees all blobs and the table incrementally; call it with the same {@code walk} until that is done. Returns the
+     * amount of work done.
      */
     public int freeAll(LeafWalk walk, int limit) {
         boolean wasDone = walk.isDone();
@@ -186,12 +187,12 @@ public final class HashTable {
         return work;
     }
 
-    /** A walk over this table, for {@link #freeAll} or to visit it in slices while nobody changes it. */
+    /** A walk over this table, for {@link #freeAll} or for visiting it in slices while it does not change. */
     public LeafWalk walk() {
         return new LeafWalk(table);
     }
 
-    /** About the bytes of all elements, by those of a few, as Redis estimates them. */
+    /** Estimates the size of all elements from a sample, as Redis does. */
     public long elementBytes() {
         long[] sampled = new long[2];
         long _ = scan(0, SAMPLE, element -> {
@@ -201,7 +202,7 @@ public final class HashTable {
         return sampled[0] == 0 ? 0 : sampled[1] * size() / sampled[0];
     }
 
-    /** Bytes of the table's arrays (the blobs have their own). */
+    /** The size of the table's arrays, excluding the blobs. */
     public long usedBytes() {
         return table.usedBytes();
     }

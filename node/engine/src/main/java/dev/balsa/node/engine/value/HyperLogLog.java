@@ -7,23 +7,24 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /*
- * The problem: how many different elements were seen, in at most 12 KiB, within 1 %. 16,384 registers each keep the
- * longest run of zeros (plus one) that the hashes ending in its number had before that end.
+ * The problem: estimate the number of distinct elements to within 1 %, in at most 12 KiB. The low 14 bits of an
+ * element's hash select one of 16,384 registers, which keeps the longest run of trailing zeros (plus one) seen in the
+ * remaining bits.
  *
- *     "HYLL"  encoding (1)  unused (3)  count (8, little-endian; top bit: out of date)  registers
+ *     "HYLL"  encoding (1)  unused (3)  count (8, little-endian; top bit: stale)  registers
  *
- *     dense (0)    6 bits a register, the low ones first: 12,304 bytes in all
+ *     dense (0)    6 bits per register, low bits first: 12,304 bytes in all
  *     sparse (1)   runs: 00llllll      l + 1 registers of 0
  *                        01llllll l8   l + 1 registers of 0
  *                        1vvvvvll      l + 1 registers of v + 1
  *
- * Counting does not keep its result in the string, as Redis does: it is a read, and reads change nothing here.
+ * Unlike in Redis, counting does not cache its result in the string, because reads must not change the state.
  *
- * Source: the layout of the strings that Redis keeps; the estimator is O. Ertl's ("New cardinality estimation
- * algorithms for HyperLogLog sketches", 2017); the hash is A. Appleby's MurmurHash64A.
+ * Source: Redis' string layout; the estimator is O. Ertl's ("New cardinality estimation algorithms for HyperLogLog
+ * sketches", 2017); the hash is A. Appleby's MurmurHash64A.
  */
 
-/** Reads the strings of PFADD, at {@code at} in memory, {@code length} bytes long. Pure functions. */
+/** Reads HyperLogLog strings of {@code length} bytes at offset {@code at} in memory. Pure functions. */
 public final class HyperLogLog {
     public static final int REGISTERS = 1 << 14;
     public static final int HEAD_BYTES = 16;
@@ -31,7 +32,7 @@ public final class HyperLogLog {
     public static final int SPARSE = 1;
     public static final int DENSE = 0;
 
-    /** Where the encoding stands, and the byte whose top bit says that the count is out of date. */
+    /** The offsets of the encoding and of the byte whose top bit marks the cached count as stale. */
     public static final int AT_ENCODING = 4;
 
     public static final int AT_COUNT_END = 15;
@@ -47,7 +48,7 @@ public final class HyperLogLog {
 
     private HyperLogLog() {}
 
-    /** A string that has seen nothing: one run of zeros. */
+    /** An empty HyperLogLog: one run of zeros. */
     public static byte[] empty() {
         byte[] bytes = new byte[HEAD_BYTES + 2];
         System.arraycopy(MAGIC, 0, bytes, 0, MAGIC.length);
@@ -57,7 +58,7 @@ public final class HyperLogLog {
         return bytes;
     }
 
-    /** Whether the string has such a head, and the length that goes with it. */
+    /** True if the string has a valid header and a matching length. */
     public static boolean isValid(MemorySegment memory, long at, int length) {
         if (length < HEAD_BYTES) {
             return false;
@@ -75,14 +76,14 @@ public final class HyperLogLog {
         return memory.get(BYTE, at + AT_ENCODING) == DENSE;
     }
 
-    /** The count in the head, or -1 if it is out of date. */
+    /** The cached count in the header, or -1 if it is stale. */
     public static long knownCount(MemorySegment memory, long at) {
         return Math.max(-1, memory.get(LONG, at + HEAD_BYTES - Long.BYTES));
     }
 
     // -- elements -----------------------------------------------------------------------------------------------
 
-    /** The hash of an element; its register and its value follow from it. */
+    /** The hash of an element, which determines its register and value. */
     public static long hash(byte[] bytes, int offset, int length) {
         long m = 0xc6a4a7935bd1e995L;
         long h = SEED ^ (length * m);
@@ -106,7 +107,7 @@ public final class HyperLogLog {
         return (int) hash & (REGISTERS - 1);
     }
 
-    /** What the hash asks its register to be at least: 1 to 51. */
+    /** The minimum register value that the hash implies: 1 to 51. */
     public static int value(long hash) {
         return 1 + Long.numberOfTrailingZeros(hash >>> 14 | 1L << HASH_BITS);
     }
@@ -136,7 +137,7 @@ public final class HyperLogLog {
         }
     }
 
-    /** Whether the runs of a sparse string cover exactly all registers; a dense one is whole. */
+    /** True if the runs of a sparse string cover exactly all registers; always true for a dense string. */
     public static boolean isWhole(MemorySegment memory, long at, int length) {
         if (isDense(memory, at)) {
             return true;
@@ -155,7 +156,7 @@ public final class HyperLogLog {
         return covered == REGISTERS;
     }
 
-    /** Raises {@code registers} to those of a whole string. */
+    /** Raises {@code registers} to the values of a string that passes {@link #isWhole}. */
     public static void merge(MemorySegment memory, long at, int length, byte[] registers) {
         if (isDense(memory, at)) {
             for (int i = 0; i < REGISTERS; i++) {
@@ -196,7 +197,7 @@ public final class HyperLogLog {
 
     // -- counting -----------------------------------------------------------------------------------------------
 
-    /** How many different elements registers have seen, about. */
+    /** Estimates the number of distinct elements from the registers. */
     public static long count(byte[] registers) {
         int[] histogram = new int[64];
         for (byte register : registers) {

@@ -3,8 +3,9 @@ package dev.balsa.node.engine.value;
 import java.util.Arrays;
 
 /*
- * The problem: sorted by stream id (128 bits), a few numbers for each: the nodes of a stream, what a consumer group or
- * a consumer has pending. Ids come mostly at the end and go mostly at the front, and a snapshot may hold on to it all.
+ * The problem: a map sorted by stream ID (128 bits) with a few numbers per ID, for the nodes of a stream and the
+ * pending entries of a consumer group or consumer. IDs are mostly added at the end and removed at the front, and a
+ * snapshot may retain the whole map.
  *
  *     chunks   [ . ][ . ][ . ]         an array, itself copied once for each snapshot
  *                |
@@ -12,19 +13,19 @@ import java.util.Arrays;
  *
  *     find, floor, ceiling    O(log n): binary search over chunks, then inside one
  *     append, insert          O(log n) + 4 KiB moved at most; a full last chunk is left full, others are halved
- *     remove                  O(log n) + 4 KiB moved, and the array of chunks (8 bytes a chunk) when one empties
+ *     remove                  O(log n) + 4 KiB moved, and the array of chunks (8 bytes per chunk) when one empties
  *     fork                    O(1)
  *
- * A place is chunk << 32 | entry: valid until the next insert or remove. Two levels suffice: at 128 entries a chunk ten
- * million entries are an array of 80,000 chunks.
+ * A position ("place") is chunk << 32 | entry, and is valid until the next insert or remove. Two levels suffice: at 128
+ * entries per chunk, ten million entries need an array of 80,000 chunks.
  */
 
 /**
- * A sorted map from stream ids to a fixed number of longs. Ids are pairs of unsigned numbers. Owned by the engine
- * thread; a view reads what it forked from.
+ * A sorted map from stream IDs to a fixed number of longs. IDs are pairs of unsigned numbers. Owned by the engine
+ * thread; a view reads the map from which the current one was forked.
  */
 public final class IdMap {
-    /** The place that is none. */
+    /** The null position. */
     public static final long NONE = -1;
 
     private static final int CHUNK_LONGS = 512;
@@ -46,7 +47,7 @@ public final class IdMap {
         }
     }
 
-    /** Stands where a chunk was, so that it can be collected. */
+    /** Placeholder for a removed chunk, so that the chunk can be garbage collected. */
     private static final Chunk NO_CHUNK = new Chunk(0, 0, new long[0]);
 
     private final ValueSpace space;
@@ -57,14 +58,14 @@ public final class IdMap {
     private long size;
     private long heapBytes;
 
-    /** @param width longs kept for each id */
+    /** @param width the number of longs per ID */
     public IdMap(ValueSpace space, int width) {
         this.space = space;
         stride = width + 2;
         chunksEpoch = space.epoch();
     }
 
-    /** The same content, to be changed from now on in place of this one. O(1). */
+    /** Returns a map with the same content that receives all further changes. O(1). */
     public IdMap fork() {
         IdMap twin = new IdMap(space, stride - 2);
         twin.chunks = chunks;
@@ -75,7 +76,7 @@ public final class IdMap {
         return twin;
     }
 
-    /** The same content in chunks of its own, which count as new memory. */
+    /** Returns a deep copy, whose chunks count as new memory. */
     public IdMap copy() {
         IdMap twin = new IdMap(space, stride - 2);
         twin.chunks = new Chunk[chunkCount];
@@ -89,7 +90,7 @@ public final class IdMap {
         return twin;
     }
 
-    /** Forgets everything and gives the heap's bytes back; the map is not used any more. */
+    /** Releases the content and its heap accounting; the map must not be used afterwards. */
     public void release() {
         heap(-heapBytes);
         chunks = EMPTY;
@@ -106,7 +107,7 @@ public final class IdMap {
         return heapBytes;
     }
 
-    // -- places -------------------------------------------------------------------------------------------------
+    // -- positions ----------------------------------------------------------------------------------------------
 
     public long first() {
         return chunkCount == 0 ? NONE : 0;
@@ -134,13 +135,13 @@ public final class IdMap {
         return chunk > 0 ? place(chunk - 1, chunks[chunk - 1].size - 1) : NONE;
     }
 
-    /** The last place whose id is at most the given one. */
+    /** The last position whose ID is at most the given one. */
     public long floor(long ms, long seq) {
         int chunk = floorChunk(ms, seq);
         return chunk < 0 ? NONE : place(chunk, floorIn(chunks[chunk], ms, seq));
     }
 
-    /** The first place whose id is at least the given one. */
+    /** The first position whose ID is at least the given one. */
     public long ceiling(long ms, long seq) {
         long floor = floor(ms, seq);
         if (floor == NONE) {
@@ -149,7 +150,7 @@ public final class IdMap {
         return compare(ms(floor), seq(floor), ms, seq) == 0 ? floor : next(floor);
     }
 
-    /** The place of an id, or NONE. */
+    /** The position of an ID, or NONE. */
     public long find(long ms, long seq) {
         long floor = floor(ms, seq);
         return floor != NONE && ms(floor) == ms && seq(floor) == seq ? floor : NONE;
@@ -163,19 +164,19 @@ public final class IdMap {
         return chunks[(int) (place >>> 32)].longs[(int) place * stride + 1];
     }
 
-    /** The {@code i}-th number of an id, from 0. */
+    /** The {@code i}-th number (from 0) of the ID at a position. */
     public long get(long place, int i) {
         return chunks[(int) (place >>> 32)].longs[(int) place * stride + 2 + i];
     }
 
     // -- changing -----------------------------------------------------------------------------------------------
 
-    /** Sets the {@code i}-th number of an id; places stay valid. */
+    /** Sets the {@code i}-th number of an ID; positions stay valid. */
     public void set(long place, int i, long value) {
         changeable((int) (place >>> 32)).longs[(int) place * stride + 2 + i] = value;
     }
 
-    /** Adds an id that is not there, its numbers zero; returns its place. */
+    /** Adds a new ID with all numbers zero; returns its position. */
     public long insert(long ms, long seq) {
         int index = floorChunk(ms, seq);
         int at = index < 0 ? 0 : floorIn(chunks[index], ms, seq) + 1;
@@ -209,7 +210,7 @@ public final class IdMap {
         return place(index, at);
     }
 
-    /** Removes what is at a place. */
+    /** Removes the entry at a position. */
     public void remove(long place) {
         int index = (int) (place >>> 32);
         int at = (int) place;
@@ -253,7 +254,7 @@ public final class IdMap {
         return high;
     }
 
-    /** The last entry of a chunk that is at most an id; the first one is. */
+    /** The last entry of a chunk that is at most the given ID; the first entry must qualify. */
     private int floorIn(Chunk chunk, long ms, long seq) {
         long[] longs = chunk.longs;
         int low = 0;
@@ -279,7 +280,7 @@ public final class IdMap {
         return chunk;
     }
 
-    /** A chunk that may be changed and has room for one more. */
+    /** Returns a writable chunk with space for one more entry. */
     private Chunk roomy(int index) {
         Chunk chunk = changeable(index);
         int length = chunk.longs.length;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The recent idempotent IDs of each producer of a stream, for XADD IDMP. An ID expires when its entry is older than the
- * duration, or when its producer has more IDs than the limit. Writes alone remove expired IDs, so that all replicas
- * hold the same. Owned by the engine thread.
+ * duration, or when its producer has more IDs than the limit. Only writes remove expired IDs, so that all replicas hold
+ * the same IDs. Owned by the engine thread.
  */
 public final class IdempotentProducers {
     public static final int DEFAULT_SECONDS = 100;
@@ -64,7 +64,7 @@ public final class IdempotentProducers {
         return bytes;
     }
 
-    /** Returns the IDs by producer, expired ones included. Each character of a name stands for one byte. */
+    /** Returns the IDs by producer, expired ones included. Each character of a name represents one byte. */
     public Map<String, ? extends Map<String, StreamId>> all() {
         return Collections.unmodifiableMap(producers);
     }
@@ -74,7 +74,7 @@ public final class IdempotentProducers {
         duplicates = duplicateIds;
     }
 
-    /** Sets the limits and forgets all IDs. */
+    /** Sets the limits and discards all IDs. */
     public void configure(int durationSeconds, int idsPerProducer) {
         seconds = durationSeconds;
         idsMax = idsPerProducer;

@@ -5,7 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /*
- * The problem: a small set of integers in the fewest bytes, found by binary search, in the form that RDB files carry.
+ * The problem: store a small set of integers compactly, with binary search, in the format of RDB files.
  *
  *     width (4)  count (4)   number  number  ...         ascending, each `width` bytes: 2, 4 or 8; little-endian
  *
@@ -14,12 +14,12 @@ import java.nio.ByteOrder;
  *     contains         O(log n)
  *     insert, remove   O(n) bytes moved; a wider number rewrites all once
  *
- * Source: the format of Redis' intset, as its files show it.
+ * Source: the format of Redis' intset, as found in its RDB files.
  */
 
 /**
- * Reads and writes intsets. `at` is where one begins. Whoever inserts has made the room: {@link #bytesWith} tells how
- * much. Immutable: it holds the memory and no state.
+ * Reads and writes intsets; {@code at} is the offset of one. Before an insertion the caller must provide the space that
+ * {@link #bytesWith} returns. Immutable: it holds only the memory segment.
  */
 public final class Intset {
     private static final ValueLayout.OfShort SHORT =
@@ -28,7 +28,7 @@ public final class Intset {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final int HEADER_BYTES = 8;
 
-    /** Bytes of an intset without numbers. */
+    /** The size of an empty intset. */
     public static final int EMPTY_BYTES = HEADER_BYTES;
 
     private final MemorySegment memory;
@@ -37,13 +37,13 @@ public final class Intset {
         this.memory = memory;
     }
 
-    /** Writes an intset without numbers. */
+    /** Writes an empty intset. */
     public void init(long at) {
         memory.set(INT, at, Short.BYTES);
         memory.set(INT, at + 4, 0);
     }
 
-    /** Its length, header included. */
+    /** The size in bytes, including the header. */
     public int bytes(long at) {
         return HEADER_BYTES + width(at) * count(at);
     }
@@ -57,7 +57,7 @@ public final class Intset {
         return get(at, width(at), index);
     }
 
-    /** Index of a number, or -1 - the index at which it belongs. */
+    /** The index of a number, or -1 minus its insertion point. */
     public int find(long at, long number) {
         int width = width(at);
         int low = 0;
@@ -77,12 +77,12 @@ public final class Intset {
         return -1 - low;
     }
 
-    /** Its length once a number that is not in it is added. */
+    /** The size in bytes after adding a number that is not in the set. */
     public int bytesWith(long at, long number) {
         return HEADER_BYTES + Math.max(width(at), widthOf(number)) * (count(at) + 1);
     }
 
-    /** Adds a number at the index at which it belongs. */
+    /** Inserts a number at its insertion point {@code index}. */
     public void insert(long at, int index, long number) {
         int old = width(at);
         int count = count(at);
@@ -109,7 +109,7 @@ public final class Intset {
         memory.set(INT, at + 4, count - 1);
     }
 
-    /** Whether {@code length} bytes at {@code at} are an intset in every detail. */
+    /** True if the {@code length} bytes at {@code at} are a fully valid intset. */
     public boolean isValid(long at, long length) {
         if (length < HEADER_BYTES) {
             return false;

@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A field is an element of a HashTable; behind its name stands
+ * A field is an element of a HashTable. Its name is followed by
  *
- *     | 0xfe and deadline: 8, if it has one | value length: 1 byte up to 0xfc, or 0xfd and 4 | value |
+ *     | 0xfe and expiry time: 8, if it has one | value length: 1 byte up to 0xfc, or 0xfd and 4 | value |
  *
- * Whether a deadline has passed is not decided here: a dead field is there until removeDue takes it away.
+ * This class does not check expiry on access: an expired field is present until removeDue removes it.
  */
 
 /** A hash that outgrew its listpack. */
@@ -20,7 +20,7 @@ public final class LargeHash extends LargeValue {
     private static final int WIDE = 0xfd;
     private static final int TIMED = 0xfe;
     private static final int TIMED_BYTES = 9;
-    /** So many entries of fields that lost their deadline are not worth a new heap. */
+    /** The number of stale heap entries that never justifies a rebuild. */
     private static final int STALE_MAX = 64;
 
     private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
@@ -30,7 +30,7 @@ public final class LargeHash extends LargeValue {
     private final HashTable table;
     private final MemorySegment memory;
     private @Nullable ExpiryHeap deadlines;
-    private long timed; // fields with a deadline
+    private long timed; // fields with a TTL
     private @Nullable LeafWalk freeing;
 
     public LargeHash(ValueSpace space) {
@@ -43,36 +43,36 @@ public final class LargeHash extends LargeValue {
         memory = space.memory();
     }
 
-    /** The fields: each element's name is one. */
+    /** The table of fields; each element's name is a field name. */
     public HashTable table() {
         return table;
     }
 
     // -- reading; `field` is a reference of the table -----------------------------------------------------------
 
-    /** Lets {@code view} look at a field's name. */
+    /** Points {@code view} at a field's name. */
     public StringView name(int field, StringView view) {
         return view.bytes(table.elements().nameOffset(field), table.elements().nameLength(field));
     }
 
-    /** Lets {@code view} look at a field's value. */
+    /** Points {@code view} at a field's value. */
     public StringView value(int field, StringView view) {
         long at = lengthOffset(field);
         return view.bytes(at + lengthBytes(at), valueLength(at));
     }
 
-    /** A field's deadline in milliseconds since 1970, 0 = none. */
+    /** A field's expiry time in Unix milliseconds; 0 = none. */
     public long expireAt(int field) {
         long at = table.elements().restOffset(field);
         return isTimed(at) ? memory.get(LONG, at + 1) : 0;
     }
 
-    /** Number of fields with a deadline. */
+    /** Number of fields with a TTL. */
     public long timed() {
         return timed;
     }
 
-    /** No field dies before this; Long.MAX_VALUE when none has a deadline. */
+    /** A lower bound of the fields' expiry times; Long.MAX_VALUE if no field has a TTL. */
     public long nextExpiry() {
         return deadlines == null || timed == 0 ? Long.MAX_VALUE : deadlines.first();
     }
@@ -98,9 +98,9 @@ public final class LargeHash extends LargeValue {
     // -- changing -----------------------------------------------------------------------------------------------
 
     /**
-     * Sets a field; true if it was not there.
+     * Sets a field; true if it is new.
      *
-     * @param deadlineMillis 0 = none
+     * @param deadlineMillis the expiry time; 0 = none
      */
     public boolean put(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
@@ -145,7 +145,7 @@ public final class LargeHash extends LargeValue {
         }
     }
 
-    /** Sets or (0) removes the deadline of a field; false if there is no such field. */
+    /** Sets the expiry time of a field, or removes it if 0; false if there is no such field. */
     public boolean setExpiry(byte[] name, int offset, int length, long deadlineMillis) {
         int field = table.find(name, offset, length);
         if (field == 0) {
@@ -158,7 +158,7 @@ public final class LargeHash extends LargeValue {
         return true;
     }
 
-    /** False if it was not there. */
+    /** Returns false if the field does not exist. */
     public boolean remove(byte[] name, int offset, int length) {
         int field = table.find(name, offset, length);
         if (field == 0) {
@@ -170,7 +170,7 @@ public final class LargeHash extends LargeValue {
         return true;
     }
 
-    // -- deadlines ----------------------------------------------------------------------------------------------
+    // -- field TTLs ---------------------------------------------------------------------------------------------
 
     private void noteExpiry(long deadlineMillis, int hash) {
         ExpiryHeap heap = heap();
@@ -208,8 +208,8 @@ public final class LargeHash extends LargeValue {
     }
 
     /**
-     * Removes fields whose deadline is at most {@code millis}, working through about {@code limit} of them; returns
-     * how much work it was. All are gone when {@link #nextExpiry} is after it.
+     * Removes about {@code limit} fields whose expiry time is at most {@code millis}; returns the amount of work done.
+     * None remain once {@link #nextExpiry} is after {@code millis}.
      */
     public int removeDue(long millis, int limit, Consumer<byte[]> removed) {
         ExpiryHeap heap = deadlines;
@@ -228,7 +228,7 @@ public final class LargeHash extends LargeValue {
         return work;
     }
 
-    /** A dead field near a hash, or 0. */
+    /** An expired field at or near a hash value, or 0. */
     private int due(int hash, long millis) {
         int[] found = new int[1];
         table.scan(hash & 0xffff_ffffL, 1, field -> {
@@ -240,7 +240,7 @@ public final class LargeHash extends LargeValue {
         return found[0];
     }
 
-    // -- the whole ----------------------------------------------------------------------------------------------
+    // -- whole value --------------------------------------------------------------------------------------------
 
     @Override
     public long size() {
@@ -287,7 +287,7 @@ public final class LargeHash extends LargeValue {
         return table.usedBytes() + (deadlines == null ? 0 : deadlines.usedBytes()) + table.elementBytes();
     }
 
-    /** Names, values and deadlines; of all fields, dead or not. */
+    /** Emits the names, values and expiry times of all fields, including expired ones. */
     @Override
     public void content(Content content) {
         Elements elements = table.elements();

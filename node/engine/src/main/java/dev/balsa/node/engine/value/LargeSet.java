@@ -2,7 +2,7 @@ package dev.balsa.node.engine.value;
 
 import org.jspecify.annotations.Nullable;
 
-/** A set that outgrew intset and listpack: a {@link HashTable} whose elements are the members and nothing more. */
+/** A set that outgrew intset and listpack: a {@link HashTable} whose elements hold only the members. */
 public final class LargeSet extends LargeValue {
     private final HashTable table;
     private @Nullable LeafWalk freeing;
@@ -16,12 +16,12 @@ public final class LargeSet extends LargeValue {
         this.table = table;
     }
 
-    /** The members: each element's name is one. */
+    /** The table of members; each element's name is a member. */
     public HashTable table() {
         return table;
     }
 
-    /** Lets {@code view} look at a member. */
+    /** Points {@code view} at a member. */
     public StringView member(int element, StringView view) {
         return view.bytes(table.elements().nameOffset(element), table.elements().nameLength(element));
     }
@@ -30,7 +30,7 @@ public final class LargeSet extends LargeValue {
         return table.find(member, offset, length) != 0;
     }
 
-    /** False if it was there. */
+    /** Returns false if the member already exists. */
     public boolean add(byte[] member, int offset, int length) {
         if (table.find(member, offset, length) != 0) {
             return false;
@@ -39,7 +39,7 @@ public final class LargeSet extends LargeValue {
         return true;
     }
 
-    /** False if it was not there. */
+    /** Returns false if the member does not exist. */
     public boolean remove(byte[] member, int offset, int length) {
         int ref = table.find(member, offset, length);
         if (ref == 0) {

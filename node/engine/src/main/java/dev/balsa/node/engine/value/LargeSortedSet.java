@@ -5,15 +5,15 @@ import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     HashTable     member -> element        ZSCORE, ZADD: is it there, with which score
+ *     HashTable     member -> element        ZSCORE, ZADD: membership and score
  *     CountedTree   (score, member) order    ranks and ranges
  *          \   /
- *        element    | name length | name | score: 8 bytes |        one blob, both refer to it
+ *        element    | name length | name | score: 8 bytes |        one blob, shared by both
  *
- * A member of 16 bytes takes 32 for its element, 12 to 17 in the tree and 10 to 13 in the table.
+ * A member of 16 bytes takes 32 bytes for its element, 12 to 17 in the tree and 10 to 13 in the table.
  */
 
-/** A sorted set that outgrew the packed form. */
+/** A sorted set that outgrew the listpack encoding. */
 public final class LargeSortedSet extends LargeValue {
     private static final int SCORE_BYTES = 8;
     private static final ValueLayout.OfDouble DOUBLE = ValueLayout.JAVA_DOUBLE_UNALIGNED;
@@ -41,22 +41,22 @@ public final class LargeSortedSet extends LargeValue {
         return tree.size();
     }
 
-    /** Its members in order. */
+    /** The members in score order. */
     public CountedTree tree() {
         return tree;
     }
 
-    /** Its members by name. */
+    /** The members by name. */
     public HashTable table() {
         return table;
     }
 
-    /** How the elements are read. */
+    /** The accessor for the elements. */
     public Elements elements() {
         return elements;
     }
 
-    /** The element of a member, or 0; remembers the place for the change that follows. */
+    /** Returns the element of a member, or 0, and records the position for a subsequent change. */
     public int find(byte[] name, int offset, int length) {
         return table.find(name, offset, length);
     }
@@ -73,7 +73,7 @@ public final class LargeSortedSet extends LargeValue {
         tree.insert(score, ref);
     }
 
-    /** Gives the member found another score. */
+    /** Changes the score of the member found. */
     public void setScore(int ref, double score) {
         double before = score(ref);
         int to = ref;
@@ -88,14 +88,14 @@ public final class LargeSortedSet extends LargeValue {
         }
     }
 
-    /** Takes out the member found. */
+    /** Removes the member found. */
     public void remove(int ref) {
         tree.remove(score(ref), ref);
         table.remove();
         space.free(ref);
     }
 
-    /** The rank of a member, the lowest score being 0. */
+    /** The rank of a member; the lowest score has rank 0. */
     public int rank(int ref) {
         return tree.rank(score(ref), ref);
     }
@@ -123,7 +123,7 @@ public final class LargeSortedSet extends LargeValue {
         return copy;
     }
 
-    /** Moves from the element before {@code rank}, or from nowhere, to the one there. */
+    /** Moves the cursor to {@code rank}; unless that is 0, the cursor must be at the previous rank. */
     private void step(CountedTree.Cursor cursor, int rank) {
         if (rank == 0) {
             cursor.seek(tree, 0);

@@ -3,11 +3,11 @@ package dev.balsa.node.engine.value;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A value that outgrew the packed form: nodes on the heap, bytes in slabs. Changed by the engine thread only; after
- * {@link #fork} the old root is a snapshot's and never changes again.
+ * A value that outgrew the packed encodings: nodes on the heap, bytes in slabs. Changed only by the engine thread;
+ * after {@link #fork} the old root belongs to a snapshot and never changes again.
  */
 public abstract class LargeValue {
-    /** Where nodes keep their bytes. */
+    /** The storage for the nodes' bytes. */
     protected final ValueSpace space;
 
     private final int epoch;
@@ -17,48 +17,48 @@ public abstract class LargeValue {
         epoch = space.epoch();
     }
 
-    /** The epoch in which this root was made. */
+    /** The epoch in which this root was created. */
     public final int epoch() {
         return epoch;
     }
 
-    /** Number of elements (of a stream: entries). */
+    /** Number of elements (entries, for a stream). */
     public abstract long size();
 
-    /** A root with the same nodes, of the present epoch, that goes on in place of this one. O(1). */
+    /** Returns a root of the current epoch that shares the nodes and receives all further changes. O(1). */
     public final LargeValue fork() {
         return fork(space);
     }
 
-    /** As {@link #fork()}, its nodes to be changed by the rules of another space of the same keyspace. */
+    /** As {@link #fork()}, but the new root follows the copy-on-write rules of another space of the same keyspace. */
     protected abstract LargeValue fork(ValueSpace to);
 
     /**
-     * As the value is now, for a reader that takes its time: what is returned goes on in place of this root, which
-     * stays as it is until {@link #released} of the other is called.
+     * Preserves the current value for a slow reader. The returned root receives all further changes, and this one stays
+     * unchanged until {@link #released} is called on the returned root.
      */
     public final LargeValue held() {
         return fork(space.readBegins());
     }
 
-    /** The reader that {@link #held} made this root for has ended. */
+    /** Called when the reader for which {@link #held} created this root has finished. */
     public final void released() {
         space.readDone();
     }
 
-    /** The same value with nodes and blobs of its own (COPY). */
+    /** Returns a deep copy with its own nodes and blobs (COPY). */
     public abstract LargeValue copy();
 
     /**
-     * Frees blobs and lets nodes go, about {@code limit} of them; returns how much work it was. Called again until
-     * {@link #isFreed}; nothing else is called after the first time.
+     * Frees about {@code limit} blobs and nodes; returns the amount of work done. Call it repeatedly until
+     * {@link #isFreed}; no other method may be called after the first call.
      */
     public abstract int free(int limit);
 
-    /** Whether everything was freed. */
+    /** True if everything was freed. */
     public abstract boolean isFreed();
 
-    /** Frees it at once: a value that never got a key. */
+    /** Immediately frees a value that was never stored under a key. */
     public final void discard() {
         while (!isFreed()) {
             free(Integer.MAX_VALUE);
@@ -68,7 +68,7 @@ public abstract class LargeValue {
     /** Bytes in slabs and nodes on the heap, for MEMORY USAGE; may be estimated from a sample as Redis does. */
     public abstract long memoryBytes();
 
-    /** All there is to the value, in an order that depends on the log only: for digests. */
+    /** Emits the complete content for digests, in an order that depends only on the log. */
     public abstract void content(Content content);
 
     /** Receives the parts of a value. */

@@ -1,6 +1,6 @@
 package dev.balsa.node.engine.value;
 
-/** Walks all references of a table that nobody changes any more, in slices. Owned by one thread. */
+/** Incrementally walks all references of a table that no longer changes. Owned by one thread. */
 public final class LeafWalk {
     private final SlotTable table;
     private int slot;
@@ -10,12 +10,12 @@ public final class LeafWalk {
         this.table = table;
     }
 
-    /** Whether everything was visited. */
+    /** True if everything was visited. */
     public boolean isDone() {
         return slot == table.slots();
     }
 
-    /** Visits whole leaves until about {@code limit} references or empty slots were passed; returns how many. */
+    /** Visits whole leaves until about {@code limit} references or empty slots were passed; returns their number. */
     public int next(int limit, Visitor visitor) {
         int work = 0;
         while (slot < table.slots() && work < limit) {

@@ -8,20 +8,20 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.IntConsumer;
 
 /**
- * The references of a database as a view has them, in their order, outside the heap. They take a third of the room of
- * the tables, and a moment to list. A view that kept the tables would soon have a copy made of each by scattered
- * writes, and the heap would hold all of them twice. Owned by the view's reader.
+ * An ordered off-heap list of the references of a database in a view. It takes a third of the space of the tables and
+ * is quick to build. If the view kept the tables, scattered writes would soon copy each of them, and the heap would
+ * hold them all twice. Owned by the view's reader.
  */
 public final class ListedKeys {
     private final MemorySegment refs;
-    /** Where the references of each slot begin. */
+    /** The start position of each slot's references. */
     private final long[] starts = new long[Slots.COUNT + 1];
 
     /**
-     * Takes the tables out of {@code roots}.
+     * Lists the tables of {@code roots} and removes them from it.
      *
      * @param arena holds the list
-     * @param done called with each slot whose tables are not read any more
+     * @param done called with each slot whose tables are no longer needed
      */
     public ListedKeys(SlotTable.Roots roots, Arena arena, IntConsumer done) {
         refs = arena.allocate(JAVA_INT, roots.size());
@@ -48,12 +48,12 @@ public final class ListedKeys {
         return at;
     }
 
-    /** The place of a slot's first key, which is the end of the slot before. */
+    /** The position of a slot's first key, which is also the end of the previous slot. */
     public long start(int slot) {
         return starts[slot];
     }
 
-    /** The reference at a place. */
+    /** The reference at a position. */
     public int ref(long place) {
         return refs.getAtIndex(JAVA_INT, place);
     }

@@ -6,36 +6,37 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /*
- * The problem: a short sequence of strings and numbers in one run of bytes, walked from either end, and in the very
- * form in which RDB files and DUMP carry it.
+ * The problem: store a short sequence of strings and numbers contiguously, traversable from either end, in exactly the
+ * format of RDB files and DUMP.
  *
  *     bytes (4)  count (2)   entry  entry  ...  entry   0xff
  *
- *     entry = encoding and data, then its own length backwards (1 to 5 bytes of 7 bits)
+ *     entry = encoding and data, then its back-length (its own length, read backwards: 1 to 5 bytes of 7 bits)
  *
  *     0vvvvvvv                 0 to 127                   10llllll  string of up to 63 bytes
  *     110vvvvv v8              13-bit number              1110llll l8  string of up to 4,095 bytes
  *     0xf1 0xf2 0xf3 0xf4      16, 24, 32, 64-bit number  0xf0 l32     longer string
  *
- * Numbers are little-endian, texts of numbers that print back the same are kept as numbers. A count of 65,535 means
- * "unknown: walk".
+ * Numbers are little-endian. A string that is a canonical integer is stored as a number. A count of 65,535 means that
+ * the entries must be counted by traversal.
  *
  *     first, last, next, previous    O(1)
  *     seek, find                     O(n), sequential bytes
- *     insert, remove, replace        O(bytes behind), one move
+ *     insert, remove, replace        O(following bytes), one move
  *
  * Source: the listpack specification (S. Sanfilippo, 2017) and the files that redis-server writes.
  */
 
 /**
- * Reads and writes listpacks. `at` is where a listpack begins, `p` where one of its entries does (0 = none). Whoever
- * inserts has made the room: {@link #entryBytes} tells how much. Immutable: it holds the memory and no state.
+ * Reads and writes listpacks. {@code at} is the offset of a listpack, {@code p} that of an entry (0 = none). Before an
+ * insertion the caller must provide the space that {@link #entryBytes} returns. Immutable: it holds only the memory
+ * segment.
  */
 public final class Listpack {
-    /** Bytes of a listpack without entries. */
+    /** The size of an empty listpack. */
     public static final int EMPTY_BYTES = 7;
 
-    /** What {@link #first}, {@link #next} and the like answer when there is no such entry. */
+    /** The result of {@link #first}, {@link #next} and similar methods if there is no such entry. */
     public static final long NONE = 0;
 
     private static final int HEADER_BYTES = 6;
@@ -60,16 +61,16 @@ public final class Listpack {
         return memory;
     }
 
-    // -- the whole ----------------------------------------------------------------------------------------------
+    // -- whole listpack -----------------------------------------------------------------------------------------
 
-    /** Writes a listpack without entries. */
+    /** Writes an empty listpack. */
     public void init(long at) {
         memory.set(INT, at, EMPTY_BYTES);
         memory.set(SHORT, at + 4, (short) 0);
         memory.set(BYTE, at + HEADER_BYTES, (byte) END);
     }
 
-    /** Its length, header and end included. */
+    /** The size in bytes, including header and end marker. */
     public int bytes(long at) {
         return memory.get(INT, at);
     }
@@ -87,18 +88,18 @@ public final class Listpack {
         return walked;
     }
 
-    /** Where the end mark stands: inserting there appends. */
+    /** The offset of the end marker; inserting there appends. */
     public long end(long at) {
         return at + bytes(at) - 1;
     }
 
-    // -- walking ------------------------------------------------------------------------------------------------
+    // -- traversal ----------------------------------------------------------------------------------------------
 
     public long first(long at) {
         return orNone(at + HEADER_BYTES);
     }
 
-    /** Where the first entry is, or the end mark: inserting there puts before all others. */
+    /** The offset of the first entry, or of the end marker; inserting there prepends. */
     public long begin(long at) {
         return at + HEADER_BYTES;
     }
@@ -133,8 +134,8 @@ public final class Listpack {
     }
 
     /**
-     * The first entry from {@code p} (an entry or NONE) on that equals a value, looking at every {@code step}-th; or
-     * NONE.
+     * The first entry that equals a value, checking every {@code step}-th entry starting at {@code p} (an entry or
+     * NONE); NONE if there is none.
      */
     public long find(long p, byte[] value, int offset, int length, int step) {
         boolean number = Decimal.isCanonical(value, offset, length);
@@ -154,7 +155,7 @@ public final class Listpack {
         return (memory.get(BYTE, p) & 0xff) == END ? NONE : p;
     }
 
-    /** The place behind an entry: the next one's or the end mark's. */
+    /** The offset after an entry: that of the next entry or of the end marker. */
     public long after(long p) {
         int body = bodyBytes(p);
         return p + body + backLengthBytes(body);
@@ -180,13 +181,15 @@ public final class Listpack {
 
     // -- entries ------------------------------------------------------------------------------------------------
 
-    /** Bytes of an entry, its length backwards included. */
+    /** The size of an entry, including its back-length. */
     public int entryBytes(long p) {
         int body = bodyBytes(p);
         return body + backLengthBytes(body);
     }
 
-    /** Whether the entry is kept as a number: {@link #integer}; otherwise {@link #offset} and {@link #length}. */
+    /**
+     * True if the entry is stored as a number ({@link #integer}); otherwise use {@link #offset} and {@link #length}.
+     */
     public boolean isInteger(long p) {
         int first = memory.get(BYTE, p) & 0xff;
         return first < 0x80 || (first & 0xe0) == 0xc0 || (first >= 0xf1 && first <= 0xf4);
@@ -228,7 +231,7 @@ public final class Listpack {
         return isInteger(p) ? Decimal.length(integer(p)) : length(p);
     }
 
-    /** Writes the entry as text to {@code into} (room for {@link #textLength}, at least 20); returns its length. */
+    /** Writes the entry as text to {@code into} (at least {@link #textLength} and 20 bytes); returns its length. */
     public int text(long p, byte[] into) {
         if (isInteger(p)) {
             return Decimal.write(integer(p), into);
@@ -238,7 +241,7 @@ public final class Listpack {
         return length;
     }
 
-    /** Whether the entry's text is {@code value[offset, offset + length)}. */
+    /** True if the entry's text equals {@code value[offset, offset + length)}. */
     public boolean equals(long p, byte[] value, int offset, int length) {
         return isInteger(p)
                 ? Decimal.isCanonical(value, offset, length) && Decimal.parse(value, offset, length) == integer(p)
@@ -277,7 +280,7 @@ public final class Listpack {
         return true;
     }
 
-    /** Bytes of an entry without its length backwards. */
+    /** The size of an entry without its back-length. */
     int bodyBytes(long p) {
         int first = memory.get(BYTE, p) & 0xff;
         if (first < 0x80) {
@@ -302,11 +305,11 @@ public final class Listpack {
     }
 
     private static int backLengthBytes(int body) {
-        // Redis' own limits: one less than seven more bits would allow.
+        // These are Redis' limits, which are one less than seven more bits would allow.
         return body <= 127 ? 1 : body < 16_383 ? 2 : body < 2_097_151 ? 3 : body < 268_435_455 ? 4 : 5;
     }
 
-    // -- how much room a value takes ----------------------------------------------------------------------------
+    // -- entry sizes --------------------------------------------------------------------------------------------
 
     /** Bytes of the entry that {@link #insert} would write. */
     public static int entryBytes(byte[] value, int offset, int length) {
@@ -363,13 +366,13 @@ public final class Listpack {
         writeNumber(p, number);
     }
 
-    /** Inserts {@code entries} entries that are {@code bytes} at {@code from} of another listpack before {@code p}. */
+    /** Inserts {@code entries} entries before {@code p}, copying {@code bytes} at {@code from} of another listpack. */
     public void insertEntries(long at, long p, MemorySegment source, long from, int bytes, int entries) {
         open(at, p, bytes, entries);
         MemorySegment.copy(source, from, memory, p, bytes);
     }
 
-    /** Puts a value in the place of the entry at {@code p}; it must have room to grow. */
+    /** Replaces the entry at {@code p} with a value; the listpack must have space to grow. */
     public void replace(long at, long p, byte[] value, int offset, int length) {
         if (Decimal.isCanonical(value, offset, length)) {
             replace(at, p, Decimal.parse(value, offset, length));
@@ -379,13 +382,13 @@ public final class Listpack {
         }
     }
 
-    /** Puts a number in the place of the entry at {@code p}. */
+    /** Replaces the entry at {@code p} with a number. */
     public void replace(long at, long p, long number) {
         resize(at, p, numberBytes(number));
         writeNumber(p, number);
     }
 
-    /** Removes {@code entries} entries from {@code p} on; what followed them is then at {@code p}. */
+    /** Removes {@code entries} entries starting at {@code p}; the following entry is then at {@code p}. */
     public void remove(long at, long p, int entries) {
         long q = p;
         for (int i = 0; i < entries; i++) {
@@ -394,7 +397,7 @@ public final class Listpack {
         removeRun(at, p, q, entries);
     }
 
-    /** Removes {@code entries} entries that lie in {@code [from, to)}. */
+    /** Removes the {@code entries} entries in {@code [from, to)}. */
     public void removeRun(long at, long from, long to, int entries) {
         int total = bytes(at);
         MemorySegment.copy(memory, to, memory, from, at + total - to);
@@ -403,8 +406,8 @@ public final class Listpack {
     }
 
     /**
-     * Inserts a value before all others by moving the beginning: the bytes before {@code at} must be free. Returns
-     * where the listpack begins then.
+     * Prepends a value by moving the header; the bytes before {@code at} must be free. Returns the new offset of the
+     * listpack.
      */
     public long prepend(long at, byte[] value, int offset, int length) {
         int total = bytes(at);
@@ -419,7 +422,7 @@ public final class Listpack {
         return to;
     }
 
-    /** Removes the first entries by moving the beginning; returns where the listpack begins then. */
+    /** Removes the first entries by moving the header; returns the new offset of the listpack. */
     public long removeFirst(long at, int entries) {
         int total = bytes(at);
         long p = at + HEADER_BYTES;
@@ -465,7 +468,7 @@ public final class Listpack {
         }
     }
 
-    /** Appends an entry, of which {@code bytes} bytes are given: all but its length backwards. */
+    /** Appends an entry, given as {@code bytes} bytes without the back-length. */
     void append(long at, MemorySegment source, long from, int bytes) {
         long p = end(at);
         open(at, p, bytes + backLengthBytes(bytes), 1);
@@ -478,7 +481,7 @@ public final class Listpack {
         writeBackLength(p + body, body);
     }
 
-    /** Writes a string's entry but for its length backwards; returns its bytes. */
+    /** Writes a string entry without its back-length; returns its size. */
     int writeStringBody(long p, byte[] value, int offset, int length) {
         int head = writeStringHead(p, length);
         MemorySegment.copy(value, offset, memory, BYTE, p + head, length);
@@ -505,7 +508,7 @@ public final class Listpack {
         writeBackLength(p + body, body);
     }
 
-    /** Writes a number's entry but for its length backwards; returns its bytes. */
+    /** Writes a number entry without its back-length; returns its size. */
     int writeNumberBody(long p, long number) {
         int body = numberBody(number);
         switch (body) {
@@ -543,11 +546,11 @@ public final class Listpack {
         }
     }
 
-    // -- bytes from outside -------------------------------------------------------------------------------------
+    // -- validation of untrusted input --------------------------------------------------------------------------
 
     /**
-     * Whether {@code length} bytes at {@code at} are a listpack in every detail, so that walking it either way stays
-     * inside.
+     * True if the {@code length} bytes at {@code at} are a fully valid listpack, so that traversal in either direction
+     * stays in bounds.
      */
     public boolean isValid(long at, long length) {
         if (length < EMPTY_BYTES || (bytes(at) & 0xffff_ffffL) != length
@@ -569,7 +572,7 @@ public final class Listpack {
         return count == COUNT_UNKNOWN || count == entries;
     }
 
-    /** The place behind an entry that is right and ends before {@code end}, or -1. */
+    /** The offset after an entry that is valid and ends before {@code end}, or -1. */
     private long validEnd(long p, long end) {
         int first = memory.get(BYTE, p) & 0xff;
         int head = first < 0xc0 ? 1 : first < 0xf0 ? 2 : first <= 0xf4 ? 5 : 0;

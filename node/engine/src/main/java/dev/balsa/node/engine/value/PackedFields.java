@@ -3,28 +3,29 @@ package dev.balsa.node.engine.value;
 import java.lang.foreign.MemorySegment;
 
 /*
- * The problem: most hashes are small, and there are millions of them. In a listpack each entry repeats its length
- * behind it, for a walk from the end that a hash never needs, and a header says what the key's blob knows already.
+ * The problem: most hashes are small, and there are millions of them. A listpack stores a back-length after each entry,
+ * for a backward traversal that hashes never need, and its header repeats what the key's blob already records.
  *
- *     entry  entry  ...  entry         field, value (, deadline) in turn; they end where the blob's value ends
+ *     entry  entry  ...  entry         field, value (, expiry time) in turn; they end where the blob's value ends
  *
- *     entry = encoding and data of a listpack's entry (Listpack), without its length backwards
+ *     entry = encoding and data of a listpack entry (Listpack), without its back-length
  *
- * Five fields of 6 + 10 bytes take 90 bytes, and 107 in a listpack. Files and DUMP carry the listpack: toListpack.
+ * Five fields of 6 + 10 bytes take 90 bytes, compared with 107 in a listpack. RDB files and DUMP use the listpack
+ * format; see toListpack.
  *
  *     next           O(1)
  *     find, count    O(n), sequential bytes
- *     put            O(1); whoever inserts has made the room
+ *     put            O(1); the caller provides the space
  *
- * Source: Listpack, less what is not needed here.
+ * Source: Listpack, without the parts that are not needed here.
  */
 
 /**
- * Reads and writes the entries of packed hashes. {@code from} and {@code end} are where they begin and end, {@code p}
- * where one of them does. Immutable: it holds the memory and no state.
+ * Reads and writes the entries of packed hashes. {@code from} and {@code end} delimit the entries, and {@code p} is the
+ * offset of one. Immutable: it holds only the memory segment.
  */
 public final class PackedFields {
-    /** What {@link #find} answers when there is no such entry. */
+    /** The result of {@link #find} if there is no such entry. */
     public static final long NONE = 0;
 
     private final MemorySegment memory;
@@ -39,12 +40,12 @@ public final class PackedFields {
         return memory;
     }
 
-    /** The place behind an entry: the next one's or the end. */
+    /** The offset after an entry: that of the next entry, or the end. */
     public long next(long p) {
         return p + packs.bodyBytes(p);
     }
 
-    /** The place {@code entries} entries further. */
+    /** The offset {@code entries} entries further on. */
     public long next(long p, int entries) {
         long q = p;
         for (int i = 0; i < entries; i++) {
@@ -62,7 +63,7 @@ public final class PackedFields {
         return count;
     }
 
-    /** The first entry that equals a value, looking at every {@code step}-th; or NONE. */
+    /** The first entry that equals a value, checking every {@code step}-th entry; NONE if there is none. */
     public long find(long from, long end, byte[] value, int offset, int length, int step) {
         boolean number = Decimal.isCanonical(value, offset, length);
         long wanted = number ? Decimal.parse(value, offset, length) : 0;
@@ -77,7 +78,7 @@ public final class PackedFields {
         return NONE;
     }
 
-    /** The number that an entry is. */
+    /** The value of an integer entry. */
     public long integer(long p) {
         return packs.integer(p);
     }
@@ -96,19 +97,19 @@ public final class PackedFields {
         return Listpack.numberBody(number);
     }
 
-    /** Writes an entry; returns the place behind it. */
+    /** Writes an entry; returns the offset after it. */
     public long put(long p, byte[] value, int offset, int length) {
         return Decimal.isCanonical(value, offset, length)
                 ? put(p, Decimal.parse(value, offset, length))
                 : p + packs.writeStringBody(p, value, offset, length);
     }
 
-    /** Writes a number; returns the place behind it. */
+    /** Writes a number; returns the offset after it. */
     public long put(long p, long number) {
         return p + packs.writeNumberBody(p, number);
     }
 
-    /** Moves {@code bytes} bytes, to a place that may overlap. */
+    /** Moves {@code bytes} bytes; the ranges may overlap. */
     public void move(long from, long to, long bytes) {
         if (from != to) {
             MemorySegment.copy(memory, from, memory, to, bytes);
@@ -126,7 +127,7 @@ public final class PackedFields {
         return bytes;
     }
 
-    /** Writes a listpack with the same entries, where there is room for {@link #listpackBytes}. */
+    /** Writes a listpack with the same entries; the target must have space for {@link #listpackBytes}. */
     public void toListpack(long from, long end, MemorySegment target, long at) {
         Listpack into = new Listpack(target);
         into.init(at);

@@ -7,12 +7,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: among millions of keys a lookup waits for memory three times, for the head of a leaf, the place in it
- * and the blob, and each address comes out of the read before. That is a quarter of a pipelined SET.
+ * The problem: with millions of keys a lookup has three dependent cache misses: the head of a leaf, the entry in it,
+ * and the blob. They account for a quarter of the time of a pipelined SET.
  *
- * Java has no instruction to prefetch, but a processor has many reads under way if they do not depend on each other.
- * So each of the three steps is taken for many keys in a short loop of its own (group prefetching: Chen, Ailamaki,
- * Gibbons and Mowry 2004), and the commands that follow find all in the cache.
+ * Java has no prefetch instruction, but a processor overlaps independent reads. Each of the three steps is therefore
+ * performed for many keys in a separate short loop (group prefetching: Chen, Ailamaki, Gibbons and Mowry 2004), and the
+ * commands that follow find their data in the cache.
  */
 
 /** Brings keys that are about to be looked up into the cache. Changes nothing. Owned by the engine thread. */
@@ -21,12 +21,12 @@ public final class Prefetch {
 
     private final long[] @Nullable [] leaves = new long[AT_ONCE][];
     private final int[] hashes = new int[AT_ONCE];
-    /** What is read is kept, so that the compiler cannot leave a read out. */
+    /** Holds the results, so that the compiler cannot eliminate the reads. */
     private final int[] found = new int[AT_ONCE];
     private MemorySegment memory = MemorySegment.NULL;
     private int count;
 
-    /** @param blobs where the table's references point to; the same for all until {@link #finish} */
+    /** @param blobs the memory that the table's references point into; the same for all calls until {@link #finish} */
     public void add(SlotTable table, int slot, int hash, MemorySegment blobs) {
         memory = blobs;
         hashes[count] = hash;
@@ -36,7 +36,7 @@ public final class Prefetch {
         }
     }
 
-    /** Reads what has been added. No table may have changed since. */
+    /** Prefetches the keys that were added. No table may have changed since. */
     public void finish() {
         for (int i = 0; i < count; i++) {
             long[] leaf = leaves[i];

@@ -3,62 +3,62 @@ package dev.balsa.node.engine.value;
 import java.lang.foreign.MemorySegment;
 
 /*
- * The problem: a list of millions of short elements that is pushed to and popped from at both ends, read by index, and
- * changed in the middle, in little more than the bytes of its elements.
+ * The problem: a list of millions of short elements, with push and pop at both ends, access by index and changes in the
+ * middle, in little more memory than the elements themselves.
  *
- *     ChunkTree     |  .  |  .  |  .  |          counted: which chunk holds the element at an index
+ *     ChunkTree     |  .  |  .  |  .  |          counted: finds the chunk that holds the element at an index
  *                      |     |     |
  *     chunks        [ listpack ]                 each a blob of up to list-max-listpack-size
  *
  *     blob          | free | header  entry  entry  ...  entry  end | free |
  *
- * A chunk is a listpack in the form in which Redis keeps and files a quicklist's node. It may begin anywhere in its
- * blob: taking out its first entry moves its header forward and nothing else, and adding one before it moves it back.
- * Blobs grow by half until they have the size of a full chunk, so a short chunk takes little and a full one no slack.
- * An element that is larger than a chunk may be has one of its own.
+ * A chunk is a listpack in the format of a Redis quicklist node, in memory and in RDB files. It may begin anywhere in
+ * its blob: removing the first entry only moves the header forward, and prepending one moves it back. Blobs grow by
+ * half up to the size of a full chunk, so a short chunk uses little memory and a full one has no slack. An element that
+ * exceeds the chunk limit gets its own chunk.
  *
- *     push, pop             O(1) at both ends, in place        (the few counts on the way to the chunk change)
+ *     push, pop             O(1) at both ends, in place        (plus the few counts on the path to the chunk)
  *     get, set, start of
- *     a range               O(log n) to the chunk, O(bytes) within, as everything that follows
+ *     a range               O(log n) to the chunk, O(bytes) within it; the same for the operations below
  *     insert                a full chunk is split
- *     remove range          whole chunks at once
- *     remove value          one walk; a chunk that loses elements is written anew once, small neighbours are joined
+ *     remove range          whole chunks are removed in one step
+ *     remove value          one pass; a chunk that loses elements is rewritten once, small neighbours are merged
  *     memory                16-byte elements: 18.1 bytes each
  *
- * Where chunks begin and end depends on the operations and the limit only, not on how full the blobs are: a list
- * that was loaded from a file goes on as the one that was saved.
+ * Chunk boundaries depend only on the operations and the limit, not on blob capacities, so a list loaded from a file
+ * behaves like the one that was saved.
  *
  * Source: the unrolled linked list (Shao, Reppy and Appel, LFP 1994); node limits are those of Redis' quicklist.
  */
 
 /**
- * A list in its large form. {@code limit} is list-max-listpack-size as in {@link EncodingLimits}; indices are checked
- * by the caller. Addresses of entries ({@code p}) are valid until the next change.
+ * A list in the quicklist encoding. {@code limit} is list-max-listpack-size as in {@link EncodingLimits}; indices are
+ * checked by the caller. Entry offsets ({@code p}) are valid until the next change.
  */
 public final class QuickList extends LargeValue {
     private static final int ROOT_BYTES = 160;
 
-    /** The limit -1 means 4 KiB, each further one twice as many up to 64 KiB. */
+    /** The limit -1 means 4 KiB, and each lower one doubles the size, up to 64 KiB. */
     private static final int SMALLEST_LIMIT_BYTES = 4096;
 
     private static final int LARGEST_LIMIT = -5;
 
-    /** No chunk of more than one element is larger than this when elements are counted. */
+    /** The maximum size of a chunk with several elements if the limit is an element count. */
     private static final int COUNTED_MAX_BYTES = 8192;
 
-    /** Redis reckons with this much for what surrounds a value. */
+    /** Redis' estimate of the overhead per entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 8;
 
     private static final int SMALLEST_BLOB_BYTES = 128;
 
-    /** From here on a blob that is mostly empty is given back for a smaller one. */
+    /** Above this size, a mostly empty blob is replaced by a smaller one. */
     private static final int SHRINKING_BLOB_BYTES = 512;
 
     private final ChunkTree chunks;
     private final Listpack pack;
     private boolean freed;
 
-    /** An empty list; the caller fills it before anybody sees it. */
+    /** Creates an empty list, which the caller must fill before it becomes visible. */
     public QuickList(ValueSpace space) {
         this(space, new ChunkTree(space));
         space.heapChanged(ROOT_BYTES);
@@ -70,19 +70,19 @@ public final class QuickList extends LargeValue {
         pack = new Listpack(space.memory());
     }
 
-    // -- the limit of a chunk -----------------------------------------------------------------------------------
+    // -- chunk limits -------------------------------------------------------------------------------------------
 
-    /** Whether a chunk, or a list in the packed form, may grow to so many bytes and elements. */
+    /** True if a chunk, or a packed list, may grow to this many bytes and elements. */
     public static boolean fits(int limit, long bytes, long count) {
         return fitsWhole(limit, bytes, count) && (limit < 0 || bytes <= COUNTED_MAX_BYTES);
     }
 
-    /** Whether this is one chunk at most: a list that comes from a file is kept in the packed form then. */
+    /** True if this is at most one chunk, in which case a list loaded from a file is stored packed. */
     public static boolean fitsWhole(int limit, long bytes, long count) {
         return limit < 0 ? bytes <= limitBytes(limit) : count <= Math.max(1, limit);
     }
 
-    /** Whether this is half a chunk at most: a list that shrank so far goes back to the packed form. */
+    /** True if this is at most half a chunk, in which case a shrinking list is converted back to a listpack. */
     public static boolean fitsHalf(int limit, long bytes, long count) {
         return limit < 0 ? bytes <= limitBytes(limit) / 2 : count <= Math.max(1, limit) / 2;
     }
@@ -91,7 +91,7 @@ public final class QuickList extends LargeValue {
         return limit < 0 ? SMALLEST_LIMIT_BYTES << -Math.max(limit, LARGEST_LIMIT) - 1 : COUNTED_MAX_BYTES;
     }
 
-    // -- a large value ------------------------------------------------------------------------------------------
+    // -- LargeValue ---------------------------------------------------------------------------------------------
 
     @Override
     public long size() {
@@ -142,7 +142,7 @@ public final class QuickList extends LargeValue {
         forEachChunk((memory, at, bytes) -> content.bytes(memory, at, bytes));
     }
 
-    /** Receives the chunks of a list in their order: listpacks. */
+    /** Receives the chunks (listpacks) of a list in order. */
     @FunctionalInterface
     public interface ChunkVisitor {
         void visit(MemorySegment memory, long at, int bytes);
@@ -156,25 +156,25 @@ public final class QuickList extends LargeValue {
         });
     }
 
-    /** How many chunks there are. */
+    /** The number of chunks. */
     public long chunks() {
         long[] count = {0};
         chunks.forEach((_, _, _) -> count[0]++);
         return count[0];
     }
 
-    /** Whether all elements are in one chunk: then it is at {@link #firstChunk}. */
+    /** True if all elements are in one chunk; see {@link #firstChunk}. */
     public boolean isSingleChunk() {
         return chunks.isSingle();
     }
 
-    /** Where the first chunk begins. */
+    /** The offset of the first chunk. */
     public long firstChunk() {
         chunks.first();
         return at();
     }
 
-    /** Adds elements at the end as a chunk of their own: a valid listpack that is not empty. */
+    /** Appends a valid, non-empty listpack as a new chunk. */
     public void addChunk(MemorySegment source, long from, int bytes) {
         addCopy(source, from, bytes, new Listpack(source).count(from));
     }
@@ -190,24 +190,24 @@ public final class QuickList extends LargeValue {
 
     // -- reading ------------------------------------------------------------------------------------------------
 
-    /** Reads the entries that {@link #seek} and the like answer. */
+    /** The reader for the entries that {@link #seek} and similar methods return. */
     public Listpack pack() {
         return pack;
     }
 
-    /** The entry of the element at an index; {@link #next} and {@link #previous} go on from there. */
+    /** The entry of the element at an index; {@link #next} and {@link #previous} continue from there. */
     public long seek(long index) {
         int within = chunks.seek(index);
         return entry(at(), within);
     }
 
-    /** The entry after the one met last, or {@link Listpack#NONE}. */
+    /** The entry after the one returned last, or {@link Listpack#NONE}. */
     public long next(long p) {
         long next = pack.next(p);
         return next != Listpack.NONE || !chunks.next() ? next : pack.first(at());
     }
 
-    /** The entry before the one met last, or {@link Listpack#NONE}. */
+    /** The entry before the one returned last, or {@link Listpack#NONE}. */
     public long previous(long p) {
         long previous = pack.previous(at(), p);
         return previous != Listpack.NONE || !chunks.previous() ? previous : pack.last(at());
@@ -217,7 +217,7 @@ public final class QuickList extends LargeValue {
         return ValueSpace.offset(chunks.ref()) + chunks.start();
     }
 
-    /** The entry at an index of the chunk, walked to from the nearer end. */
+    /** The entry at an index of the chunk, reached from the nearer end. */
     private long entry(long at, int within) {
         int count = chunks.count();
         return pack.seek(at, within <= count / 2 ? within : within - count);
@@ -225,7 +225,7 @@ public final class QuickList extends LargeValue {
 
     // -- changing -----------------------------------------------------------------------------------------------
 
-    /** Adds an element before all others or behind them. */
+    /** Adds an element at the head or the tail. */
     public void push(boolean first, byte[] value, int offset, int length, int limit) {
         if (chunks.size() > 0) {
             if (first) {
@@ -261,7 +261,7 @@ public final class QuickList extends LargeValue {
         if (within > 0) {
             split(within, limit);
         }
-        // Here the chunk before ends.
+        // The insertion point is now the end of the preceding chunk.
         chunks.seek(index - 1);
         if (chunkTakes(length, limit)) {
             append(value, offset, length, limit);
@@ -297,7 +297,7 @@ public final class QuickList extends LargeValue {
         }
     }
 
-    /** Removes {@code count} elements from an index on. */
+    /** Removes {@code count} elements starting at an index. */
     public void removeRange(long index, long count, int limit) {
         for (long left = count; left > 0; ) {
             int within = chunks.seek(index);
@@ -308,14 +308,14 @@ public final class QuickList extends LargeValue {
     }
 
     /**
-     * Removes up to {@code most} elements that equal a value, the last ones if {@code backward}; returns how many it
-     * were.
+     * Removes up to {@code most} elements equal to a value, from the tail if {@code backward}; returns the number
+     * removed.
      */
     public long remove(byte[] value, int offset, int length, long most, boolean backward, int limit) {
         long removed = 0;
         long from = -1;
         long to = -1;
-        long at = backward ? size() : 0; // where the part that was looked at ends
+        long at = backward ? size() : 0; // the end of the part already examined
         while (removed < most && (backward ? at > 0 : at < size())) {
             chunks.seek(backward ? at - 1 : at);
             long base = chunks.base();
@@ -358,7 +358,7 @@ public final class QuickList extends LargeValue {
         chunks.set(chunks.ref(), chunks.start(), chunks.count() + 1);
     }
 
-    /** Makes a chunk of one element before or behind the chunk. */
+    /** Inserts a single-element chunk before or after the chunk. */
     private void addElement(int after, byte[] value, int offset, int length) {
         int bytes = Listpack.EMPTY_BYTES + Listpack.entryBytes(value, offset, length);
         int ref = space.allocate(Math.max(bytes, SMALLEST_BLOB_BYTES));
@@ -387,7 +387,7 @@ public final class QuickList extends LargeValue {
         chunks.set(chunks.ref(), (int) (chunks.start() + moved), count - entries);
     }
 
-    /** Removes elements of the chunk that equal a value; the chunk goes when it has no others. */
+    /** Removes the chunk's elements that equal a value, and the chunk if it becomes empty. */
     private int removeMatches(byte[] value, int offset, int length, long most, boolean backward) {
         long at = at();
         int matches = 0;
@@ -414,11 +414,11 @@ public final class QuickList extends LargeValue {
         return removed;
     }
 
-    /** Copies the chunk without {@code removed} elements that equal a value, the first {@code kept} of which stay. */
+    /** Copies the chunk, keeping the first {@code kept} matches of a value and omitting the next {@code removed}. */
     private void copyOthers(long to, byte[] value, int offset, int length, int kept, int removed) {
         long at = at();
         pack.init(to);
-        long from = pack.first(at); // what is not yet copied
+        long from = pack.first(at); // the first entry not yet copied
         int entries = 0;
         int met = 0;
         long p = from;
@@ -438,7 +438,7 @@ public final class QuickList extends LargeValue {
         return pack.find(p, value, offset, length, 1);
     }
 
-    /** Cuts the chunk in two before an entry. */
+    /** Splits the chunk before an entry. */
     private void split(int within, int limit) {
         int count = chunks.count();
         long at = open(0, 0, limit);
@@ -453,7 +453,7 @@ public final class QuickList extends LargeValue {
         chunks.insert(1, ref, 0, count - within);
     }
 
-    /** Joins neighbouring chunks that fill half a chunk together, around the elements of a range. */
+    /** Merges adjacent chunks around a range of elements if together they fill at most half a chunk. */
     private void join(long from, long to, int limit) {
         if (size() == 0) {
             return;
@@ -482,7 +482,7 @@ public final class QuickList extends LargeValue {
         return fitsHalf(limit, bytes, count) && fits(limit, bytes, count);
     }
 
-    /** Moves the chunk's entries to the end of the chunk before it, and goes there. */
+    /** Appends the chunk's entries to the previous chunk, and moves the cursor there. */
     private void joinBefore(int countBefore, int limit) {
         long base = chunks.base();
         int ref = chunks.ref();
@@ -499,7 +499,7 @@ public final class QuickList extends LargeValue {
 
     // -- blobs --------------------------------------------------------------------------------------------------
 
-    /** Has the chunk ready to be changed, with room before and behind it; returns where it begins. */
+    /** Makes the chunk writable, with the given free space before and after it; returns its offset. */
     private long open(int before, int behind, int limit) {
         int ref = chunks.ref();
         int start = chunks.start();
@@ -514,7 +514,7 @@ public final class QuickList extends LargeValue {
         int into = changeable && needed <= capacity
                 ? ref
                 : space.allocate(before + behind == 0 ? needed : capacityFor(needed, limit));
-        // Most of what is free goes to the side that grows: moving is rare then.
+        // Most of the free space goes to the growing side, so that moves are rare.
         long free = space.capacity(into) - needed;
         long newStart = before == 0 ? 0 : before + free - free / 8;
         MemorySegment.copy(space.memory(), at, space.memory(), ValueSpace.offset(into) + newStart, bytes);
@@ -525,7 +525,7 @@ public final class QuickList extends LargeValue {
         return ValueSpace.offset(into) + newStart;
     }
 
-    /** How large a blob to take for a chunk that may grow on. */
+    /** The blob size for a chunk that may continue to grow. */
     private static int capacityFor(int needed, int limit) {
         int full = limitBytes(limit);
         return needed >= full ? needed : Math.min(full, Math.max(SMALLEST_BLOB_BYTES, needed + needed / 2));

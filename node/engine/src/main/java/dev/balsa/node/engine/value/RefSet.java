@@ -1,14 +1,14 @@
 package dev.balsa.node.engine.value;
 
 /*
- * Which blobs of a value are newer than its readers: asked at each change while there are readers, so a lookup has to
- * be a probe or two. Open addressing with linear probing at a load of up to a half; a removal moves what follows back
- * (Knuth vol. 3, 6.4, algorithm R), so there are no tombstones.
+ * Tracks the blobs of a value that are newer than its readers. The set is queried on every change while there are
+ * readers, so a lookup must take only one or two probes. It uses open addressing with linear probing at a load factor
+ * of at most one half, and backward-shift deletion (Knuth vol. 3, 6.4, algorithm R) instead of tombstones.
  *
- *     places   [ 0 | ref | ref | 0 | ... ]     0 = free; 8 to 16 bytes a reference
+ *     places   [ 0 | ref | ref | 0 | ... ]     0 = free; 8 to 16 bytes per reference
  */
 
-/** A set of references, none of them 0. Its order is never seen. Owned by one thread. */
+/** A set of nonzero references. Its order is never observable. Owned by one thread. */
 final class RefSet {
     private static final int[] NOTHING = {};
 
@@ -19,7 +19,7 @@ final class RefSet {
         return size > 0 && places[placeOf(ref)] == ref;
     }
 
-    /** Adds one that is not in the set. */
+    /** Adds a reference that is not in the set. */
     void add(int ref) {
         if (size * 2 >= places.length) {
             grow();
@@ -28,7 +28,7 @@ final class RefSet {
         size++;
     }
 
-    /** False if it was not there. */
+    /** Returns false if the reference is not in the set. */
     boolean remove(int ref) {
         if (!contains(ref)) {
             return false;
@@ -36,7 +36,7 @@ final class RefSet {
         int mask = places.length - 1;
         int gap = placeOf(ref);
         for (int i = (gap + 1) & mask; places[i] != 0; i = (i + 1) & mask) {
-            // It may move to the gap unless its home lies behind the gap.
+            // The entry may move into the gap unless its home position is after the gap.
             if (((i - homeIndex(places[i])) & mask) >= ((i - gap) & mask)) {
                 places[gap] = places[i];
                 gap = i;
@@ -47,7 +47,7 @@ final class RefSet {
         return true;
     }
 
-    /** Where it is, or the free place where it would be. */
+    /** The index of the reference, or the free index at which it would be inserted. */
     private int placeOf(int ref) {
         int i = homeIndex(ref);
         while (places[i] != 0 && places[i] != ref) {

@@ -14,14 +14,14 @@ public final class Score {
 
     private static final long EXACT_MAX = 1L << 53;
 
-    /** No more digits than these are read into a long. */
+    /** The maximum number of digits accumulated in a long. */
     private static final int DIGITS_MAX = 18;
 
     private Score() {}
 
     /**
-     * The number that the text is, all of it and without leading space; NaN if it is none, or too large for a double,
-     * or so small that it became zero.
+     * Parses the entire text, without leading space. Returns NaN if it is not a number, overflows a double or
+     * underflows to zero.
      */
     public static double parse(byte[] text, int offset, int length) {
         double value = read(text, offset, offset + length);
@@ -31,8 +31,8 @@ public final class Score {
     }
 
     /**
-     * The end of a range as text: leading space is allowed, what follows a zero byte is not read, no text is 0, and
-     * what is too large is infinite. NaN if it is no number.
+     * Parses a range bound: leading space is allowed, a zero byte ends the text, an empty text is 0, and overflow gives
+     * infinity. Returns NaN if it is not a number.
      */
     public static double parseBound(byte[] text, int offset, int length) {
         int end = offset;
@@ -95,7 +95,7 @@ public final class Score {
             }
             scale += exponent(text, at + 1, end);
         }
-        // Both factors are exact doubles, so that one operation rounds once, as it must.
+        // Both operands are exact doubles, so the single operation is correctly rounded.
         if (read < DIGITS_MAX && digits <= EXACT_MAX && scale >= -22 && scale <= 22) {
             return scale < 0 ? digits / TENS[(int) -scale] : digits * TENS[(int) scale];
         }
@@ -122,7 +122,7 @@ public final class Score {
         return Double.parseDouble(at < end ? hex : hex + "p0");
     }
 
-    /** Where the digits of an exponent begin that reaches to the end, or -1. */
+    /** The offset of the digits of an exponent that extends to the end, or -1. */
     private static int exponentAt(byte[] text, int at, int end, char mark) {
         if (!isLetter(text, at, mark)) {
             return -1;
@@ -136,7 +136,7 @@ public final class Score {
         return from == end ? -1 : from;
     }
 
-    /** A decimal exponent, or one far outside the range of doubles. */
+    /** Parses a decimal exponent, saturating far outside the range of doubles. */
     private static long exponent(byte[] text, int from, int end) {
         boolean negative = text[from] == '-';
         long value = 0;

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: find a key among millions with as few cache misses as possible; visit keys in an order that depends on
- * nothing but the keys, from a cursor that survives growth; grow without a pause; let a snapshot keep the old state for
- * the price of what is written meanwhile.
+ * The problem: find a key among millions with as few cache misses as possible; visit keys in an order that depends only
+ * on the keys, with a cursor that survives growth; grow without a pause; and make a snapshot cost only as much as is
+ * written while it is open.
  *
  *     slots   0 ... n-1            one long[] per slot, null while the slot is empty
  *              |       \
@@ -16,32 +16,32 @@ import org.jspecify.annotations.Nullable;
  *     leaf    [ shape | epoch ][ hash32 ref32 | 0 | hash32 ref32 | hash32 ref32 | 0 | ... | spare ]
  *                               <-------------------- capacity ------------------------> tail
  *
- * A leaf is an open-addressing table whose home position rises with the hash, so that linear probing keeps all entries
- * sorted by (hash, key) (Amble and Knuth 1974, ordered hash tables; Celis' Robin Hood order is the same here). Because
- * an entry holds its hash, growing, splitting and shifting never touch a key, and a comparison of keys happens
- * practically only on a hit: one miss for the leaf, one for the blob.
+ * A leaf is an open-addressing table whose home position increases with the hash, so that linear probing keeps all
+ * entries sorted by (hash, key) (ordered hash tables, Amble and Knuth 1974; Celis' Robin Hood order is the same here).
+ * Because an entry holds its hash, growing, splitting and shifting never read a key, and keys are almost only compared
+ * on a hit: one cache miss for the leaf, one for the blob.
  *
- *     find     ~3 probes in one or two cache lines; ends early at a greater hash
- *     insert   shifts to the next gap, some ten words at a load of 0.8
+ *     find     ~3 probes in one or two cache lines; stops early at a greater hash
+ *     insert   shifts up to the next gap, about ten words at a load of 0.8
  *     remove   shifts back, no tombstones
- *     grow     x 1.5 at a load of 0.8, a sequential copy; a leaf has at most 1,024 entries, a fuller one is split by
- *     the next
- *              bit of the hash (extendible hashing, Fagin 1979). So no single step is longer than copying a leaf or
- *              a directory of references.
- *     memory   8 bytes / load: 10 to 15 a key
+ *     grow     x 1.5 at a load of 0.8, a sequential copy. A leaf has at most 1,024 entries; a fuller one is split by
+ *              the next bit of the hash (extendible hashing, Fagin 1979). No single step therefore takes longer than
+ *              copying a leaf or a directory of references.
+ *     memory   8 bytes / load: 10 to 15 per key
  *
- * Order: slot, hash unsigned, then key. A cursor names (slot, lowest hash not yet visited) and so means the same in
+ * Order: slot, unsigned hash, then key. A cursor is (slot, lowest hash not yet visited), so it has the same meaning in
  * every table that holds the same keys.
  *
- * Snapshots: a leaf and a directory carry the epoch they were written in. While a view is open, one of an older epoch
- * is copied before the first write (copy-on-write by the path, as in persistent trees) unless the view's reader has
- * gone by its slot. Everything reachable from the view's copied roots is thus immutable until it is passed; see
- * SnapshotView for the argument on visibility.
+ * Snapshots: each leaf and directory records the epoch in which it was written. While a view is open, one from an older
+ * epoch is copied before the first write (path copying, as in persistent trees), unless the view's reader has passed
+ * its slot. Everything reachable from the view's copied roots is therefore immutable until the reader has passed it;
+ * see SnapshotView for the visibility argument.
  */
 
 /**
- * References to blobs by slot and by the hash of their names: the keys of a database in its 16,384 slots, the elements
- * of a large set or hash in one. Owned by the engine thread; leaves of older epochs may be read by a snapshot's thread.
+ * References to blobs, indexed by slot and by the hash of their names. It holds the keys of a database in 16,384 slots,
+ * or the elements of a large set or hash in one slot. Owned by the engine thread; leaves of older epochs may be read by
+ * a snapshot thread.
  */
 public final class SlotTable {
     private static final int SHAPE = 0; // capacity << 32 | depth << 24 | count
@@ -57,7 +57,7 @@ public final class SlotTable {
     private long size;
     private long usedBytes;
 
-    // Where locate() ended: for the change that follows.
+    // The position set by locate(), for the subsequent change.
     private int atSlot;
     private int atHash;
     private int atIndex;
@@ -76,9 +76,9 @@ public final class SlotTable {
         usedBytes = other.usedBytes;
     }
 
-    /** What a blob is found by. */
+    /** Access to the names by which blobs are looked up. */
     public interface Names {
-        /** Whether the name of the blob at byte offset {@code at} is {@code name[offset, offset + length)}. */
+        /** True if the name of the blob at byte offset {@code at} equals {@code name[offset, offset + length)}. */
         boolean nameEquals(long at, byte[] name, int offset, int length);
 
         /** Compares the blob's name with a name, byte by byte, unsigned, shorter first. */
@@ -88,7 +88,7 @@ public final class SlotTable {
         byte[] name(long at);
     }
 
-    /** A table with the same leaves, each to be copied before either changes it (give {@code shared}). */
+    /** Returns a table that shares the leaves; each must be copied before a change (pass {@code shared}). */
     SlotTable fork() {
         return new SlotTable(this);
     }
@@ -117,12 +117,12 @@ public final class SlotTable {
         return usedBytes;
     }
 
-    /** The roots as they are now, for a view. */
+    /** A copy of the current roots, for a view. */
     public Roots roots() {
         return new Roots(leaves.clone(), directories == null ? null : directories.clone(), size);
     }
 
-    /** What a view holds of a table: copies of the root arrays. Owned by the view's reader. */
+    /** A view's copies of the root arrays of a table. Owned by the view's reader. */
     public static final class Roots {
         private final long[] @Nullable [] leaves;
         private final @Nullable Directory @Nullable [] directories;
@@ -145,7 +145,7 @@ public final class SlotTable {
             return leaf != null || directory == null ? leaf : directory.leaves[directory.place(hash)];
         }
 
-        /** Lets a slot's arrays go. */
+        /** Drops the references to a slot's arrays. */
         public void forget(int slot) {
             leaves[slot] = null;
             if (directories != null) {
@@ -156,7 +156,10 @@ public final class SlotTable {
 
     // -- find and change ----------------------------------------------------------------------------------------
 
-    /** Reference of a key, or 0; remembers the place for {@link #replace}, {@link #insert} and {@link #remove}. */
+    /**
+     * Returns the reference of a key, or 0, and records the position for {@link #replace}, {@link #insert} and
+     * {@link #remove}.
+     */
     public int locate(int slot, int hash, byte[] key, int offset, int length) {
         atSlot = slot;
         atHash = hash;
@@ -190,7 +193,7 @@ public final class SlotTable {
         return 0;
     }
 
-    /** Puts another reference in place of the one located. */
+    /** Replaces the located reference. */
     public void replace(int ref, int epoch, boolean shared) {
         writable(epoch, shared)[atIndex] = entry(atHash, ref);
     }
@@ -259,7 +262,7 @@ public final class SlotTable {
         return directory == null ? null : directory.leaves[directory.place(hash)];
     }
 
-    /** First hash after those of a leaf that holds {@code hash}; 2^32 = none in this slot. */
+    /** The first hash after the range of the leaf that holds {@code hash}; 2^32 = none in this slot. */
     public static long leafEnd(long[] leaf, int hash) {
         int depth = depth(leaf);
         return depth == 0 ? 1L << 32 : ((hash >>> (32 - depth)) + 1L) << (32 - depth);
@@ -273,7 +276,7 @@ public final class SlotTable {
     /** Index of the first entry of a leaf whose hash is at least {@code hash}, or {@link #end}. */
     public static int lowerBound(long[] leaf, long hash) {
         int i = homeIndex(leaf[SHAPE], hash);
-        // Entries before the home position of a hash are smaller than it: each lies at or behind its own.
+        // Entries before a hash's home position have smaller hashes, because no entry precedes its own home.
         while (i < leaf.length && (leaf[i] == 0 || leaf[i] >>> 32 < hash)) {
             i++;
         }
@@ -337,10 +340,7 @@ public final class SlotTable {
         return leaf;
     }
 
-    /**
-     * The leaf at the remembered place, copied first if a view still needs it as it is. Places in a copy are the
-     * same.
-     */
+    /** The leaf at the located position, copied first if a view still needs it. Positions are the same in the copy. */
     private long[] writable(int epoch, boolean shared) {
         long[] leaf = leaf(atSlot, atHash);
         if (leaf == null) {
@@ -360,7 +360,7 @@ public final class SlotTable {
         return copy;
     }
 
-    /** Puts {@code leaf} wherever {@code old} was. */
+    /** Replaces every occurrence of {@code old} with {@code leaf}. */
     private void setLeaf(long[] old, long @Nullable [] leaf) {
         usedBytes += (leaf == null ? 0 : leafBytes(leaf)) - leafBytes(old);
         Directory directory = directory(atSlot);
@@ -409,10 +409,7 @@ public final class SlotTable {
         }
     }
 
-    /**
-     * Keys whose hashes agree in many bits must not blow up the directory: it stays within a reference per eighth of
-     * a leaf.
-     */
+    /** Bounds the directory to one reference per eighth of a leaf, even if many hashes share a long prefix. */
     private boolean mayDeepen(int depth) {
         Directory directory = directory(atSlot);
         return directory == null || depth < directory.depth || ((LEAF_MAX / 8L) << depth) <= directory.count;
@@ -506,7 +503,7 @@ public final class SlotTable {
         return packed(entries, 0, count, depth(leaf), Math.max(4, capacity), epoch);
     }
 
-    /** All leaves of a directory as one. */
+    /** Merges all leaves of a directory into one. */
     private void collapse(Directory directory, int epoch) {
         long[] entries = new long[directory.count];
         int count = 0;
@@ -529,14 +526,15 @@ public final class SlotTable {
         }
     }
 
-    /** A leaf of sorted entries, each at its home or right behind the one before. */
+    /** Builds a leaf from sorted entries, placing each at its home position or directly after the previous one. */
     private static long[] packed(long[] entries, int from, int to, int depth, int capacity, int epoch) {
         long shape = (long) capacity << 32 | (long) depth << 24 | (to - from);
         int last = FIRST - 1;
         for (int i = from; i < to; i++) {
             last = Math.max(last + 1, homeIndex(shape, entries[i] >>> 32));
         }
-        // The tail takes what runs over the last home position. Equal hashes may make it long; then only it grows.
+        // The tail holds the overflow past the last home position. Equal hashes may lengthen it; then only the tail
+        // grows.
         int over = Math.max(0, last + 1 - FIRST - capacity);
         int tail = Math.max(2 + capacity / 32, over + over / 4 + 2);
         long[] leaf = new long[FIRST + capacity + tail];

@@ -1,8 +1,8 @@
 package dev.balsa.node.engine.value;
 
 /**
- * A row of random numbers from one seed: SplitMix64 (Steele, Lea and Flood, OOPSLA 2014). The same seed gives the same
- * row on every replica. Owned by one thread.
+ * The SplitMix64 pseudorandom generator (Steele, Lea and Flood, OOPSLA 2014). The same seed gives the same sequence on
+ * every replica. Owned by one thread.
  */
 public final class SplitMix64 {
     private long state;
@@ -17,7 +17,7 @@ public final class SplitMix64 {
         return mixed(state);
     }
 
-    /** 64 bits in which each bit of {@code seed} has changed half of them. */
+    /** The mixing function: each bit of {@code seed} affects about half of the 64 result bits. */
     public static long mixed(long seed) {
         long z = seed;
         z = (z ^ (z >>> 30)) * 0xbf58_476d_1ce4_e5b9L;
@@ -25,7 +25,7 @@ public final class SplitMix64 {
         return z ^ (z >>> 31);
     }
 
-    /** A number of [0, bound); its bias is below bound / 2^64. */
+    /** A number in [0, bound); its bias is below bound / 2^64. */
     public long below(long bound) {
         return Math.unsignedMultiplyHigh(next(), bound);
     }

@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A stream is its nodes (StreamNodes), its consumer groups sorted by name, and a few counters that outlive entries:
- * the last id ever, the highest id ever deleted one by one, how many entries were ever added. From these the lag of a
- * group is told without counting.
+ * A stream consists of its nodes (StreamNodes), its consumer groups sorted by name, and a few counters that outlive the
+ * entries: the last ID, the highest individually deleted ID, and the number of entries ever added. The lag of a group
+ * is derived from these without counting entries.
  *
- * Copy-on-write: fork() shares nodes and groups; a node, a group, a consumer, or 4 KiB of an IdMap is copied before
- * its first change under a view.
+ * Copy-on-write: fork() shares nodes and groups; a node, a group, a consumer, or 4 KiB of an IdMap is copied before its
+ * first change under a view.
  */
 
-/** A stream: entries in the order of their ids, consumer groups. Owned by the engine thread. */
+/** A stream: entries ordered by ID, and consumer groups. Owned by the engine thread. */
 public final class Stream extends LargeValue {
     private static final long OBJECT_BYTES = 200;
     private static final StreamGroup[] NO_GROUPS = {};
@@ -33,7 +33,7 @@ public final class Stream extends LargeValue {
     private @Nullable IdempotentProducers producers;
     private boolean freed;
 
-    /** A stream without entries. */
+    /** Creates an empty stream. */
     public Stream(ValueSpace space) {
         this(space, new StreamNodes(space), NO_GROUPS, space.epoch());
         space.heapChanged(OBJECT_BYTES);
@@ -46,7 +46,7 @@ public final class Stream extends LargeValue {
         this.groupsEpoch = groupsEpoch;
     }
 
-    // -- what a large value has -----------------------------------------------------------------------------------
+    // -- LargeValue -----------------------------------------------------------------------------------------------
 
     @Override
     public long size() {
@@ -169,7 +169,7 @@ public final class Stream extends LargeValue {
 
     // -- counters -----------------------------------------------------------------------------------------------
 
-    /** The last id ever given. */
+    /** The last ID ever assigned. */
     public StreamId last() {
         return last;
     }
@@ -179,24 +179,24 @@ public final class Stream extends LargeValue {
         return first;
     }
 
-    /** The highest id ever deleted by itself (not by trimming). */
+    /** The highest ID ever deleted individually (not by trimming). */
     public StreamId maxDeleted() {
         return maxDeleted;
     }
 
-    /** How many entries were ever added. */
+    /** The number of entries ever added. */
     public long entriesAdded() {
         return entriesAdded;
     }
 
-    /** Sets the counters as XSETID and files give them. */
+    /** Sets the counters, for XSETID and for loading. */
     public void counters(StreamId lastId, StreamId maxDeletedId, long added) {
         last = lastId;
         maxDeleted = maxDeletedId;
         entriesAdded = added;
     }
 
-    /** Id of the last entry that is there, {@link StreamId#ZERO} if there is none. */
+    /** The ID of the last existing entry, {@link StreamId#ZERO} if there is none. */
     public StreamId lastThere() {
         StreamCursor cursor = range(StreamId.ZERO, StreamId.MAX, true);
         return cursor.next() ? cursor.id() : StreamId.ZERO;
@@ -232,19 +232,18 @@ public final class Stream extends LargeValue {
 
     // -- nodes --------------------------------------------------------------------------------------------------
 
-    /** The nodes by the id of their first entry, to read. */
+    /** The nodes by the ID of their first entry; read-only. */
     public IdMap nodeIds() {
         return nodes.map();
     }
 
-    /** Where the listpack of a node begins. */
+    /** The offset of a node's listpack. */
     public long nodeOffset(long place) {
         return nodes.at(place);
     }
 
     /**
-     * Adds a node behind all others, as a file gives it; false if it is not right. {@link #counters} has to follow the
-     * last one.
+     * Appends a node read from a file; false if it is invalid. {@link #counters} must be called after the last node.
      */
     public boolean addNode(long ms, long seq, MemorySegment from, long offset, int bytes) {
         boolean rises = nodes.map().size() == 0 || IdMap.compare(ms, seq, last.ms(), last.seq()) > 0;
@@ -265,15 +264,15 @@ public final class Stream extends LargeValue {
     }
 
     /**
-     * How many nodes Redis' radix tree over the same ids would have: one for each id's end, one for each branching, one
-     * for each run of bytes between them. O(nodes), for XINFO STREAM.
+     * The number of nodes in Redis' radix tree over the same IDs: one for the end of each ID, one for each branch, and
+     * one for each run of bytes between them. O(nodes), for XINFO STREAM.
      */
     public long radixNodes() {
         IdMap map = nodes.map();
         if (map.size() == 0) {
             return 1;
         }
-        int[] branchings = new int[StreamId.BYTES]; // depths of those on the way to the id at hand
+        int[] branchings = new int[StreamId.BYTES]; // depths of the branches on the path to the current ID
         int depth = 0;
         long count = 0;
         int common = -1; // bytes that the id shares with the one before it
@@ -293,7 +292,7 @@ public final class Stream extends LargeValue {
         return count;
     }
 
-    /** 1 if bytes lie between two branchings, beside the one that the upper holds itself; -1 is above the root. */
+    /** 1 if there are bytes between two branches besides the one that the upper branch holds; -1 is above the root. */
     private static int run(int above, int below) {
         return below - above >= 2 ? 1 : 0;
     }
@@ -321,7 +320,7 @@ public final class Stream extends LargeValue {
         return range(id, id, false).next();
     }
 
-    /** Whether an entry is small enough to be kept: 1 GiB of text. */
+    /** True if an entry is within the size limit of 1 GiB of text. */
     public static boolean fits(StreamFields fields) {
         long bytes = 0;
         for (int i = 0; i < 2 * fields.count(); i++) {
@@ -331,7 +330,7 @@ public final class Stream extends LargeValue {
                 && StreamNodes.nodeBytes(fields) < 2 * StreamNodes.NODE_MAX_BYTES - 64;
     }
 
-    /** Adds an entry; its id is higher than {@link #last}. */
+    /** Adds an entry, whose ID must be higher than {@link #last}. */
     public void add(StreamId id, StreamFields fields, EncodingLimits limits) {
         nodes.append(id.ms(), id.seq(), fields, limits);
         length++;
@@ -342,7 +341,7 @@ public final class Stream extends LargeValue {
         }
     }
 
-    /** Deletes one entry; false if it is not there. */
+    /** Deletes one entry; false if it does not exist. */
     public boolean delete(StreamId id) {
         StreamCursor cursor = range(id, id, false);
         if (!cursor.next()) {
@@ -367,12 +366,12 @@ public final class Stream extends LargeValue {
     // -- trimming -----------------------------------------------------------------------------------------------
 
     /**
-     * What XTRIM and XADD say of trimming.
+     * The trimming options of XTRIM and XADD.
      *
-     * @param maxLength entries to keep, or -1: trim by id
-     * @param minId the lowest id to keep, if trimmed by id
-     * @param approximate whether only whole nodes go
-     * @param limit with approximate: entries to remove at most, 0 = no limit
+     * @param maxLength the number of entries to keep, or -1 to trim by ID
+     * @param minId the lowest ID to keep, when trimming by ID
+     * @param approximate whether only whole nodes are removed
+     * @param limit the maximum number of entries to remove if approximate; 0 = no limit
      */
     public record Trim(long maxLength, StreamId minId, boolean approximate, long limit) {
         boolean byLength() {
@@ -380,7 +379,7 @@ public final class Stream extends LargeValue {
         }
     }
 
-    /** Removes entries from the beginning; returns how many. */
+    /** Removes entries from the beginning; returns their number. */
     public long trim(Trim trim) {
         long removed = 0;
         IdMap map = nodes.map();
@@ -409,7 +408,7 @@ public final class Stream extends LargeValue {
         return removed;
     }
 
-    /** Returns the entries that a trim would remove if it passed over those that {@code keeps} accepts. */
+    /** Returns the entries that a trim would remove if it skipped those that {@code keeps} accepts. */
     public List<StreamId> trimmable(Trim trim, Predicate<StreamId> keeps) {
         List<StreamId> ids = new ArrayList<>();
         StreamCursor cursor = range(StreamId.ZERO, StreamId.MAX, false);
@@ -472,12 +471,12 @@ public final class Stream extends LargeValue {
         return groups[i];
     }
 
-    /** Where a group stands by name, or minus one minus where it would stand. */
+    /** The index of the named group, or -1 minus its insertion point. */
     public int findGroup(byte[] array, int offset, int length) {
         return find(groups.length, i -> groups[i].name(), array, offset, length);
     }
 
-    /** Where a name is among {@code count} names in order, or -1 - where it would be. */
+    /** The index of a name among {@code count} sorted names, or -1 minus its insertion point. */
     static int find(int count, IntFunction<byte[]> names, byte[] array, int offset, int length) {
         int low = 0;
         int high = count - 1;
@@ -497,7 +496,7 @@ public final class Stream extends LargeValue {
         return -1 - low;
     }
 
-    /** The {@code i}-th group, to be changed. */
+    /** Returns the {@code i}-th group for writing. */
     public StreamGroup groupForWrite(int i) {
         StreamGroup group = groups[i];
         if (space.mustCopy(group.epoch)) {
@@ -511,7 +510,7 @@ public final class Stream extends LargeValue {
         return group;
     }
 
-    /** Adds a group at the place that {@link #findGroup} gave; returns it. */
+    /** Adds and returns a group; {@code missing} is the negative result of {@link #findGroup}. */
     public StreamGroup addGroup(int missing, byte[] name, StreamId lastDelivered, long entriesRead) {
         int at = -1 - missing;
         StreamGroup group = new StreamGroup(space, name, lastDelivered, entriesRead);

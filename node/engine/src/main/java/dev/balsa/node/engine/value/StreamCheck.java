@@ -1,21 +1,21 @@
 package dev.balsa.node.engine.value;
 
 /**
- * Checks a stream's node that came from outside, in every detail that {@link StreamCursor} relies on: the listpack is
- * whole, the master entry and the entries are, the counts are right, ids rise.
+ * Validates a stream node from untrusted input in every respect that {@link StreamCursor} relies on: the listpack, the
+ * master entry and the entries are well-formed, the counts match, and the IDs ascend.
  */
 final class StreamCheck {
     private final Listpack lp;
     private long p;
     private StreamId last;
 
-    /** @param last the last id of the node before */
+    /** @param last the last ID of the previous node */
     StreamCheck(Listpack lp, StreamId last) {
         this.lp = lp;
         this.last = last;
     }
 
-    /** The last id of the node that was found right. */
+    /** The last ID of the validated node. */
     StreamId last() {
         return last;
     }
@@ -47,7 +47,7 @@ final class StreamCheck {
         return live == liveFound && deleted == deletedFound && live + deleted > 0;
     }
 
-    /** Flags of an entry that is right, or -1; moves behind it. */
+    /** Consumes an entry and returns its flags, or -1 if it is invalid. */
     private long entry(long ms, long seq, long masterFields) {
         long flags = number();
         if (flags < 0 || flags > (StreamNodes.DELETED | StreamNodes.SAME_FIELDS) || !isNumber()) {
@@ -75,7 +75,7 @@ final class StreamCheck {
         return p != Listpack.NONE && lp.isInteger(p);
     }
 
-    /** The number at {@code p}, or the lowest there is if none stands there; moves behind it. */
+    /** Consumes and returns the number at {@code p}; Long.MIN_VALUE if there is no number. */
     private long number() {
         if (!isNumber()) {
             return Long.MIN_VALUE;

@@ -1,6 +1,6 @@
 package dev.balsa.node.engine.value;
 
-/** A consumer of a group: when it was there, and the ids it was given and has not acknowledged. */
+/** A consumer of a group: its seen and active times, and the IDs delivered to it and not yet acknowledged. */
 public final class StreamConsumer {
     static final long OBJECT_BYTES = 120;
 
@@ -33,32 +33,32 @@ public final class StreamConsumer {
         return new StreamConsumer(space, number, name, pending.copy(), seenMillis, activeMillis);
     }
 
-    /** The name; not to be changed. */
+    /** The name; must not be modified. */
     public byte[] name() {
         return name;
     }
 
-    /** Ids without further numbers; the group knows the rest of each. */
+    /** The pending IDs only; the group holds their delivery details. */
     public IdMap pending() {
         return pending;
     }
 
-    /** When it last asked for something. */
+    /** The time of the consumer's last request. */
     public long seenMillis() {
         return seenMillis;
     }
 
-    /** When it last was given something, -1 = never. */
+    /** The time of the last delivery to the consumer; -1 = never. */
     public long activeMillis() {
         return activeMillis;
     }
 
-    /** Notes that it asked for something. */
+    /** Records a request. */
     public void seen(long millis) {
         seenMillis = millis;
     }
 
-    /** Notes that it was given something. */
+    /** Records a delivery. */
     public void active(long millis) {
         activeMillis = millis;
     }

@@ -1,8 +1,8 @@
 package dev.balsa.node.engine.value;
 
 /**
- * Walks the entries of a stream between two ids, deleted ones left out, in either direction. Of the entry it stands on
- * it gives the fields one after the other, each as a place in the stream's {@link Listpack}. Valid until the stream is
+ * Iterates in either direction over the entries of a stream between two IDs, skipping deleted ones. It returns the
+ * fields of the current entry one by one, as offsets in the stream's {@link Listpack}. Valid until the stream is
  * changed.
  */
 public final class StreamCursor {
@@ -24,9 +24,9 @@ public final class StreamCursor {
     private long ms;
     private long seq;
     private int fieldCount;
-    private long element; // the first that was not read yet
+    private long element; // the first element not yet read
     private long unread; // elements up to the entry's last one, which counts its pieces
-    private long pieces; // backwards: the last element of the entry to come
+    private long pieces; // backwards: the last element of the next entry to read
     private long field;
     private long value;
 
@@ -78,7 +78,7 @@ public final class StreamCursor {
         return new StreamId(ms, seq);
     }
 
-    /** Number of fields of the entry; {@link #nextField} may be called so often. */
+    /** Number of fields of the entry; {@link #nextField} may be called that many times. */
     public int fieldCount() {
         return fieldCount;
     }
@@ -97,12 +97,12 @@ public final class StreamCursor {
         element = lp.next(value);
     }
 
-    /** Place of the field's name. */
+    /** The offset of the field's name. */
     public long field() {
         return field;
     }
 
-    /** Place of the field's value. */
+    /** The offset of the field's value. */
     public long value() {
         return value;
     }
@@ -129,10 +129,10 @@ public final class StreamCursor {
             return;
         }
         element = fields;
-        unread = masterFields + 1L; // as if the number of fields were the first of so many, then comes the terminator
+        unread = masterFields + 1L; // the field count and the fields precede the terminator
     }
 
-    /** The entry behind this one in the node. */
+    /** Moves to the next entry in the node. */
     private boolean step() {
         for (; unread > 0; unread--) {
             element = lp.next(element);
@@ -145,7 +145,7 @@ public final class StreamCursor {
         return true;
     }
 
-    /** The entry before this one in the node. */
+    /** Moves to the previous entry in the node. */
     private boolean stepBack() {
         long count = lp.integer(pieces);
         if (count == 0) {

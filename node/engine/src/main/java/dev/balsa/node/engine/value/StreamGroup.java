@@ -9,19 +9,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     pending     id -> delivered at, how often, number of the consumer    of the whole group
- *     byNumber    consumer's number -> consumer, and its own ids           free numbers are used again
- *     order       numbers sorted by the consumers' names
+ *     pending     ID -> delivery time, delivery count, consumer number     for the whole group
+ *     byNumber    consumer number -> consumer and its own IDs              free numbers are reused
+ *     order       numbers sorted by consumer name
  *
- * What is pending stands twice, here and with its consumer, so that both can be walked by id without the other's.
- * Under a view the group's object is copied before its first change, a consumer's before its own; both keep their
- * IdMap's chunks until those are changed. Numbers are this replica's own affair: nothing that is shown or saved has
- * them.
+ * Each pending ID is stored twice, in the group and in its consumer, so that each can be traversed by ID independently.
+ * Under a view, the group object and each consumer object are copied before their first change; both share their
+ * IdMap's chunks until those are changed. Consumer numbers are local to the replica and appear in no reply or file.
  */
 
 /** A consumer group of a stream. Owned by the engine thread. */
 public final class StreamGroup {
-    /** The counter of a group that does not know how many entries it has read. */
+    /** The value of an unknown entries-read counter. */
     public static final long UNKNOWN = -1;
 
     static final long OBJECT_BYTES = 160;
@@ -43,7 +42,7 @@ public final class StreamGroup {
     private int[] order;
     private int size;
 
-    /** How many pending entries have no consumer, and how many were ever released. */
+    /** The number of pending entries without a consumer, and the total number of releases. */
     private long releasedCount;
     private long releases;
 
@@ -86,7 +85,7 @@ public final class StreamGroup {
                 new StreamGroup(space, name, last, entriesRead, pending.copy(), consumers, order.clone(), size));
     }
 
-    /** Gives back the heap's bytes; the group is not used any more. */
+    /** Releases the heap accounting; the group must not be used afterwards. */
     void release() {
         pending.release();
         for (int i = 0; i < size; i++) {
@@ -94,7 +93,7 @@ public final class StreamGroup {
         }
     }
 
-    /** Bytes of everything but the IdMaps, which count their own. */
+    /** The size of everything except the IdMaps, which do their own accounting. */
     long objectBytes() {
         long bytes = OBJECT_BYTES + name.length;
         for (int i = 0; i < size; i++) {
@@ -111,7 +110,7 @@ public final class StreamGroup {
         return bytes;
     }
 
-    /** The name; not to be changed. */
+    /** The name; must not be modified. */
     public byte[] name() {
         return name;
     }
@@ -126,7 +125,7 @@ public final class StreamGroup {
         last = id;
     }
 
-    /** How many entries the group has read since the stream began, or {@link #UNKNOWN}. */
+    /** The number of entries that the group has read since the stream began, or {@link #UNKNOWN}. */
     public long entriesRead() {
         return entriesRead;
     }
@@ -147,17 +146,17 @@ public final class StreamGroup {
         return consumerAt(order[i]);
     }
 
-    /** Where a consumer stands by name, or minus one minus where it would stand. */
+    /** The index of the named consumer, or -1 minus its insertion point. */
     public int findConsumer(byte[] array, int offset, int length) {
         return Stream.find(size, i -> consumer(i).name(), array, offset, length);
     }
 
-    /** The {@code i}-th consumer, to be changed. */
+    /** Returns the {@code i}-th consumer for writing. */
     public StreamConsumer consumerForWrite(int i) {
         return forWrite(order[i]);
     }
 
-    /** Adds a consumer at the place that {@link #findConsumer} gave, as seen at a moment; returns it. */
+    /** Adds and returns a consumer; {@code missing} is the negative result of {@link #findConsumer}. */
     public StreamConsumer addConsumer(int missing, byte[] consumerName, long seenMillis, long activeMillis) {
         int number = 0;
         while (number < byNumber.length && byNumber[number] != null) {
@@ -177,7 +176,7 @@ public final class StreamGroup {
         return consumer;
     }
 
-    /** Removes the {@code i}-th consumer and everything it has pending. */
+    /** Removes the {@code i}-th consumer and all its pending entries. */
     public void removeConsumer(int i) {
         StreamConsumer consumer = consumerForWrite(i);
         IdMap ids = consumer.pending();
@@ -208,19 +207,19 @@ public final class StreamGroup {
         return consumer;
     }
 
-    // -- what is pending ----------------------------------------------------------------------------------------
+    // -- pending entries ----------------------------------------------------------------------------------------
 
-    /** Ids that were delivered and not acknowledged; what is known of each by the methods below. */
+    /** The IDs that were delivered and not acknowledged. The methods below return the details of each. */
     public IdMap pending() {
         return pending;
     }
 
-    /** When a pending entry was delivered last, in milliseconds since 1970. */
+    /** The last delivery time of a pending entry, in Unix milliseconds. */
     public long deliveredAt(long place) {
         return isReleased(place) ? 0 : pending.get(place, DELIVERED_AT);
     }
 
-    /** How often a pending entry was delivered. */
+    /** The delivery count of a pending entry. */
     public long deliveries(long place) {
         return pending.get(place, DELIVERIES);
     }
@@ -230,7 +229,7 @@ public final class StreamGroup {
         return isReleased(place) ? new byte[0] : consumerAt((int) pending.get(place, CONSUMER)).name();
     }
 
-    /** Whether a pending entry belongs to no consumer, so that any consumer may claim it at once. */
+    /** True if a pending entry belongs to no consumer, so that any consumer may claim it immediately. */
     public boolean isReleased(long place) {
         return pending.get(place, CONSUMER) == RELEASED;
     }
@@ -275,7 +274,7 @@ public final class StreamGroup {
         return first;
     }
 
-    /** Takes a pending entry from its consumer. */
+    /** Releases a pending entry from its consumer. */
     public void release(long place, long deliveries) {
         disown(place);
         pending.set(place, CONSUMER, RELEASED);
@@ -293,13 +292,13 @@ public final class StreamGroup {
         }
     }
 
-    /** Notes a delivery of an entry that is pending. */
+    /** Records a delivery of a pending entry. */
     public void delivered(long place, long millis, long deliveries) {
         pending.set(place, DELIVERED_AT, millis);
         pending.set(place, DELIVERIES, deliveries);
     }
 
-    /** Makes an id pending with a consumer that was obtained for change; it is not pending yet. */
+    /** Adds a new pending ID for a consumer, which must have been obtained for writing. */
     public long add(StreamConsumer consumer, long ms, long seq, long millis, long deliveries) {
         long place = pending.insert(ms, seq);
         delivered(place, millis, deliveries);
@@ -308,7 +307,7 @@ public final class StreamGroup {
         return place;
     }
 
-    /** Makes an id pending whose consumer is told by {@link #restoreOwner}; false if it is pending already. */
+    /** Adds a pending ID whose consumer {@link #restoreOwner} sets later; false if it is already pending. */
     public boolean restore(StreamId id, long millis, long deliveries) {
         if (pending.find(id.ms(), id.seq()) != IdMap.NONE) {
             return false;
@@ -319,7 +318,7 @@ public final class StreamGroup {
         return true;
     }
 
-    /** Tells who has a restored id pending; false if it is not pending, or another consumer's. */
+    /** Sets the consumer of a restored ID; false if the ID is not pending or belongs to another consumer. */
     public boolean restoreOwner(StreamId id, StreamConsumer consumer) {
         long place = pending.find(id.ms(), id.seq());
         if (place == IdMap.NONE || pending.get(place, CONSUMER) != NOBODY) {
@@ -340,7 +339,7 @@ public final class StreamGroup {
         return true;
     }
 
-    /** Removes restored ids that belong to nobody. */
+    /** Removes restored IDs that have no consumer. */
     public void removeUnowned() {
         long place = pending.first();
         while (place != IdMap.NONE) {
@@ -357,7 +356,7 @@ public final class StreamGroup {
         }
     }
 
-    /** Gives a pending entry to a consumer that was obtained for change. */
+    /** Assigns a pending entry to a consumer, which must have been obtained for writing. */
     public void give(long place, StreamConsumer consumer) {
         int before = (int) pending.get(place, CONSUMER);
         if (before != consumer.number) {
@@ -367,13 +366,13 @@ public final class StreamGroup {
         }
     }
 
-    /** Removes a pending entry, and what its consumer knows of it. */
+    /** Removes a pending entry from the group and from its consumer. */
     public void remove(long place) {
         disown(place);
         pending.remove(place);
     }
 
-    /** Removes an id from what is pending; false if it is not. */
+    /** Removes an ID from the pending entries; false if it is not pending. */
     public boolean acknowledge(long ms, long seq) {
         long place = pending.find(ms, seq);
         if (place == IdMap.NONE) {

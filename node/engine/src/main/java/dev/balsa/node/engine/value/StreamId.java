@@ -1,13 +1,13 @@
 package dev.balsa.node.engine.value;
 
 /**
- * The id of a stream's entry: two unsigned 64-bit numbers, ordered by the first, then the second. Immutable.
+ * The ID of a stream entry: two unsigned 64-bit numbers, ordered by the first, then the second. Immutable.
  *
- * @param ms milliseconds since 1970, as a rule
- * @param seq tells apart what has the same milliseconds
+ * @param ms usually the time in Unix milliseconds
+ * @param seq distinguishes entries with the same milliseconds
  */
 public record StreamId(long ms, long seq) implements Comparable<StreamId> {
-    /** Bytes of an id where it is kept as such. */
+    /** The size of an ID in binary form. */
     public static final int BYTES = 16;
 
     /** The lowest id, which no entry has. */
@@ -29,12 +29,12 @@ public record StreamId(long ms, long seq) implements Comparable<StreamId> {
         return (ms & seq) == -1;
     }
 
-    /** The next higher id; of {@link #MAX} it is {@link #ZERO}. */
+    /** The next higher ID; {@link #MAX} wraps around to {@link #ZERO}. */
     public StreamId next() {
         return seq == -1 ? new StreamId(ms + 1, 0) : new StreamId(ms, seq + 1);
     }
 
-    /** The next lower id; of {@link #ZERO} it is {@link #MAX}. */
+    /** The next lower ID; {@link #ZERO} wraps around to {@link #MAX}. */
     public StreamId previous() {
         return seq == 0 ? new StreamId(ms - 1, -1) : new StreamId(ms, seq - 1);
     }

@@ -4,23 +4,23 @@ import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
 
 /*
- * The problem: millions of entries with mostly the same field names, added at the end, trimmed at the front, read in
- * runs, and written to a file without being touched.
+ * The problem: store millions of entries with mostly the same field names, which are appended at the end, trimmed at
+ * the front, read in ranges, and written to a file without conversion.
  *
- *     IdMap   id of a node's first entry -> reference of a listpack:
+ *     IdMap   ID of a node's first entry -> reference of a listpack:
  *
  *     count  deleted  fields f1 ... fn  0  |  flags  ms  seq  [fields f1] v1 [f2] v2 ...  pieces  |  flags  ms ...
- *     `---------- master entry ---------'     `------- an entry, as a difference to the first id ------'
+ *     `---------- master entry ---------'     `--------- an entry, as a delta to the first ID ---------'
  *
- *     flags: 1 DELETED, 2 SAME_FIELDS (the names are the master's and left out); pieces: listpack elements from flags
- *     on, for walking backwards. A deleted entry stays as it is and is passed over; a node whose last entry goes is
- *     freed.
+ *     flags: 1 DELETED, 2 SAME_FIELDS (the names are those of the master entry and are omitted); pieces: the number
+ *     of listpack elements starting at flags, for backward traversal. A deleted entry stays in place and is skipped;
+ *     a node is freed when its last entry is deleted.
  *
- *     append       O(entry): the last listpack has spare room, which it gives back when the next one begins
- *     find         O(log nodes) + a walk through one listpack
- *     drop, mark   O(1), O(node when it must be copied for a view)
+ *     append       O(entry): the last listpack has spare capacity, which is released when the next node begins
+ *     find         O(log nodes) + a scan of one listpack
+ *     drop, mark   O(1), or O(node) if it must be copied for a view
  *
- * Source: the layout that Redis 5 and later write into RDB files for streams.
+ * Source: the RDB layout of streams in Redis 5 and later.
  */
 
 /** The nodes of a stream. Owned by the engine thread. */
@@ -28,10 +28,10 @@ final class StreamNodes {
     static final int DELETED = 1;
     static final int SAME_FIELDS = 2;
 
-    /** The most that a listpack may grow to: no matter what is configured. */
+    /** The maximum size of a listpack, regardless of the configuration. */
     static final long NODE_MAX_BYTES = 1 << 30;
 
-    /** Room for the two counts of the master entry to become longer. */
+    /** Space reserved for the two counts of the master entry to grow. */
     private static final int COUNTS_ROOM_BYTES = 16;
 
     private final ValueSpace space;
@@ -62,7 +62,7 @@ final class StreamNodes {
         return twin;
     }
 
-    /** Frees up to {@code limit} nodes from the end; returns how many. */
+    /** Frees up to {@code limit} nodes from the end; returns the number freed. */
     int free(int limit) {
         int freed = 0;
         for (; freed < limit && map.size() > 0; freed++) {
@@ -84,7 +84,7 @@ final class StreamNodes {
         return blobBytes + map.heapBytes();
     }
 
-    /** Where a node's listpack begins. */
+    /** The offset of a node's listpack. */
     long at(long place) {
         return ValueSpace.offset((int) map.get(place, 0));
     }
@@ -119,7 +119,7 @@ final class StreamNodes {
         return same ? fields + 3L : 2L * fields + 4;
     }
 
-    /** Adds an entry behind all others. */
+    /** Appends an entry. */
     void append(long ms, long seq, StreamFields fields, EncodingLimits limits) {
         long nodeMax = limits.streamNodeMaxBytes();
         nodeMax = nodeMax <= 0 || nodeMax > NODE_MAX_BYTES ? NODE_MAX_BYTES : nodeMax;
@@ -180,7 +180,7 @@ final class StreamNodes {
         add(at, 0, 0, fields, true);
     }
 
-    /** Adds an entry; if the fields cannot be read, none of it stays. */
+    /** Adds an entry, and rolls it back if the fields cannot be read. */
     private void add(long at, long msDelta, long seqDelta, StreamFields fields, boolean same) {
         long from = lp.end(at);
         try {
@@ -222,7 +222,7 @@ final class StreamNodes {
         return true;
     }
 
-    /** Adds a node behind all others, a listpack as it is; returns its place. */
+    /** Appends a node with a verbatim copy of a listpack; returns its position. */
     long put(long ms, long seq, MemorySegment from, long offset, int bytes) {
         int ref = space.allocate(bytes);
         MemorySegment.copy(from, offset, space.memory(), ValueSpace.offset(ref), bytes);
@@ -242,7 +242,9 @@ final class StreamNodes {
         space.free(ref);
     }
 
-    /** Removes the entry whose flags stand {@code flagsAt} bytes into a node, which goes with its last entry. */
+    /**
+     * Removes the entry whose flags are at offset {@code flagsAt} of a node, and the node if that was its last entry.
+     */
     void remove(long place, long flagsAt) {
         if (entries(place) == 1) {
             drop(place);
@@ -253,7 +255,7 @@ final class StreamNodes {
         removed(at, 1);
     }
 
-    /** Has a node ready to be changed in place, with room for its counts to grow; returns where it begins. */
+    /** Makes a node writable in place, with space for its counts to grow; returns its offset. */
     long changeable(long place) {
         return roomy(place, 0, 0);
     }
@@ -263,7 +265,7 @@ final class StreamNodes {
         lp.replace(at, flags, lp.integer(flags) | DELETED);
     }
 
-    /** Notes that entries of a changeable node were marked. */
+    /** Updates the counts of a changeable node after entries were marked as deleted. */
     void removed(long at, long entries) {
         long count = lp.first(at);
         lp.replace(at, count, lp.integer(count) - entries);
@@ -271,7 +273,7 @@ final class StreamNodes {
         lp.replace(at, deleted, lp.integer(deleted) + entries);
     }
 
-    // -- room ---------------------------------------------------------------------------------------------------
+    // -- capacity -----------------------------------------------------------------------------------------------
 
     private long roomy(long place, long more, long nodeMax) {
         int ref = (int) map.get(place, 0);
@@ -285,7 +287,7 @@ final class StreamNodes {
         return ValueSpace.offset(moved(place, ref, wanted));
     }
 
-    /** Gives back what the last node kept for entries to come. */
+    /** Releases the spare capacity of the last node. */
     private void trimCapacity(long place) {
         int ref = (int) map.get(place, 0);
         int bytes = lp.bytes(ValueSpace.offset(ref));

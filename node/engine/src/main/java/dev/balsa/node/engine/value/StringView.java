@@ -5,8 +5,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * A string of a collection as it lies in memory: its bytes, or the number that is kept in place of its text. Reused;
- * valid until the next change of the keyspace.
+ * A view of a collection's string as stored in memory: its bytes, or the number that replaces its text. Reused; valid
+ * until the next change of the keyspace.
  */
 public final class StringView {
     private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
@@ -24,7 +24,7 @@ public final class StringView {
         packs = new Listpack(memory);
     }
 
-    /** Looks at bytes. */
+    /** Points the view at a range of bytes. */
     public StringView bytes(long at, int count) {
         isNumber = false;
         offset = at;
@@ -32,19 +32,19 @@ public final class StringView {
         return this;
     }
 
-    /** Is a number. */
+    /** Sets the view to a number. */
     public StringView number(long value) {
         isNumber = true;
         number = value;
         return this;
     }
 
-    /** Looks at the entry of a listpack. */
+    /** Points the view at a listpack entry. */
     public StringView entry(long p) {
         return packs.isInteger(p) ? number(packs.integer(p)) : bytes(packs.offset(p), packs.length(p));
     }
 
-    /** Whether it is kept as a number: {@link #number}; otherwise {@link #offset} and {@link #byteLength}. */
+    /** True if it is stored as a number ({@link #number}); otherwise use {@link #offset} and {@link #byteLength}. */
     public boolean isNumber() {
         return isNumber;
     }
@@ -61,7 +61,7 @@ public final class StringView {
         return offset;
     }
 
-    /** Number of bytes, of a string that is kept as bytes. */
+    /** The length of a string that is stored as bytes. */
     public int byteLength() {
         return length;
     }
@@ -71,7 +71,7 @@ public final class StringView {
         return isNumber ? Decimal.length(number) : length;
     }
 
-    /** Whether the text is that of a 64-bit integer: {@link #toLong}. */
+    /** True if the text is a canonical 64-bit integer; see {@link #toLong}. */
     public boolean isInteger() {
         if (isNumber) {
             return true;
@@ -79,12 +79,12 @@ public final class StringView {
         return length <= Decimal.LENGTH_MAX && Decimal.isCanonical(scratch, 0, copy(scratch));
     }
 
-    /** The integer whose text it is. */
+    /** The value of the text as an integer. */
     public long toLong() {
         return isNumber ? number : Decimal.parse(scratch, 0, copy(scratch));
     }
 
-    /** Writes the text to {@code into} (room for {@link #length}, at least 20); returns its length. */
+    /** Writes the text to {@code into} (at least {@link #length} and 20 bytes); returns its length. */
     public int copy(byte[] into) {
         if (isNumber) {
             return Decimal.write(number, into);
@@ -93,7 +93,7 @@ public final class StringView {
         return length;
     }
 
-    /** The text in an array of its own. */
+    /** Returns the text in a new array. */
     public byte[] copy() {
         byte[] into = new byte[Math.max(length(), Decimal.LENGTH_MAX)];
         int size = copy(into);

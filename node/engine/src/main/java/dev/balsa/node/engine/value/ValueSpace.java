@@ -5,31 +5,32 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /*
- * What a snapshot asks of a large value. While a view is open
- *   - a node of an older epoch (mustCopy) is copied before its first change, the copy carries the present epoch;
- *   - a blob that is older than the view (not changeable) is replaced, never overwritten; its free is put off.
- * Without a view everything is changed in place. So a node is an object with an `int epoch`, and changing begins with
+ * The copy-on-write rules that a snapshot imposes on a large value. While a view is open:
+ *   - a node of an older epoch (mustCopy) is copied before its first change, and the copy has the current epoch;
+ *   - a blob older than the view (not changeable) is replaced instead of overwritten, and its free is deferred.
+ *
+ * Without a view everything is changed in place. Each node therefore has an `int epoch`, and a change begins with
  *
  *     if (space.mustCopy(node.epoch)) { node = node.copy(space.epoch()); parent.child = node; }
  *
- * from the root down: the path is copied, what is beside it is shared with the view.
+ * from the root down: the path is copied, and the rest of the tree is shared with the view.
  */
 
 /*
- * A reader of one value that takes its time (a reply sent in slices) needs the same of that value alone. So while it is
- * held, the value goes on as a fork with a space of its own (held): an older node is copied, a blob is as old as the
- * hold unless it was allocated since (fresh), and what is freed waits for the last reader of the value. Other values,
- * and the value itself afterwards, are changed in place as ever.
+ * A slow reader of one value (a reply sent in slices) needs the same guarantees for that value only. While it is held,
+ * the value continues as a fork with its own space (held): older nodes are copied, a blob is unchangeable unless it was
+ * allocated after the hold began (fresh), and frees are deferred until the value's last reader finishes. Other values,
+ * and the value itself afterwards, are changed in place as usual.
  */
 
 /**
- * Where large values keep their bytes, and what a snapshot or a reader still needs of them. One for each keyspace, and
- * one for each value that was held; owned by the keyspace's engine thread.
+ * The storage for large values, which also tracks the data that a snapshot or a reader still needs. There is one per
+ * keyspace and one per value that was held. Owned by the keyspace's engine thread.
  */
 public final class ValueSpace {
     private final Slabs slabs;
     private final Frees frees;
-    /** The keyspace's; itself, unless this is the space of one value. */
+    /** The keyspace's space: this one, unless this is the space of a single value. */
     private final ValueSpace whole;
 
     private int epoch = 1;
@@ -37,20 +38,22 @@ public final class ValueSpace {
     private long heapBytes;
     private long deferredBytes;
 
-    // Of one value: who reads it, what was allocated since the last of them began, and what is freed after they end.
+    // For one value: its readers, the blobs allocated since the last one began, and the frees deferred until they end.
     private int readers;
     private RefSet fresh = new RefSet();
     private int[] deferred = {};
     private int deferredCount;
     private long ownDeferredBytes;
 
-    /** Takes blobs that are not freed at once. */
+    /** Receives blobs whose free is deferred. */
     @FunctionalInterface
     public interface Frees {
-        /** When the open view has closed. */
+        /** Frees the blob after the open view has closed. */
         void later(int ref);
 
-        /** The first {@code count}, in slices, or when the open view has closed; the array is the taker's. */
+        /**
+         * Frees the first {@code count} incrementally, after any open view has closed. Takes ownership of the array.
+         */
         default void inSlices(int[] refs, int count) {
             for (int i = 0; i < count; i++) {
                 later(refs[i]);
@@ -73,8 +76,8 @@ public final class ValueSpace {
     // -- readers of one value -----------------------------------------------------------------------------------
 
     /**
-     * The value of this space gets one more reader, of what it is now: a fork of it goes on in the space returned, and
-     * {@link #readDone} is called there at the end.
+     * Registers a reader of the current state of this space's value. A fork of the value continues in the returned
+     * space, on which {@link #readDone} must be called when the reader finishes.
      */
     public ValueSpace readBegins() {
         ValueSpace own = this == whole ? new ValueSpace(whole) : this;
@@ -84,7 +87,7 @@ public final class ValueSpace {
         return own;
     }
 
-    /** A reader has ended. */
+    /** Called when a reader has finished. */
     public void readDone() {
         if (--readers == 0) {
             fresh = new RefSet();
@@ -96,7 +99,7 @@ public final class ValueSpace {
         }
     }
 
-    /** Bytes of blobs that would be free without readers of values. */
+    /** Bytes of blobs that only the readers of values keep allocated. */
     public long deferredBytes() {
         return whole.deferredBytes;
     }
@@ -117,7 +120,7 @@ public final class ValueSpace {
         return slabs.memory();
     }
 
-    /** A new blob of at least {@code bytes}, its content undefined; never 0. */
+    /** Allocates an uninitialized blob of at least {@code bytes}; the reference is never 0. */
     public int allocate(long bytes) {
         int ref = slabs.allocate(bytes);
         if (readers > 0) {
@@ -131,12 +134,12 @@ public final class ValueSpace {
         return Slabs.offset(ref);
     }
 
-    /** Bytes that a blob has room for. */
+    /** The capacity of a blob in bytes. */
     public long capacity(int ref) {
         return slabs.capacity(ref);
     }
 
-    /** Frees a blob, now or when nobody needs it. */
+    /** Frees a blob, immediately or once no view or reader needs it. */
     public void free(int ref) {
         if (readers > 0 && !fresh.remove(ref)) {
             holdBack(ref);
@@ -147,29 +150,29 @@ public final class ValueSpace {
         }
     }
 
-    /** Whether a blob may be changed in place. */
+    /** True if a blob may be changed in place. */
     public boolean changeable(int ref) {
         return (!whole.viewOpen || slabs.isFresh(ref)) && (readers == 0 || fresh.contains(ref));
     }
 
     // -- nodes --------------------------------------------------------------------------------------------------
 
-    /** Whether somebody may be reading nodes of an older epoch: a snapshot, or a reader of this value. */
+    /** True if a snapshot or a reader of this value may be reading nodes of an older epoch. */
     public boolean isViewOpen() {
         return whole.viewOpen || readers > 0;
     }
 
-    /** Whether a node of this epoch must be copied before it is changed. */
+    /** True if a node of this epoch must be copied before it is changed. */
     public boolean mustCopy(int nodeEpoch) {
         return isViewOpen() && nodeEpoch != whole.epoch;
     }
 
-    /** The epoch of nodes made or copied now. */
+    /** The current epoch, for new and copied nodes. */
     public int epoch() {
         return whole.epoch;
     }
 
-    /** Notes that nodes on the heap took ({@code bytes} > 0) or gave back memory; part of used_memory. */
+    /** Records heap memory allocated (positive {@code bytes}) or released by nodes; part of used_memory. */
     public void heapChanged(long bytes) {
         whole.heapBytes += bytes;
     }
@@ -179,13 +182,13 @@ public final class ValueSpace {
         return whole.heapBytes;
     }
 
-    /** A view opens: everything there is becomes old. */
+    /** Called when a view opens; starts a new epoch. */
     public void viewOpened() {
         epoch++;
         viewOpen = true;
     }
 
-    /** The view closed. */
+    /** Called when the view has closed. */
     public void viewClosed() {
         viewOpen = false;
     }

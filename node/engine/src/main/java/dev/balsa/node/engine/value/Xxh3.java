@@ -6,16 +6,17 @@ import java.nio.ByteOrder;
 import java.util.HexFormat;
 
 /*
- * Clients compute the digest of a value they hold and have it compared with the one in here (SET ... IFDEQ, DELEX), so
- * it must be XXH3's 64 bits exactly; source: the xxHash specification of XXH3, version 0.8, seed 0.
+ * Clients compute the digest of a value and the server compares it with its own (SET ... IFDEQ, DELEX), so the result
+ * must match 64-bit XXH3 exactly. Source: the xxHash specification of XXH3, version 0.8, seed 0.
  *
  *     length      0 | 1..3 | 4..8 | 9..16        one mix of first and last bytes
  *                 17..128                        pairs of 16 bytes from both ends towards the middle
- *                 129..240                       16 bytes a step, in two runs
+ *                 129..240                       16 bytes per step, in two runs
  *                 241..                          stripes of 64 bytes into 8 accumulators; after 16 stripes (a block)
  *                                                they are scrambled; the last stripe ends with the value
  *
- * Each step takes other bytes of a fixed secret of 192. Linear in the length, allocates the accumulators only.
+ * Each step uses different bytes of a fixed 192-byte secret. The time is linear in the length, and only the
+ * accumulators are allocated.
  */
 
 /** The hash XXH3_64bits of bytes in memory. Pure functions. */
@@ -159,7 +160,7 @@ public final class Xxh3 {
         return mixed ^ (mixed >>> 32);
     }
 
-    /** The one of XXH64, for the shortest inputs. */
+    /** The avalanche function of XXH64, used for the shortest inputs. */
     private static long strongAvalanche(long h) {
         long mixed = (h ^ (h >>> 33)) * PRIME64_2;
         mixed = (mixed ^ (mixed >>> 29)) * PRIME64_3;

@@ -7,12 +7,12 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: files that Redis wrote before version 7 keep small lists, hashes and sorted sets as ziplists, and older
- * dumps are restored. Nothing here is kept as one: they are read once and become listpacks.
+ * The problem: before version 7, Redis stored small lists, hashes and sorted sets as ziplists, and such files and
+ * payloads must be loadable. Balsa does not store ziplists; it converts them to listpacks on reading.
  *
  *     bytes (4)  offset of the last entry (4)  count (2)   entry  entry  ...   0xff
  *
- *     entry = length of the entry before (1 byte below 254, or 254 and 4 bytes), then
+ *     entry = length of the previous entry (1 byte below 254, or 254 and 4 bytes), then
  *
  *     00llllll          string of up to 63 bytes           1100 0000   16-bit number
  *     01llllll l8       string of up to 16,383 bytes       1101 0000   32-bit number
@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  *     1111 0000         24-bit number                      1111 1110   8-bit number
  *     1111 vvvv         the numbers 0 to 12, plus one
  *
- * Numbers are little-endian, lengths of strings big-endian. A count of 65,535 means "unknown: walk". One walk checks
- * everything and sums up the room that the listpack needs, a second one writes it: O(bytes).
+ * Numbers are little-endian, lengths of strings big-endian. A count of 65,535 means that the entries must be counted by
+ * traversal. A first pass validates the input and computes the size of the listpack, and a second pass writes it:
+ * O(bytes).
  *
  * Source: Redis' documentation of the format, and dumps of redis-server 6.
  */
 
-/** Turns the bytes of a ziplist into those of a listpack with the same elements. Used once, by one thread. */
+/** Converts a ziplist to a listpack with the same elements. Used once, by one thread. */
 public final class Ziplist {
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -40,10 +41,10 @@ public final class Ziplist {
     private static final int COUNT_UNKNOWN = 0xffff;
 
     private final byte[] bytes;
-    private final int end; // where the end mark stands
+    private final int end; // the offset of the end marker
     private int at;
 
-    // The entry that read() met: a number, or the string bytes[from, from + length).
+    // The entry last parsed by read(): a number, or the string bytes[from, from + length).
     private boolean isNumber;
     private long number;
     private int from;
@@ -55,10 +56,7 @@ public final class Ziplist {
         end = offset + length - 1;
     }
 
-    /**
-     * The listpack with the elements of the ziplist {@code bytes[offset, offset + length)}, or null if that is none in
-     * every detail.
-     */
+    /** Converts the ziplist {@code bytes[offset, offset + length)} to a listpack; null if it is invalid. */
     public static byte @Nullable [] toListpack(byte[] bytes, int offset, int length) {
         long room = new Ziplist(bytes, offset, length).check();
         if (room < 0 || room > Integer.MAX_VALUE - 16) {
@@ -69,7 +67,7 @@ public final class Ziplist {
         return packed;
     }
 
-    /** Bytes of the listpack, or -1 if anything is wrong. */
+    /** The size of the listpack, or -1 if the ziplist is invalid. */
     private long check() {
         int start = at;
         if (end - start + 1 <= HEADER_BYTES
@@ -114,7 +112,7 @@ public final class Ziplist {
         }
     }
 
-    /** Reads the entry at {@code at} and moves behind it; false if it is wrong or ends beyond the end mark. */
+    /** Consumes the entry at {@code at}; false if it is invalid or extends beyond the end marker. */
     private boolean read(int before) {
         int first = bytes[at] & 0xff;
         if (first == WIDE_BEFORE) {

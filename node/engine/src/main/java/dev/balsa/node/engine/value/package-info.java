@@ -1,4 +1,4 @@
-/** What a key's value is made of when it is more than one string. Knows memory, no keys. */
+/** The data structures of collection values. This package depends on memory but not on keys. */
 @NullMarked
 package dev.balsa.node.engine.value;
 

@@ -15,13 +15,13 @@ import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
 import java.util.Arrays;
 
-/** The functions that have no library. Nothing that reads files or writes. */
-@SuppressWarnings("ReferenceEquality") // false is one object
+/** Lua's basic functions, without those that read files or write output. */
+@SuppressWarnings("ReferenceEquality") // false is a singleton
 final class BaseLibrary {
     private static final LuaString METATABLE = LuaString.of("__metatable");
     private static final LuaString TOSTRING = LuaString.of("__tostring");
     private static final int UNPACKED_MAX = 8000;
-    /** What collectgarbage says is in use, in KB: memory is counted elsewhere, and must be the same everywhere. */
+    /** The memory use in KB that collectgarbage reports. It is constant, because all replicas must return the same. */
     private static final double COLLECTED_KB = 64;
 
     private BaseLibrary() {}
@@ -284,7 +284,7 @@ final class BaseLibrary {
         return number == null ? Nil.NIL : number;
     }
 
-    /** What tostring gives. */
+    /** The result of tostring. */
     static Object text(LuaState x, Object value) {
         Object handler = Metatables.field(x, value, TOSTRING);
         if (handler != Nil.NIL) {

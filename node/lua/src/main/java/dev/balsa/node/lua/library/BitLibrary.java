@@ -5,7 +5,7 @@ import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import java.util.function.IntBinaryOperator;
 
-/** bit: operations on 32 bits, as LuaJIT has them. */
+/** The bit library: 32-bit operations, as in LuaJIT. */
 final class BitLibrary {
     private static final double ROUND = 6755399441055744.0;
     private static final int HEX_DIGITS = 8;
@@ -27,7 +27,7 @@ final class BitLibrary {
         b.function("tohex", BitLibrary::hexadecimal);
     }
 
-    /** The low 32 bits of the nearest whole number. */
+    /** The low 32 bits of the nearest integer. */
     private static int bits(LuaState x, Object[] args, int n) {
         return (int) Double.doubleToRawLongBits(Arguments.number(x, args, n) + ROUND);
     }

@@ -2,7 +2,7 @@ package dev.balsa.node.lua.library;
 
 import dev.balsa.node.lua.Coroutines;
 
-/** coroutine. */
+/** The coroutine library. */
 final class CoroutineLibrary {
     private CoroutineLibrary() {}
 

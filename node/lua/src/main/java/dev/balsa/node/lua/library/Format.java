@@ -6,7 +6,7 @@ import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
 
-/** string.format: what C's printf would print. */
+/** string.format, with the same output as C's printf. */
 final class Format {
     private static final String FLAGS = "-+ #0";
 
@@ -159,7 +159,7 @@ final class Format {
                 zeros && !Double.isNaN(d) && !Double.isInfinite(d));
     }
 
-    /** What does not fit an int is the least one; what follows a zero byte is lost, as it is in C. */
+    /** As in C, a code outside the int range becomes a zero byte, and the output from a zero byte on is lost. */
     private void character(double code) {
         int c = code > -0x1p31 - 1 && code < 0x1p31 ? (int) code & 0xFF : 0;
         if (c != 0) {
@@ -184,7 +184,7 @@ final class Format {
         }
     }
 
-    /** A long text goes in whole; a shorter one goes through C's strings, which end at a zero. */
+    /** As in C Lua, a long string is copied whole, and a shorter one is truncated at its first zero byte. */
     private void text(LuaString s) {
         if (precision < 0 && s.length() >= 100) {
             out.add(s);

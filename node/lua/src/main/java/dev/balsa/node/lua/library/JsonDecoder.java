@@ -12,9 +12,9 @@ import dev.balsa.node.lua.value.SharedStrings;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Reads JSON, with the errors of lua-cjson. */
+/** Parses JSON, with the error messages of lua-cjson. */
 final class JsonDecoder {
-    /** Kinds of tokens, named as errors name them. */
+    /** Token kinds, with the names used in error messages. */
     private enum Kind {
         T_OBJ_BEGIN, T_OBJ_END, T_ARR_BEGIN, T_ARR_END, T_STRING, T_NUMBER, T_BOOLEAN, T_NULL, T_COLON, T_COMMA, T_END,
         T_ERROR
@@ -196,7 +196,7 @@ final class JsonDecoder {
         return true;
     }
 
-    /** Whether what stands here is a number for C but not for JSON: inf, nan, hexadecimal, zeros before, a plus. */
+    /** True if the input here is a number in C but not in JSON: inf, nan, hexadecimal, leading zeros or a plus sign. */
     private boolean isInvalidNumber() {
         int i = at;
         if (byteAt(i) == '+') {
@@ -229,7 +229,7 @@ final class JsonDecoder {
         return byteAt(i) >= '0' && byteAt(i) <= '9';
     }
 
-    /** Where a number of digits, with a point or without, ends; {@code at} if it may be one of another form. */
+    /** The end of a plain decimal number with an optional fraction; {@code at} if it may have another form. */
     private int plainEnd() {
         int i = byteAt(at) == '-' ? at + 1 : at;
         int first = i;

@@ -101,7 +101,7 @@ final class JsonEncoder {
         out.add('}');
     }
 
-    /** The largest index if all keys are indexes. */
+    /** The largest index, if all keys are array indexes. */
     private int length(LuaTable table) {
         double most = table.largestIndex();
         if (most < 0) {

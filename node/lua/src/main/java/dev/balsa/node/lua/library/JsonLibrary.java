@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 
 /** cjson, as lua-cjson 2.1.0 in Redis. */
 final class JsonLibrary {
-    /** The key under which a run keeps the settings of one library. */
+    /** The key under which a run stores the settings of this library instance. */
     private final Object key = new Object();
 
     private JsonLibrary() {}

@@ -1,8 +1,8 @@
 package dev.balsa.node.lua.library;
 
-/** What scripts can set on cjson; back to these values at the next run. */
+/** The cjson settings that scripts can change. Each run starts with these defaults. */
 final class JsonSettings {
-    /** However deep a script allows it to go: Java's stack must be enough. */
+    /** The nesting limit regardless of a script's settings, so that the Java stack cannot overflow. */
     static final int DEPTH_MAX = 1000;
     static final int NUMBERS_REFUSED = 0;
     static final int NUMBERS_WRITTEN = 1;

@@ -8,7 +8,7 @@ import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.LuaTable;
 import dev.balsa.node.lua.value.LuaString;
 
-/** A table of functions while it is filled. Its objects get their numbers in the order of the calls. */
+/** A builder for a table of functions. Its objects are numbered in the order of the calls. */
 public final class Library {
     private final LuaTable table;
     private final Budget budget;
@@ -38,7 +38,7 @@ public final class Library {
         return g;
     }
 
-    /** A new table in this one. */
+    /** Creates a nested table. */
     public Library library(String name) {
         Library inner = new Library(new LuaTable(budget), budget, numbering);
         set(name, inner.table);
@@ -63,7 +63,7 @@ public final class Library {
         table.set(budget, name, value);
     }
 
-    /** What stands under a name. */
+    /** The value of the named field. */
     public Object get(String name) {
         return table.get(LuaString.of(name));
     }
@@ -76,7 +76,7 @@ public final class Library {
         LuaState.fix(one, numbering.next());
     }
 
-    /** An environment of what these globals hold now; strings find their methods in {@code string}. */
+    /** An environment with the current globals, in which strings take their methods from {@code string}. */
     public LuaState.Environment environment() {
         LuaTable strings = new LuaTable(budget);
         strings.set(budget, "__index", get("string"));

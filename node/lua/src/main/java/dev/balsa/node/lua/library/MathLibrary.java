@@ -4,7 +4,7 @@ import dev.balsa.node.lua.Arguments;
 import dev.balsa.node.lua.LuaState;
 import java.util.function.DoubleUnaryOperator;
 
-/** math. StrictMath, so that every machine computes the same. */
+/** The math library. Uses StrictMath, so that every machine computes the same results. */
 final class MathLibrary {
     private static final double RANDOM_RANGE = 0x7FFFFFFF;
     private static final double DEGREES = 180.0;
@@ -92,7 +92,7 @@ final class MathLibrary {
         return new Object[] {Math.scalb(scaled, -exponent - 1), (double) (exponent + 1 + extra)};
     }
 
-    /** In one rounding, as C does it: steps that stay normal first. */
+    /** Scales with a single rounding, as C's ldexp does. */
     private static double scale(double d, int exponent) {
         if (d == 0 || Double.isNaN(d) || Double.isInfinite(d)) {
             return d;

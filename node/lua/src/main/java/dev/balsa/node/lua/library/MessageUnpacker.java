@@ -10,7 +10,7 @@ import dev.balsa.node.lua.value.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what cmsgpack wrote. */
+/** Decodes MessagePack for cmsgpack. */
 final class MessageUnpacker {
     private static final int DEPTH_MAX = 1000;
 
@@ -24,7 +24,7 @@ final class MessageUnpacker {
         this.at = at;
     }
 
-    /** All values; or, with a limit or an offset, so many from there, and before them where the next one begins. */
+    /** Returns all values or, given a limit or an offset, the next offset followed by at most {@code limit} values. */
     static Object unpack(LuaState x, LuaString source, int limit, int offset) {
         int length = source.length();
         if (offset < 0 || limit < 0) {

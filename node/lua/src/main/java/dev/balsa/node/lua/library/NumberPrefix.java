@@ -1,10 +1,10 @@
 package dev.balsa.node.lua.library;
 
-/** How much of a text C's strtod would read. */
+/** Finds the prefix of a text that C's strtod would read. */
 final class NumberPrefix {
     private NumberPrefix() {}
 
-    /** Where the number that begins at {@code from} ends; {@code from} if none does. */
+    /** The end of the number that begins at {@code from}; {@code from} if there is none. */
     static int end(byte[] s, int from) {
         int i = from;
         if (at(s, i) == '-' || at(s, i) == '+') {
@@ -40,7 +40,7 @@ final class NumberPrefix {
         return true;
     }
 
-    /** Digits with at most one point among them; {@code from} if there is no digit. */
+    /** Skips digits with at most one point among them; returns {@code from} if there is no digit. */
     private static int digits(byte[] s, int from, boolean hex) {
         int i = from;
         int count = 0;

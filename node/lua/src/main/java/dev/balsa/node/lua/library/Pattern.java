@@ -3,7 +3,7 @@ package dev.balsa.node.lua.library;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 
-/** Matches Lua's patterns. Each step is counted, and how deep it goes is bounded, so no pattern is too much. */
+/** Matches Lua patterns. Each step is charged and the recursion depth is bounded, so any pattern is safe to run. */
 final class Pattern {
     private static final int CAPTURES_MAX = 32;
     private static final int DEPTH_MAX = 200;
@@ -27,7 +27,7 @@ final class Pattern {
         this.p = pattern.bytes();
     }
 
-    /** Where the match that begins at {@code from} ends, or -1. The pattern is read from {@code patternAt}. */
+    /** The end of the match that begins at {@code from}, or -1. The pattern is read from {@code patternAt}. */
     int match(int from, int patternAt) {
         level = 0;
         depth = 0;
@@ -52,7 +52,7 @@ final class Pattern {
         return lengths[i] == POSITION ? (Object) (starts[i] + 1.0) : slice(starts[i], lengths[i]);
     }
 
-    /** All captures, or the whole match if there are none and it is wanted. */
+    /** All captures, or the whole match if there are none and {@code whole} is set. */
     Object[] captures(int from, int to, boolean whole) {
         int count = level == 0 && whole ? 1 : level;
         Object[] all = new Object[count];
@@ -137,7 +137,7 @@ final class Pattern {
         }
     }
 
-    /** What follows %b, %f and %1, or that nothing of the kind stands here. */
+    /** Matches %b, %f or a back reference and the rest of the pattern; returns ORDINARY for any other escape. */
     private int escaped(int si, int pi) {
         int next = pi + 1 < p.length ? p[pi + 1] & 0xFF : NONE;
         if (next == 'b') {
@@ -228,7 +228,7 @@ final class Pattern {
         if (i < 0 || i >= level || lengths[i] == UNFINISHED) {
             throw x.error("invalid capture index");
         }
-        // A position has no text: Lua compares with a length that is never there.
+        // A position capture has no text and, as in C Lua, never matches.
         int length = lengths[i];
         if (length < 0 || s.length - si < length) {
             return NONE;

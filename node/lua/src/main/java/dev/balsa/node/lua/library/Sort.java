@@ -8,7 +8,7 @@ import dev.balsa.node.lua.LuaTable;
 import dev.balsa.node.lua.Metatables;
 import dev.balsa.node.lua.value.Nil;
 
-/** table.sort: the quicksort of Lua 5.1, because the order of equal elements shows which one it was. */
+/** table.sort, with the exact quicksort of Lua 5.1, because scripts can observe the order of equal elements. */
 final class Sort {
     private final LuaState x;
     private final LuaTable table;
@@ -53,7 +53,7 @@ final class Sort {
         set(j, atI);
     }
 
-    /** Sorts the larger part in the loop and the smaller one below, so the depth is the logarithm. */
+    /** Recurses into the smaller part and loops on the larger one, so the depth is logarithmic. */
     private void range(int from, int to) {
         int low = from;
         int up = to;

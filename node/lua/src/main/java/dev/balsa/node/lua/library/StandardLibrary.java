@@ -1,6 +1,6 @@
 package dev.balsa.node.lua.library;
 
-/** All libraries of Lua 5.1 that reach nothing outside. */
+/** The Lua 5.1 libraries that have no access to the outside world. */
 public final class StandardLibrary {
     private StandardLibrary() {}
 
@@ -21,9 +21,9 @@ public final class StandardLibrary {
     }
 
     /**
-     * With cjson, cmsgpack, struct and bit besides.
+     * As {@link #open()}, plus cjson, cmsgpack, struct and bit.
      *
-     * @param dumps false: string.dump refuses every function
+     * @param dumps if false, string.dump rejects every function
      */
     public static Library openWithRedis(boolean dumps) {
         Library g = open(dumps);

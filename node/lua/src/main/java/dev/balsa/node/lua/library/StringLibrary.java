@@ -12,7 +12,7 @@ import dev.balsa.node.lua.TypeNames;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 
-/** string. */
+/** The string library. */
 final class StringLibrary {
     private static final int BYTES_MAX = 8000;
     private static final LuaString DUMPED = LuaString.of("\u001bLuaQ");
@@ -40,7 +40,7 @@ final class StringLibrary {
         s.function("upper", (x, args) -> mapped(x, Arguments.string(x, args, 1), 'a', 'z'));
     }
 
-    /** The first bytes of what Lua gives: nothing here loads more. */
+    /** Returns only the first bytes of Lua's bytecode header, because this implementation never loads bytecode. */
     private static Object dump(LuaState x, Object[] args, boolean dumps) {
         if (!(Arguments.function(x, args, 1) instanceof Closure) || !dumps) {
             throw x.error("unable to dump given function");

@@ -9,7 +9,7 @@ import dev.balsa.node.lua.value.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** struct: packs and unpacks binary data, as the library in Redis. */
+/** The struct library of Redis, which packs and unpacks binary data. */
 final class StructLibrary {
     private static final int INTEGER_MAX = 32;
     private static final int ALIGNMENT = 8;
@@ -101,7 +101,7 @@ final class StructLibrary {
         }
     }
 
-    /** The C library puts a nil behind the arguments, and finds it where one is missing. */
+    /** The C library pushes a nil after the arguments, so a missing argument is reported as nil. */
     private Object pack(Object[] given) {
         Object[] args = java.util.Arrays.copyOf(given, given.length + 1);
         args[given.length] = Nil.NIL;

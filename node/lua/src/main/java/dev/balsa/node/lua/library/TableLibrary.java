@@ -9,7 +9,7 @@ import dev.balsa.node.lua.TypeNames;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 
-/** table. Raw, as in Lua 5.1. */
+/** The table library. As in Lua 5.1, it ignores metamethods. */
 final class TableLibrary {
     private TableLibrary() {}
 

@@ -6,8 +6,8 @@ import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
 
-/** What several libraries ask of values. */
-@SuppressWarnings("ReferenceEquality") // false is one object
+/** Value helpers shared by the libraries. */
+@SuppressWarnings("ReferenceEquality") // false is a singleton
 final class Values {
     private static final long FIRST_ADDRESS = 0x5500_0000_0000L;
     private static final int ADDRESS_STEP = 32;
@@ -30,7 +30,7 @@ final class Values {
         return value instanceof LuaString s ? s : Numbers.format((Double) value);
     }
 
-    /** What tostring gives without metatables. Addresses are numbers in the order in which they were asked for. */
+    /** The result of tostring without metamethods. Addresses are derived from numbers assigned on first use. */
     static LuaString plainText(LuaState x, Object value) {
         return switch (value) {
             case LuaString s -> s;

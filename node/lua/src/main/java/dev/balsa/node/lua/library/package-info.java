@@ -1,4 +1,6 @@
-/** What scripts can call: the libraries of Lua 5.1 that reach nothing outside, and those that Redis adds. */
+/**
+ * The libraries available to scripts: those of Lua 5.1 without access to the outside world, and those that Redis adds.
+ */
 @NullMarked
 package dev.balsa.node.lua.library;
 

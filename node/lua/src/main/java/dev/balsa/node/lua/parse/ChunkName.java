@@ -1,12 +1,12 @@
 package dev.balsa.node.lua.parse;
 
-/** How messages name a chunk. */
+/** The name of a chunk in error messages. */
 final class ChunkName {
     private static final int SHOWN_MAX = 60;
 
     private ChunkName() {}
 
-    /** At most 59 characters: a file's end, a name as it is, or the first line of a text. */
+    /** At most 59 characters: the end of a file name, a literal name, or the first line of the source. */
     static String shown(String name) {
         if (name.startsWith("=")) {
             return name.substring(1, Math.min(name.length(), SHOWN_MAX));

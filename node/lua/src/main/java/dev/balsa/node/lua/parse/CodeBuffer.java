@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The code of one function while it is made: instructions, constants, registers. */
+/** The code of one function under construction: instructions, constants and registers. */
 final class CodeBuffer {
     private static final int REGISTERS_MAX = 250;
 
@@ -37,7 +37,7 @@ final class CodeBuffer {
         return chunk;
     }
 
-    /** The next instructions stand on this line. */
+    /** Sets the source line of the following instructions. */
     void at(int newLine) {
         line = newLine;
     }
@@ -61,7 +61,7 @@ final class CodeBuffer {
         return size - Op.SIZE;
     }
 
-    /** Says what the operands of the last instruction were, for messages. */
+    /** Records the operand expressions of the last instruction, for error messages. */
     void describe(@Nullable Expr first, @Nullable Expr second) {
         int i = size / Op.SIZE - 1;
         operands[2 * i] = first;
@@ -72,7 +72,7 @@ final class CodeBuffer {
         return code[at];
     }
 
-    /** Lets a jump go to {@code target}. */
+    /** Sets the target of a jump. */
     void patch(int jump, int target) {
         int op = code[jump];
         code[jump + (op == Op.FOR_PREPARE || op == Op.FOR_CALL ? 2 : 1)] = target;
@@ -84,7 +84,7 @@ final class CodeBuffer {
         }
     }
 
-    /** A constant as an operand: ~ its number. */
+    /** Returns a constant as an operand: the complement (~) of its index. */
     int constant(Object value) {
         Integer known = switch (value) {
             case LuaString s -> strings.get(s);
@@ -104,7 +104,7 @@ final class CodeBuffer {
         return ~index;
     }
 
-    /** Both zeros are one constant, whichever came first: so it is in Lua 5.1. */
+    /** As in Lua 5.1, 0 and -0 share one constant, with the sign of the first occurrence. */
     private static long bits(double d) {
         return d == 0 ? 0 : Double.doubleToRawLongBits(d);
     }

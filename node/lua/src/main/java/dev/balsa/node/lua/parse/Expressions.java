@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes code of expressions. */
-@SuppressWarnings("ReferenceEquality") // which expression it is, not what it says
+/** Generates code for expressions. */
+@SuppressWarnings("ReferenceEquality") // expressions are compared by identity
 final class Expressions {
     private static final int LIST_BATCH = 50;
 
@@ -85,7 +85,7 @@ final class Expressions {
         };
     }
 
-    /** Expressions that begin with one another can be thousands deep: they are walked, not recursed into. */
+    /** Handles left-nested expressions iteratively, because they can be thousands of levels deep. */
     private void spine(Expr e, int target) {
         List<Expr> nodes = new ArrayList<>();
         Expr leaf = e;
@@ -148,7 +148,7 @@ final class Expressions {
         return operand < 0 ? null : e;
     }
 
-    /** The target is false, or true if one of the jumps was taken. */
+    /** Sets the target to true if one of the jumps was taken, otherwise to false. */
     private void truth(int target, List<Integer> jumps) {
         out.emit(Op.LOAD, target, ~out.constant(false), 0);
         int over = out.emit(Op.JUMP, 0, 0, 0);
@@ -157,7 +157,7 @@ final class Expressions {
         out.patch(over, out.pc());
     }
 
-    /** A jump that is taken if the comparison is {@code when}. */
+    /** Emits a jump that is taken if the comparison's result is {@code when}. */
     private int compare(Expr.Binary e, int left, int right, boolean when) {
         boolean swapped = e.operator() == Operator.GT || e.operator() == Operator.GE;
         int op = switch (e.operator()) {
@@ -169,7 +169,7 @@ final class Expressions {
         return out.emit(op, 0, swapped ? right : left, swapped ? left : right);
     }
 
-    /** Calls; with {@code tail} as the last thing of the function. Gives the register of the first result. */
+    /** Emits a call, or a tail call if {@code tail} is set. Returns the register of the first result. */
     int call(Expr.Call call, int results, boolean tail) {
         int floor = out.free();
         int function = call.function() instanceof Expr.LocalName(Local local) && !local.isCaptured()
@@ -177,7 +177,7 @@ final class Expressions {
         return callOn(call, function, floor, results, tail);
     }
 
-    /** Registers from {@code floor} on are temporary: the call may use one up. */
+    /** Registers starting at {@code floor} are temporary, so the call may overwrite one. */
     private int callOn(Expr.Call call, int function, int floor, int results, boolean tail) {
         LuaString method = call.method();
         int base;
@@ -204,7 +204,7 @@ final class Expressions {
         return base;
     }
 
-    /** Computes values into the registers from the first free one. Gives their count, or ~count before an open end. */
+    /** Computes values into the next free registers. Returns their count, or ~count if open values follow. */
     int openList(List<Expr> values) {
         for (int i = 0; i < values.size(); i++) {
             Expr value = values.get(i);
@@ -227,7 +227,7 @@ final class Expressions {
         out.release(mark);
     }
 
-    /** Computes exactly {@code wanted} values into the registers from the first free one, which are then taken. */
+    /** Computes exactly {@code wanted} values into the next free registers, and reserves those. */
     void list(List<Expr> values, int wanted, int line) {
         int first = out.free();
         for (int i = 0; i < values.size(); i++) {
@@ -297,7 +297,7 @@ final class Expressions {
         out.release(mark);
     }
 
-    /** Jumps that are taken if the condition is {@code when}. */
+    /** Emits jumps that are taken if the condition's value is {@code when}. */
     List<Integer> jump(Expr e, boolean when) {
         int mark = out.free();
         List<Integer> jumps = new ArrayList<>();
@@ -381,7 +381,7 @@ final class Expressions {
         out.release(mark);
     }
 
-    /** For how many C makes room: its instruction has three bits and an exponent for them. */
+    /** The capacity that C Lua reserves: its instruction encodes a count with a 3-bit mantissa and an exponent. */
     private static int capacityFor(int count) {
         int exponent = 0;
         int bits = count;

@@ -4,7 +4,7 @@ import dev.balsa.node.lua.Arithmetic;
 import dev.balsa.node.lua.syntax.Expr;
 import dev.balsa.node.lua.syntax.Operator;
 
-/** Computes what is constant, as the compiler of Lua does: numbers only, and nothing that divides by zero. */
+/** Constant folding, as in Lua's compiler: only for numbers, and never for a division by zero. */
 final class Fold {
     private Fold() {}
 

@@ -9,7 +9,7 @@ import dev.balsa.node.lua.value.LuaString;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes code of a function: the statements. */
+/** Generates the code of a function from its statements. */
 final class Generator {
     private final Expr.FunctionBody body;
     private final CodeBuffer out;

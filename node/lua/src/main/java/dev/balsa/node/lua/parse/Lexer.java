@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts a source into tokens, and says where an error is. */
+/** Splits source text into tokens, and reports the position of errors. */
 final class Lexer {
     private static final int END = -1;
 
@@ -47,12 +47,12 @@ final class Lexer {
         return value;
     }
 
-    /** The line of the reader. */
+    /** The current line. */
     int line() {
         return line;
     }
 
-    /** The line of the token before. */
+    /** The line of the previous token. */
     int lastLine() {
         return lastLine;
     }
@@ -79,12 +79,12 @@ final class Lexer {
         return found;
     }
 
-    /** An error at the token that was read. */
+    /** An error at the current token. */
     LuaError error(String message) {
         return error(message, near(token));
     }
 
-    /** An error that is near no token. */
+    /** An error without a "near" token. */
     LuaError plainError(String message) {
         return error(message, null);
     }
@@ -252,7 +252,7 @@ final class Lexer {
         return Token.NUMBER;
     }
 
-    /** How many = stand between two brackets; -1 for one bracket alone, less for a bracket with = behind it. */
+    /** The number of = signs between two brackets; -1 for a single bracket, less for a bracket followed only by =. */
     private int bracket() {
         int first = c;
         saveAndAdvance();

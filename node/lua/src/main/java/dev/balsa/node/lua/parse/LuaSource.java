@@ -4,15 +4,15 @@ import dev.balsa.node.lua.Budget;
 import dev.balsa.node.lua.Chunk;
 import dev.balsa.node.lua.value.LuaString;
 
-/** The text of a script. */
+/** Compiles the source text of scripts. */
 public final class LuaSource {
     private LuaSource() {}
 
     /**
      * Compiles a script.
      *
-     * @param name as Lua takes it: {@code @file}, {@code =name}, or the text itself
-     * @throws dev.balsa.node.lua.LuaError with Lua's message if it is not correct
+     * @param name the chunk name in Lua's convention: {@code @file}, {@code =name}, or the source itself
+     * @throws dev.balsa.node.lua.LuaError with Lua's message if the source is invalid
      */
     public static Chunk compile(LuaString source, String name, Budget budget) {
         budget.step(source.length());

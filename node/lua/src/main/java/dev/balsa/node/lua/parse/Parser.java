@@ -10,7 +10,7 @@ import dev.balsa.node.lua.value.Nil;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a chunk, and resolves its names. Its messages are those of Lua 5.1. */
+/** Parses a chunk and resolves its names. The error messages are those of Lua 5.1. */
 final class Parser {
     private static final int LEVELS_MAX = 200;
 
@@ -27,7 +27,7 @@ final class Parser {
         return lexer.chunk();
     }
 
-    /** The whole source as a function of any number of arguments. */
+    /** Parses the whole source as a vararg function. */
     Expr.FunctionBody parse() {
         scope.makeVariadic();
         lexer.next();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The names that a function sees while it is parsed. */
+/** The names in scope while a function is parsed. */
 final class Scope {
     private static final int LOCALS_MAX = 200;
     private static final int UPVALUES_MAX = 60;
@@ -69,12 +69,12 @@ final class Scope {
         return active.size();
     }
 
-    /** Ends the life of the locals after {@code mark}. */
+    /** Ends the scope of the locals after {@code mark}. */
     void release(int mark) {
         active.subList(mark, active.size()).clear();
     }
 
-    /** Raises the error of one local too many; {@code pending} are declared but not alive yet. */
+    /** Throws if one more local would exceed the limit; {@code pending} locals are declared but not yet active. */
     void checkCapacity(int pending) {
         if (active.size() + pending + 1 > LOCALS_MAX) {
             throw limit(LOCALS_MAX, "local variables");
@@ -91,7 +91,7 @@ final class Scope {
         return local;
     }
 
-    /** What a name means here. */
+    /** Resolves a name to a local, an upvalue or a global. */
     Expr resolve(LuaString name, int line) {
         String text = name.toString();
         Local local = find(text);

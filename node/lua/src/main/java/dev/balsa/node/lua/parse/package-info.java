@@ -1,4 +1,4 @@
-/** From the text of a script to the instructions that run. */
+/** The compiler from source text to instructions. */
 @NullMarked
 package dev.balsa.node.lua.parse;
 

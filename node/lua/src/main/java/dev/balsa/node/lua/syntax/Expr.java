@@ -4,7 +4,7 @@ import dev.balsa.node.lua.value.LuaString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An expression, its names already resolved. A line is the one that errors of its instruction name. */
+/** An expression with resolved names. Its line is the one reported in errors of its instruction. */
 public sealed interface Expr {
     /** nil, true, false, a number or a string. */
     record Constant(Object value) implements Expr {}
@@ -38,35 +38,35 @@ public sealed interface Expr {
     /** {@code -}, {@code not}, {@code #}. */
     record Unary(Operator operator, Expr operand, int line) implements Expr {}
 
-    /** In parentheses: one value. */
+    /** A parenthesized expression, which has exactly one value. */
     record Paren(Expr inner) implements Expr {}
 
-    /** {@code items} in the order in which they stand. */
+    /** A table constructor, with {@code items} in source order. */
     record Table(List<Item> items, int line) implements Expr {}
 
-    /** A field of a constructor; one without key is the next element. */
+    /** A field of a constructor; a field without a key is the next array element. */
     record Item(@Nullable Expr key, Expr value, int line) {}
 
-    /** A function with what it captures: registers' locals of the one around, or upvalues of it. */
+    /** A function and its captures: locals or upvalues of the enclosing function. */
     record FunctionBody(
             int line, List<Local> parameters, boolean variadic, boolean needsArg, List<Capture> captures,
             List<Statement> body, int endLine) {}
 
-    /** What an upvalue comes from. */
+    /** The source of an upvalue. */
     record Capture(@Nullable Local local, int upvalue) {}
 
-    /** Whether it may give any number of values. */
+    /** True if the expression may produce any number of values. */
     default boolean isMulti() {
         return this instanceof Call || this instanceof Varargs;
     }
 
-    /** How a message names a value that came from here, with a blank before; empty if it has no name. */
+    /** The description of this expression in error messages, with a leading space; empty if it has no name. */
     default String described() {
         String kind = kind();
         return kind.isEmpty() ? "" : " " + kind + " '" + shownName() + "'";
     }
 
-    /** global, local, upvalue, field, method, or nothing. */
+    /** One of global, local, upvalue, field and method, or empty. */
     default String kind() {
         return switch (this) {
             case LocalName _ -> "local";
@@ -79,7 +79,7 @@ public sealed interface Expr {
         };
     }
 
-    /** The name to the kind. */
+    /** The name that follows the kind in error messages. */
     default String shownName() {
         return switch (this) {
             case LocalName local -> local.local().name();

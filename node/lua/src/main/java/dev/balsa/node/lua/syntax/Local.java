@@ -1,6 +1,6 @@
 package dev.balsa.node.lua.syntax;
 
-/** A local variable. Captured ones live in a cell. */
+/** A local variable. A captured one is stored in a cell. */
 public final class Local {
     private final String name;
     private boolean captured;

@@ -2,7 +2,7 @@ package dev.balsa.node.lua.syntax;
 
 import org.jspecify.annotations.Nullable;
 
-/** Operators with how strongly they bind to the left and to the right. */
+/** The operators, with their left and right precedence. */
 public enum Operator {
     OR(1, 1), AND(2, 2), LT(3, 3), GT(3, 3), LE(3, 3), GE(3, 3), NE(3, 3), EQ(3, 3), CONCAT(5, 4), ADD(6, 6),
     SUB(6, 6), MUL(7, 7), DIV(7, 7), MOD(7, 7), POW(10, 9), NEGATE(8, 8), NOT(8, 8), LENGTH(8, 8);
@@ -27,7 +27,7 @@ public enum Operator {
         return ordinal() >= LT.ordinal() && ordinal() <= EQ.ordinal();
     }
 
-    /** The operator between two operands that a token is, or null. */
+    /** The binary operator for a token, or null. */
     public static @Nullable Operator binary(Token token) {
         return switch (token) {
             case OR -> OR;
@@ -49,7 +49,7 @@ public enum Operator {
         };
     }
 
-    /** The operator before an operand that a token is, or null. */
+    /** The unary operator for a token, or null. */
     public static @Nullable Operator unary(Token token) {
         return switch (token) {
             case MINUS -> NEGATE;

@@ -17,7 +17,7 @@ public sealed interface Statement {
 
     record Repeat(List<Statement> body, Expr condition, int line) implements Statement {}
 
-    /** As many blocks as conditions, or one more: else. */
+    /** One block per condition, plus one for else if present. */
     record If(List<Expr> conditions, List<List<Statement>> blocks) implements Statement {}
 
     record NumericFor(Local variable, Expr first, Expr last, @Nullable Expr step, List<Statement> body, int line)

@@ -2,7 +2,7 @@ package dev.balsa.node.lua.syntax;
 
 import java.util.TreeMap;
 
-/** The words and signs of the language. */
+/** The tokens of the language. */
 public enum Token {
     AND("and"), BREAK("break"), DO("do"), ELSE("else"), ELSEIF("elseif"), END_WORD("end"), FALSE("false"),
     FOR("for"), FUNCTION("function"), IF("if"), IN("in"), LOCAL("local"), NIL("nil"), NOT("not"), OR("or"),
@@ -12,7 +12,7 @@ public enum Token {
     PLUS("+"), MINUS("-"), STAR("*"), SLASH("/"), PERCENT("%"), CARET("^"), HASH("#"), LT("<"), GT(">"), ASSIGN("="),
     OPEN("("), CLOSE(")"), OPEN_BRACE("{"), CLOSE_BRACE("}"), OPEN_BRACKET("["), CLOSE_BRACKET("]"), SEMICOLON(";"),
     COLON(":"), COMMA(","), DOT("."),
-    /** A character that means nothing. */
+    /** A character that is not a valid token. */
     OTHER("");
 
     private static final TreeMap<String, Token> WORDS = new TreeMap<>();
@@ -50,7 +50,7 @@ public enum Token {
         return found == null ? NAME : found;
     }
 
-    /** What a character means alone. */
+    /** The token for a single character. */
     public static Token single(int c) {
         return SIGNS[c];
     }

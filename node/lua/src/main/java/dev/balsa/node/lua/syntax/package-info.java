@@ -1,4 +1,4 @@
-/** What a script says, as a tree. */
+/** The syntax tree of a script. */
 @NullMarked
 package dev.balsa.node.lua.syntax;
 

@@ -3,11 +3,11 @@ package dev.balsa.node.lua.value;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A string of Lua: bytes of no encoding, which never change. Java's strings stand for it as Latin-1. */
+/** A Lua string: immutable bytes without an encoding. Conversions to and from Java strings use Latin-1. */
 public final class LuaString implements Comparable<LuaString> {
-    /** No bytes. */
+    /** The empty string. */
     public static final LuaString EMPTY = new LuaString(new byte[0]);
-    /** What an object of this kind costs beside its bytes. */
+    /** The memory cost of an instance, excluding its bytes. */
     public static final int OVERHEAD_BYTES = 40;
 
     private static final LuaString[] SINGLE = singles();
@@ -19,7 +19,7 @@ public final class LuaString implements Comparable<LuaString> {
         this.bytes = bytes;
     }
 
-    /** Takes the array over: nobody may write to it afterwards. */
+    /** Takes ownership of the array, which must not be modified afterwards. */
     public static LuaString wrap(byte[] bytes) {
         return bytes.length == 1 ? SINGLE[bytes[0] & 0xFF] : new LuaString(bytes);
     }
@@ -43,7 +43,7 @@ public final class LuaString implements Comparable<LuaString> {
         return all;
     }
 
-    /** In bytes. */
+    /** The length in bytes. */
     public int length() {
         return bytes.length;
     }
@@ -53,17 +53,17 @@ public final class LuaString implements Comparable<LuaString> {
         return bytes[i] & 0xFF;
     }
 
-    /** The bytes themselves: not to be written to. */
+    /** The backing array; must not be modified. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** From {@code from}, without {@code to}. */
+    /** The substring from {@code from} (inclusive) to {@code to} (exclusive). */
     public LuaString slice(int from, int to) {
         return from == 0 && to == bytes.length ? this : copyOf(bytes, from, to - from);
     }
 
-    /** Another one in each process; the order of nothing depends on it. */
+    /** Differs between processes; no ordering depends on it. */
     @Override
     public int hashCode() {
         int h = hash;
@@ -84,7 +84,7 @@ public final class LuaString implements Comparable<LuaString> {
         return bytes.length == that.bytes.length && hashCode() == that.hashCode() && Arrays.equals(bytes, that.bytes);
     }
 
-    /** By unsigned bytes. */
+    /** Compares by unsigned bytes. */
     @Override
     public int compareTo(LuaString that) {
         return Arrays.compareUnsigned(bytes, that.bytes);

@@ -6,25 +6,25 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers as texts and back, as C's printf and strtod have it. */
+/** Converts between numbers and text, as C's printf and strtod do. */
 public final class Numbers {
     private static final double LONG_EXACT = 1e15;
     private static final int LUA_DIGITS = 14;
-    /** Room for 14 digits, a point, and a sign, behind one byte that is never used. */
+    /** Space for 14 digits, a point and a sign, after one byte that is never used. */
     public static final int SHORT_BYTES = 24;
     private static final double SCALE = 1e6;
     private static final int SCALE_DIGITS = 6;
     /** Powers of ten that are exact. */
     private static final double[] TENS = tens();
     /**
-     * Doubles have 15 decimal digits for sure, but for those next to zero; with fewer, the shortest form decides, but
-     * for ties.
+     * Doubles other than subnormals preserve 15 decimal digits. Rounding to fewer can use the shortest form, except for
+     * ties.
      */
     private static final int SURE_DIGITS = 15;
 
     private Numbers() {}
 
-    /** The number that a value is or spells, or null. */
+    /** The value as a number, converting a string if possible; otherwise null. */
     public static @Nullable Double toNumber(Object value) {
         if (value instanceof Double d) {
             return d;
@@ -51,11 +51,11 @@ public final class Numbers {
     }
 
     /**
-     * Writes a whole number below 1e14, or one with up to six decimals, as {@code %.14g} has it, to the end of {@code
-     * to}, which has {@link #SHORT_BYTES}. Gives where it begins, or 0 if the number is another one.
+     * Writes an integer below 1e14, or a number with up to six decimals, in {@code %.14g} format at the end of
+     * {@code to}, whose length is {@link #SHORT_BYTES}. Returns the start offset, or 0 for any other number.
      *
-     * <p>A number that is a whole one divided by a million is the double next to that decimal number; if this has no
-     * more than 14 digits, no other one of 14 digits is nearer.
+     * <p>An integer divided by a million is the double nearest to that decimal number. If the decimal has at most 14
+     * digits, no other 14-digit decimal is nearer.
      */
     public static int shortText(double d, byte[] to) {
         double size = Math.abs(d);
@@ -99,12 +99,12 @@ public final class Numbers {
         return from - 1;
     }
 
-    /** What C prints for infinities, and for what is no number (of which all have the sign that x86 gives them). */
+    /** C's text for infinities and NaN. Every NaN has the sign that x86 gives it. */
     static String special(double d) {
         return Double.isNaN(d) ? "-nan" : d < 0 ? "-inf" : "inf";
     }
 
-    /** C's {@code %.<precision>g}. With {@code alternate} zeros at the end stay. */
+    /** C's {@code %.<precision>g}. With {@code alternate}, trailing zeros are kept. */
     public static String general(double d, int precision, boolean alternate) {
         if (Double.isNaN(d) || Double.isInfinite(d)) {
             return special(d);
@@ -196,7 +196,7 @@ public final class Numbers {
             return new Decimal(pad(digits, wanted), exponent);
         }
 
-        /** From the shortest text that reads back as the number; null if it stands right between two results. */
+        /** Rounds the shortest round-trip text of the number; null if that is exactly halfway between two results. */
         private static @Nullable Decimal shortest(double positive, int wanted) {
             String text = Double.toString(positive);
             int e = text.indexOf('E');
@@ -244,7 +244,7 @@ public final class Numbers {
         }
     }
 
-    /** The number that all of a string spells, blanks around it allowed, or null: C's strtod. */
+    /** Parses a whole string as C's strtod does, allowing surrounding whitespace; null if it is not a number. */
     public static @Nullable Double parse(LuaString s) {
         int from = 0;
         int to = s.length();
@@ -261,7 +261,7 @@ public final class Numbers {
         return c == ' ' || c >= '\t' && c <= '\r';
     }
 
-    /** The number that the bytes from {@code from} to {@code to} spell, or null. */
+    /** Parses the bytes from {@code from} to {@code to}; null if they are not a number. */
     public static @Nullable Double parse(byte[] bytes, int from, int to) {
         int i = from;
         boolean negative = bytes[i] == '-';
@@ -283,8 +283,8 @@ public final class Numbers {
     }
 
     /**
-     * Up to 15 digits, perhaps with a point among or behind them; -1 if there is anything else. Digits and power of ten
-     * are exact, so what their division gives is the nearest double.
+     * Parses up to 15 digits with an optional point; -1 for anything else. Both the digits and the power of ten are
+     * exact, so their quotient is the nearest double.
      */
     private static double plain(byte[] bytes, int from, int to) {
         long value = 0;
@@ -388,7 +388,7 @@ public final class Numbers {
         return i;
     }
 
-    /** C's strtoul in a base from 2 to 36, for tonumber; null if it is no such number. */
+    /** C's strtoul in a base from 2 to 36, for tonumber; null if the string is not such a number. */
     public static @Nullable Double parse(LuaString s, int base) {
         String text = s.toString();
         int i = 0;
@@ -428,12 +428,12 @@ public final class Numbers {
         return unsigned(bits);
     }
 
-    /** A word of 64 bits without a sign as a number. */
+    /** Converts an unsigned 64-bit integer to a number. */
     public static double unsigned(long bits) {
         return bits >= 0 ? (double) bits : (double) (bits >>> 1 | bits & 1) * 2.0;
     }
 
-    /** Whether {@code d} is whole and fits a long exactly. */
+    /** True if {@code d} is an integer with a magnitude below 1e15. */
     static boolean isWhole(double d) {
         return d == Math.rint(d) && Math.abs(d) < LONG_EXACT;
     }

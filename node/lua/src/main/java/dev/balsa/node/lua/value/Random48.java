@@ -1,6 +1,6 @@
 package dev.balsa.node.lua.value;
 
-/** The generator of math.random in Redis: 48 bits, as drand48 of C. */
+/** The generator of math.random in Redis: 48 bits of state, like C's drand48. */
 public final class Random48 {
     private static final long FACTOR = 0x5DEECE66DL;
     private static final long STEP = 0xB;
@@ -13,12 +13,12 @@ public final class Random48 {
         seed(seed);
     }
 
-    /** Begins anew. */
+    /** Restarts the sequence from a seed. */
     public void seed(long seed) {
         state = (seed & 0xFFFF_FFFFL) << 16 | LOW;
     }
 
-    /** 0 to 2^31 - 1. */
+    /** The next number, from 0 to 2^31 - 1. */
     public int next() {
         state = state * FACTOR + STEP & MASK;
         return (int) (state >>> 17);

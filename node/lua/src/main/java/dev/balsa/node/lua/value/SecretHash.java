@@ -6,8 +6,9 @@ import java.nio.ByteOrder;
 import java.security.SecureRandom;
 
 /**
- * A hash that no script can foresee: it could otherwise fill a table with keys that all fall on one place, and hold
- * everybody up. It differs from process to process, so nothing that can be seen may depend on it. Stateless.
+ * A keyed hash that scripts cannot predict, which prevents hash flooding: a script could otherwise fill a table with
+ * colliding keys and stall the group. It differs between processes, so no observable behaviour may depend on it.
+ * Stateless.
  */
 public final class SecretHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes strings of bytes, the same object for the same bytes if that was made lately: names come again and again, and a
- * table finds a key that is the same object without looking at its bytes. Nothing that can be seen depends on it.
+ * A small cache that returns the same string object for recently seen bytes. Names recur often, and a table finds an
+ * identical key object without comparing its bytes. No observable behaviour depends on the cache.
  */
 public final class SharedStrings {
     private static final int BYTES_MAX = 32;

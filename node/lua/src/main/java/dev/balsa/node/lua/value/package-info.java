@@ -1,4 +1,4 @@
-/** Lua's values that are no tables and no functions. */
+/** Lua values other than tables and functions. */
 @NullMarked
 package dev.balsa.node.lua.value;
 
