@@ -139,7 +139,7 @@ public final class HashTable {
 
     /**
      * The element at a position of a bucket, or 0. If a bucket has more elements than positions (hash collisions can be
-     * forced), they can still be picked, but with lower probability.
+     * forced), the positions are spread evenly over its elements.
      */
     private int inBucket(long from, long to, int place, IntPredicate taken) {
         long walked = walkBucket(from, to, place, taken);
