@@ -68,7 +68,8 @@ class DamageTest extends ThreeNodes {
         Until.acknowledged(writes, 500);
         victim.start();
         awaitSame();
-        assertThat(Files.readString(victim.log())).contains(segment.getFileName() + ": cut at offset ");
+        assertThat(Files.readString(victim.log()))
+                .contains(segment.getFileName() + ": truncated a torn write at offset ");
     }
 
     @Test
@@ -98,7 +99,7 @@ class DamageTest extends ThreeNodes {
         assertThat(victim.tail())
                 .contains(file.toString())
                 .containsPattern("at offset [0-9]+")
-                .contains("move " + victim.group(0) + " away and start again");
+                .contains("move " + victim.group(0) + " away and restart");
         Until.acknowledged(writes, 200);
     }
 

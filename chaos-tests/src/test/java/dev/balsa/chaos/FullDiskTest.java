@@ -72,25 +72,25 @@ class FullDiskTest {
         for (boolean leading : new boolean[] {true, false}) {
             int leader = Until.oneLeads(cluster).number();
             NodeProcess full = cluster.node(leading ? leader : leader % 3 + 1);
-            long told = count(full, "disk full");
-            long admitted = count(full, "admits writes again");
+            long told = count(full, "disk full:");
+            long admitted = count(full, "accepts writes again");
             disk(full).fill();
             long filled = System.nanoTime();
             Until.acknowledged(writes, 1_000);
             System.out.println((leading ? "leader" : "follower") + " full: 1000 more writes after "
                     + (System.nanoTime() - filled) / 1_000_000 + " ms, " + writes.errors() + " errors so far");
             // This node may have been full in the previous round too, so compare counts.
-            await().atMost(TIMEOUT).until(() -> count(full, "disk full") > told);
+            await().atMost(TIMEOUT).until(() -> count(full, "disk full:") > told);
             await().atMost(TIMEOUT).untilAsserted(
                     () -> assertThat(info(full)).contains("aof_last_write_status:err").contains("problem="));
             NodeProcess next = await().atMost(TIMEOUT)
                     .until(() -> Until.oneLeads(cluster), node -> !node.equals(full));
-            long heard = count(next, "has room again");
+            long heard = count(next, "has free space again");
             disk(full).free();
             Until.acknowledged(writes, 200);
-            await().atMost(TIMEOUT).until(() -> count(full, "admits writes again") > admitted);
+            await().atMost(TIMEOUT).until(() -> count(full, "accepts writes again") > admitted);
             await().atMost(TIMEOUT).until(() -> info(full).contains("aof_last_write_status:ok"));
-            await().atMost(TIMEOUT).until(() -> count(next, "has room again") > heard);
+            await().atMost(TIMEOUT).until(() -> count(next, "has free space again") > heard);
         }
         assertThat(writes.errors()).as(cluster::logs).isZero();
         awaitSame();

@@ -38,7 +38,7 @@ class FullHeapTest {
                 }
                 assertThat(reply).startsWith("-OOM ").contains("Java heap", "-Xmx");
                 assertThat(next).isGreaterThan(1_000_000);
-                assertThat(client.call("MEMORY", "DOCTOR")).contains("tables of keys");
+                assertThat(client.call("MEMORY", "DOCTOR")).contains("key tables");
                 assertThat(client.call("SAVE")).isEqualTo("+OK");
 
                 for (int i = 0; i < 2 * AT_ONCE; i++) {

@@ -29,7 +29,7 @@ class GroupsComeAndGoTest {
             writes.start();
             Until.acknowledged(writes, 500);
             assertThat(Cli.balsa("cluster", "groups", "0", "--addr", cluster.node(1).ports().clusterAddress()))
-                    .contains("a cluster has 1 to 1024 groups, not 0");
+                    .contains("the number of groups must be from 1 to 1024, not 0");
             for (int count : new int[] {3, 2}) {
                 groups(cluster, count, 0);
                 // The leader of the metadata group was about to carry out the change.

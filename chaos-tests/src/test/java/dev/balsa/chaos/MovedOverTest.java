@@ -87,7 +87,7 @@ class MovedOverTest {
             String[] way = {"redis://127.0.0.1:" + redis.port(), "--to",
                 cluster.node(1).ports().host() + ":" + cluster.node(1).ports().plain()};
             begin(way);
-            awaitLine("copy       begins");
+            awaitLine("copy       started");
             endTool();
             begin(way);
             awaitLine("copy       all ");
@@ -106,7 +106,7 @@ class MovedOverTest {
             String[] finished = {""};
             await().atMost(LONG).untilAsserted(() -> {
                 finished[0] = Cli.balsa("migrate", "finish", way[0], way[1], way[2]);
-                assertThat(finished[0]).contains("takes writes now");
+                assertThat(finished[0]).contains("accepts writes now");
             });
             for (int i = 0; i < SESSIONS; i++) {
                 assertThat(cluster.node(NODES).ports().ask("EXISTS", "session:" + i)).isEqualTo(":1");

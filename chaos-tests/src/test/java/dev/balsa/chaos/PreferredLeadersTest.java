@@ -28,7 +28,8 @@ class PreferredLeadersTest extends ThreeNodes {
             assertThat(Cli.balsa("cluster", "lead", "0", name(2), "--addr", name(1))).contains("--undo");
             Cli.cluster(cluster.node(1), "drain", name(3));
             awaitLeader(1);
-            assertThat(Cli.balsa("cluster", "drain", name(1), "--addr", name(1))).contains("nobody would be left");
+            assertThat(Cli.balsa("cluster", "drain", name(1), "--addr", name(1)))
+                    .contains("no node would be left");
             NodeProcess next = cluster.addNode(cluster.node(2));
             next.start();
             Cli.cluster(cluster.node(2), "replace", name(1), name(4));

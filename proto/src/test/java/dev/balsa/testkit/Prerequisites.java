@@ -22,7 +22,7 @@ public final class Prerequisites {
     }
 
     static void require(boolean present, String what, boolean strict) {
-        String message = "this test needs " + what + " (see docs/testing.md)";
+        String message = "this test needs " + what + " (see docs/development/testing.md)";
         if (strict) {
             Assertions.assertTrue(present, message);
         } else {

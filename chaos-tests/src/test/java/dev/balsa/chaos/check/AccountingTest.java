@@ -70,11 +70,11 @@ class AccountingTest {
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@50 invoke read [1 nil]", "1@51 ok read [1 1]",
                 "1@120 invoke read [1 nil]", "1@121 ok read [1 nil]")).isEmpty();
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@50 invoke read [1 nil]", "1@51 ok read [1 nil]"))
-                .containsExactly("dead too early");
+                .containsExactly("expired too early");
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@120 invoke read [1 nil]", "1@121 ok read [1 1]"))
-                .containsExactly("dead too late");
+                .containsExactly("expired too late");
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@112 invoke read [1 nil]", "1@113 ok read [1 nil]",
-                "1@114 invoke read [1 nil]", "1@115 ok read [1 1]")).containsExactly("risen");
+                "1@114 invoke read [1 nil]", "1@115 ok read [1 1]")).containsExactly("resurrected");
     }
 
     @Test
@@ -99,7 +99,7 @@ class AccountingTest {
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@900 invoke read [1 nil]", "1@901 ok read [1 1]"))
                 .isEmpty();
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@112 invoke read [1 nil]", "1@113 ok read [1 nil]",
-                "1@114 invoke read [1 nil]", "1@115 ok read [1 1]")).containsExactly("risen");
+                "1@114 invoke read [1 nil]", "1@115 ok read [1 1]")).containsExactly("resurrected");
         Checker lock = new LockFencing(1_000_000_000);
         assertThat(found(lock, "0@1 invoke acquire", "0@2 ok acquire {:token 1, :millis 100}", "1@11 invoke acquire",
                 "1@12 ok acquire {:token 2, :millis 100}")).isEmpty();

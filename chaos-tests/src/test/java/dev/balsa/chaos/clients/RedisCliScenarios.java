@@ -95,7 +95,7 @@ abstract class RedisCliScenarios extends ClientScenarios {
         assertThat(session.status()).isZero();
         assertThat(session.lines())
                 .contains("OK", "1")
-                .anyMatch(line -> line.contains("summary:") && line.contains("part of the string"))
+                .anyMatch(line -> line.contains("summary:") && line.contains("substring of the string"))
                 .noneMatch(line -> line.toLowerCase(Locale.ROOT).contains("error") || line.startsWith("ERR"));
     }
 

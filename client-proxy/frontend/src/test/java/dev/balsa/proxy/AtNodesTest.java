@@ -47,16 +47,17 @@ class AtNodesTest extends ScriptedNodes {
             assertThat(client.call("BALSA AT 127.0.0.1:7000 INFO")).isEqualTo("$5 node0");
             hangs = true;
             assertThat(client.call("BALSA AT * INFO"))
-                    .isEqualTo("*4 $2 n0 $5 node0 $2 n1 -ERR 127.0.0.1:7001 has not answered for 2500 ms");
+                    .isEqualTo("*4 $2 n0 $5 node0 $2 n1 -ERR 127.0.0.1:7001 did not answer within 2500 ms");
         }
     }
 
     @Test
     void only_what_a_node_says_of_itself_is_handed_on_and_only_to_who_may_ask() throws IOException {
         try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
-            assertThat(client.call("BALSA AT * GET k")).startsWith("-ERR BALSA AT is for what a node says of itself");
-            assertThat(client.call("BALSA AT * BALSA GROUP 0 GET")).startsWith("-ERR BALSA AT is for");
-            assertThat(client.call("BALSA AT n7 INFO")).startsWith("-ERR no node is 'n7'");
+            assertThat(client.call("BALSA AT * GET k"))
+                    .startsWith("-ERR BALSA AT supports only node-local commands");
+            assertThat(client.call("BALSA AT * BALSA GROUP 0 GET")).startsWith("-ERR BALSA AT supports only");
+            assertThat(client.call("BALSA AT n7 INFO")).startsWith("-ERR unknown node 'n7'");
             proxy.frontend().users().configure(List.of("few", "on", "nopass", "+balsa|at", "+time"));
             proxy.frontend().users().configure(List.of("sees", "on", "nopass", "+balsa|at", "+info"));
             client.call("AUTH few x");
@@ -64,7 +65,7 @@ class AtNodesTest extends ScriptedNodes {
             client.call("AUTH sees x");
             assertThat(client.call("BALSA AT n0 INFO")).isEqualTo("$5 node0");
             assertThat(client.call("BALSA AT * " + "BALSA AT * ".repeat(20_000) + "INFO"))
-                    .startsWith("-ERR BALSA AT is for");
+                    .startsWith("-ERR BALSA AT supports only");
             assertThat(client.call("INFO")).startsWith("$5 node");
         }
     }

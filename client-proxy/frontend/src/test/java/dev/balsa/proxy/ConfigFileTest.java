@@ -40,7 +40,7 @@ class ConfigFileTest {
         assertThatThrownBy(() -> ConfigFile.parse("port 1\nrequirepass \"abc\n", "b.conf"))
                 .isInstanceOf(ConfigException.class).hasMessage("b.conf:2: unbalanced quotes");
         assertThatThrownBy(() -> ConfigFile.parse("requirepass \"abc\"def\n", "b.conf"))
-                .hasMessage("b.conf:1: a blank must follow the closing quote");
+                .hasMessage("b.conf:1: closing quote must be followed by a space");
     }
 
     @Test

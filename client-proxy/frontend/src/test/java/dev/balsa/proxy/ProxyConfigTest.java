@@ -58,7 +58,7 @@ class ProxyConfigTest {
         assertThatThrownBy(() -> parse("seeds a:1\nprot 1")).hasMessage("proxy.conf:2: unknown directive 'prot'");
         assertThatThrownBy(() -> parse("seeds a:1\nio-transport x")).hasMessage(
                 "proxy.conf:2: 'io-transport' must be one of auto, epoll, io_uring, nio, not x");
-        assertThatThrownBy(() -> parse("seeds a")).hasMessageContaining("'a' is no address");
+        assertThatThrownBy(() -> parse("seeds a")).hasMessageContaining("'a' is not an address");
         assertThatThrownBy(() -> parse("port 1")).hasMessageContaining("seeds is missing");
         assertThatThrownBy(() -> ProxyConfig.read(List.of("--port"))).hasMessageContaining("command line:1");
     }

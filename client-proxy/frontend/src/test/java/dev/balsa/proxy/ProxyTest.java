@@ -162,19 +162,19 @@ class ProxyTest extends ScriptedNodes {
         new ProxyMetrics(topology).write(text);
         topology.stop();
         assertThat(text.toString().replaceAll("(?m)\\d+$", "0")).isEqualTo("""
-                # HELP redis_up Always 1: who is down answers nothing.
+                # HELP redis_up Always 1 while the process answers scrapes.
                 # TYPE redis_up gauge
                 redis_up 0
-                # HELP redis_uptime_in_seconds Time since the start.
+                # HELP redis_uptime_in_seconds Time since the process started, in seconds.
                 # TYPE redis_uptime_in_seconds gauge
                 redis_uptime_in_seconds 0
-                # HELP balsa_memory_bytes Memory by what it is for.
+                # HELP balsa_memory_bytes Memory usage by kind, in bytes.
                 # TYPE balsa_memory_bytes gauge
                 balsa_memory_bytes{kind="heap"} 0
-                # HELP balsa_heap_max_bytes The most that the Java heap may take.
+                # HELP balsa_heap_max_bytes Maximum size of the Java heap, in bytes.
                 # TYPE balsa_heap_max_bytes gauge
                 balsa_heap_max_bytes 0
-                # HELP balsa_group_has_leader Whether a leader is known here.
+                # HELP balsa_group_has_leader 1 if this process knows the group's leader, otherwise 0.
                 # TYPE balsa_group_has_leader gauge
                 balsa_group_has_leader{group="0"} 0
                 balsa_group_has_leader{group="1"} 0

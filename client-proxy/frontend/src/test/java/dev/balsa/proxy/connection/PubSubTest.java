@@ -96,7 +96,7 @@ class PubSubTest {
         cluster.settings.subscriptionsMax(2);
         try (RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             assertThat(client.call("SUBSCRIBE a b c"))
-                    .isEqualTo("-ERR a client may have 2 subscriptions (client-subscriptions-max)");
+                    .isEqualTo("-ERR a client may have at most 2 subscriptions (client-subscriptions-max)");
             client.send("SUBSCRIBE", "a", "b", "a");
             assertThat(client.replies(3)).last().isEqualTo("*3 $9 subscribe $1 a :2");
             assertThat(client.call("PSUBSCRIBE p")).startsWith("-ERR a client may have");

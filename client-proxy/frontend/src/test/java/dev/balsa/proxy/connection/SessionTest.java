@@ -254,7 +254,7 @@ class SessionTest {
         assertThat(client.call("CLIENT LIST")).contains(" flags=tB ", " redir=0 ");
         says("RESET", "+RESET");
         says("CLIENT GETREDIR", ":-1");
-        says("BALSA TRACK a", "-ERR BALSA TRACK is for nodes and proxies");
+        says("BALSA TRACK a", "-ERR BALSA TRACK is only for nodes and proxies");
         says("CLIENT UNBLOCK 1", ":0");
         says("CLIENT UNBLOCK 1 ERROR foo",
                 "-ERR unknown subcommand or wrong number of arguments for 'UNBLOCK'. Try CLIENT HELP.");

@@ -40,10 +40,10 @@ class ConsoleGuardTest {
         "localhost:6579, http://localhost:6579, welcome",
         "[::1]:6579, http://[::1]:6579, welcome",
         "Console.Example, https://console.example, welcome",
-        "evil.example:6579, http://evil.example:6579, not opened by this name",
-        "localhost.evil.example, http://localhost.evil.example, not opened by this name",
-        "127.0.0.1.evil.example, http://127.0.0.1.evil.example, not opened by this name",
-        "'', http://, not opened by this name",
+        "evil.example:6579, http://evil.example:6579, host name is not allowed",
+        "localhost.evil.example, http://localhost.evil.example, host name is not allowed",
+        "127.0.0.1.evil.example, http://127.0.0.1.evil.example, host name is not allowed",
+        "'', http://, host name is not allowed",
         "127.0.0.1:6579, http://127.0.0.1:8000, only the console's own page",
         "127.0.0.1:6579, http://evil.example, only the console's own page",
         "127.0.0.1:6579, null, only the console's own page",
@@ -67,7 +67,7 @@ class ConsoleGuardTest {
     void from_other_machines_no_password_is_taken_in_the_clear() {
         cluster.settings.requirepass("secret");
         HttpHeaders headers = headers("10.0.0.1:6579", "http://10.0.0.1:6579");
-        assertThat(reported(guard(false, false), headers, false)).contains("in the clear");
+        assertThat(reported(guard(false, false), headers, false)).contains("in plaintext");
         assertThat(reported(guard(false, true), headers, false)).isEqualTo("welcome");
         assertThat(reported(guard(false, false), headers, true)).isEqualTo("welcome");
     }

@@ -113,7 +113,8 @@ class HttpPortTest {
         cluster.settings.requirepass("dummy");
         cluster.frontend.users().configure(List.of("prometheus", "on", ">secret", "+info"));
         cluster.frontend.users().configure(List.of("app", "on", ">secret", "~*", "+get"));
-        assertThat(reported(get("/readyz"))).isEqualTo("503 not ready: whoever may run INFO is told why");
+        assertThat(reported(get("/readyz")))
+                .isEqualTo("503 not ready: log in as a user that may run INFO to see the reason");
         HttpResponse<String> refused = get("/metrics");
         assertThat(refused.statusCode()).isEqualTo(401);
         assertThat(refused.headers().firstValue("www-authenticate")).hasValueSatisfying(

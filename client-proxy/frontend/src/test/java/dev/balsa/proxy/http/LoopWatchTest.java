@@ -39,7 +39,7 @@ class LoopWatchTest {
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(29));
             assertThat(watch.stuck()).isNull();
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
-            assertThat(watch.stuck()).isEqualTo("event loop 1 of 2 has been held up for 31 s");
+            assertThat(watch.stuck()).isEqualTo("event loop 1 of 2 has been stalled for 31 s");
             held.countDown();
             Awaitility.await().until(() -> watch.stuck() == null);
         }

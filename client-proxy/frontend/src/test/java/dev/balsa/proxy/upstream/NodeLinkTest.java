@@ -125,7 +125,8 @@ class NodeLinkTest {
                     rest.cancel();
                 }
             };
-            assertThat(left.inParts().on(group(node.address(), CALM)).outcome()).contains("the client is gone");
+            assertThat(left.inParts().on(group(node.address(), CALM)).outcome())
+                    .contains("the client has disconnected");
         }
     }
 
@@ -255,7 +256,7 @@ class NodeLinkTest {
             List<Asked> asked = List.of(write("SET b 1"), write("SET a 1"), write("SET c 1"));
             loop.submit(() -> asked.forEach(a -> a.to(group))).get();
             assertThat(asked).extracting(Asked::outcome)
-                    .containsExactly("+OK", "unknown " + node.address() + " leads no longer", "+OK");
+                    .containsExactly("+OK", "unknown " + node.address() + " stepped down as leader", "+OK");
         }
     }
 

@@ -67,7 +67,8 @@ class TlsConfigTest {
     void a_file_that_cannot_be_used_is_named_with_the_reason() throws IOException {
         Files.writeString(files.resolve("hello"), "hello");
         assertSays("Failed to load certificate: " + file("none") + ": No such file", "none", "node.key", "ca.crt");
-        assertSays("Failed to load certificate: " + file("hello") + ": no certificate", "hello", "node.key", "ca.crt");
+        assertSays("Failed to load certificate: " + file("hello") + ": the file contains no certificate",
+                "hello", "node.key", "ca.crt");
         assertSays("Failed to load private key: " + file("hello"), "node.crt", "hello", "ca.crt");
         assertSays("key values mismatch", "node.crt", "other.key", "ca.crt");
         assertSays("Failed to configure CA certificate(s) file/directory: " + file("hello"), "node.crt", "node.key",
@@ -97,7 +98,7 @@ class TlsConfigTest {
         assertThat(TlsConfig.of(name -> values.getOrDefault(name, "")).protocols()).containsExactly("TLSv1.2");
         values.put("tls-protocols", "TLSv1.1");
         assertThatThrownBy(() -> TlsConfig.of(name -> values.getOrDefault(name, "")))
-                .hasMessage("tls-protocols names none that is safe: add TLSv1.2 or TLSv1.3");
+                .hasMessage("tls-protocols lists no secure protocol: add TLSv1.2 or TLSv1.3");
         values.put("tls-protocols", "TLSv1.2 SSLv3");
         assertThatThrownBy(() -> TlsConfig.of(name -> values.getOrDefault(name, "")))
                 .hasMessage("Invalid tls-protocols specified. Use a combination of TLSv1.2 and TLSv1.3.");
@@ -112,7 +113,7 @@ class TlsConfigTest {
                 .startsWith("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
                         "TLS_RSA_WITH_AES_128_CBC_SHA", "TLS_AES_256_GCM_SHA384")
                 .hasSize(6);
-        assertThatThrownBy(() -> TlsCiphers.of("RC4-SHA:DES-CBC3-SHA")).hasMessageContaining("none that is safe");
+        assertThatThrownBy(() -> TlsCiphers.of("RC4-SHA:DES-CBC3-SHA")).hasMessageContaining("no secure cipher");
     }
 
     @Integration
@@ -142,8 +143,8 @@ class TlsConfigTest {
                 "-passout", "pass:secret")));
         use("node.crt", "hidden.key", "secret", "ca.crt");
         assertThatThrownBy(() -> use("node.crt", "hidden.key", "guess", "ca.crt"))
-                .hasMessageContaining("is the password right?");
-        assertSays("tls-key-file-pass is missing", "node.crt", "hidden.key", "ca.crt");
+                .hasMessageContaining("check the password");
+        assertSays("tls-key-file-pass is not set", "node.crt", "hidden.key", "ca.crt");
     }
 
     @Integration

@@ -54,7 +54,7 @@ final class DesiredMembersTest {
                     .until(() -> leader.group().status().followers().stream().anyMatch(f -> !f.alive()));
             // Removing the live follower would leave the leader alone with a dead one.
             request(cluster, List.of(leader.address, others.getFirst().address));
-            assertThatThrownBy(() -> leader.group().changeMembers()).hasMessageContaining("no majority");
+            assertThatThrownBy(() -> leader.group().changeMembers()).hasMessageContaining("no quorum");
             assertThat(leader.group().peers()).hasSize(3);
             cluster.write(2);
         }

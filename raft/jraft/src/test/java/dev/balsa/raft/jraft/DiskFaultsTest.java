@@ -154,7 +154,7 @@ final class DiskFaultsTest {
             faults.put(hanging.address, () -> waitFor(never));
             cluster.write(1);
             await().atMost(TIMEOUT).until(() -> hanging.machine.failure.get() != null);
-            assertThat(hanging.machine.failure.get()).hasMessageContaining("does not come back from the disk");
+            assertThat(hanging.machine.failure.get()).hasMessageContaining("has been blocked on disk I/O");
             hanging.close();
             cluster.write(2);
         } finally {
@@ -173,7 +173,7 @@ final class DiskFaultsTest {
             lock.lock();
             try {
                 await().atMost(TIMEOUT).until(() -> leader.machine.failure.get() != null);
-                assertThat(leader.machine.failure.get()).hasMessageContaining("lock of JRaft");
+                assertThat(leader.machine.failure.get()).hasMessageContaining("JRaft lock");
                 cluster.hasty();
                 leader.close();
                 cluster.write(2);

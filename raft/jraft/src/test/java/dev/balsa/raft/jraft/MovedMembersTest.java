@@ -149,7 +149,7 @@ final class MovedMembersTest {
             cluster.members.get(3).start(second);
             for (Member member : cluster.members) {
                 await().atMost(TIMEOUT).untilAsserted(() -> assertThat(member.group().status().problem())
-                        .contains("is not founded")
+                        .contains("cannot bootstrap")
                         .contains(String.join(" ", first))
                         .contains(String.join(" ", second)));
                 assertThat(member.group().node()).isNull();

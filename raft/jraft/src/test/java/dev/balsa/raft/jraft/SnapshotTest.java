@@ -99,7 +99,7 @@ final class SnapshotTest {
             assertThatThrownBy(member::restart)
                     .isInstanceOf(RaftStartException.class)
                     .hasMessageContaining(values.toString())
-                    .hasMessageContainingAll("checksum", "away and start again");
+                    .hasMessageContainingAll("checksum", "away and restart");
         }
     }
 
@@ -113,7 +113,7 @@ final class SnapshotTest {
             ListMachine small = new ListMachine();
             small.withoutMemory = true;
             assertThatThrownBy(() -> member.start(cluster.addresses(), small))
-                    .hasMessageContainingAll("no memory", "leave them as they are")
+                    .hasMessageContainingAll("no memory", "do not modify or delete them")
                     .hasMessageNotContaining("away");
             member.close();
             member.restart();

@@ -89,7 +89,7 @@ final class JournalTest {
         try (Journal journal = Journal.open(left, 1 << 20);
                 SegmentLog log = open(left, "g0")) {
             assertThatThrownBy(() -> journal.join("g0", log, LogListener.NONE))
-                    .hasMessageContaining("may stand in the directory 'journal' beside it, which is missing");
+                    .hasMessageContaining("may be in the sibling directory 'journal', which is missing");
         }
     }
 

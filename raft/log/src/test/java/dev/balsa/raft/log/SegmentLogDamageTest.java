@@ -149,7 +149,7 @@ final class SegmentLogDamageTest {
         assertThatThrownBy(() -> open(whole))
                 .isInstanceOf(LogDamagedException.class)
                 .hasMessageContaining("memory/" + name + " at offset " + third + ", entry 3")
-                .hasMessageContaining("zeros stand there");
+                .hasMessageContaining("found zeros");
     }
 
     @Test
@@ -251,7 +251,7 @@ final class SegmentLogDamageTest {
         assertThatThrownBy(() -> append(log, 100, 2)).hasMessageContaining("Input/output error");
         assertThat(log.broken()).isNotNull();
         assertThat(log.nextIndex()).isEqualTo(3);
-        assertThatThrownBy(() -> append(log, 100, 1)).hasMessageContaining("must be opened anew");
+        assertThatThrownBy(() -> append(log, 100, 1)).hasMessageContaining("must be reopened");
         assertThat(SegmentLogCrashTest.entries(log)).isEqualTo(entries);
 
         MemoryDisk next = disk.afterKill();
