@@ -40,23 +40,28 @@ class LevelTest {
         ReleasedDirectory.oneGroup(directory);
         for (int start = 0; start < 2; start++) {
             LocalNode node = startAndWrite();
-            assertThat(Tool.at(node.port(), "status")).contains("level: the cluster is at level 1");
-            assertThat(Tool.at(node.port(), "cluster", "groups", "2")).contains("First: balsa cluster level 2");
-            assertThat(Tool.at(node.port(), "cluster", "level", "4")).contains("there are the levels 1 to 3, not 4");
-            assertThat(Tool.at(node.port(), "cluster", "level", "2", "--dry-run")).contains("can have level 2");
+            assertThat(Tool.at(node.port(), "status"))
+                    .contains("upgrade: the upgrade is not finalized (cluster version 1)");
+            assertThat(Tool.at(node.port(), "cluster", "groups", "2"))
+                    .contains("(cluster version 1); run 'balsa cluster finalize-upgrade'");
+            assertThat(Tool.at(node.port(), "cluster", "level", "4"))
+                    .contains("the cluster version must be from 1 to 3, not 4");
+            assertThat(Tool.at(node.port(), "cluster", "level", "2", "--dry-run"))
+                    .contains("support cluster version 2");
             node.stop();
             assertThat(flags() & ~FIRST_FLAGS).isZero();
         }
         LocalNode node = startAndWrite();
-        assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("all nodes are at level 2");
+        assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("all nodes are at cluster version 2");
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
-        assertThat(Tool.at(node.port(), "cluster", "level", "1")).contains("levels only rise");
+        assertThat(Tool.at(node.port(), "cluster", "level", "1")).contains("cannot be lowered");
         assertThat(Tool.at(node.port(), "cluster", "groups", "2", "--wait", "60")).contains("done");
         node.stop();
         node = startAndWrite();
-        assertThat(Tool.at(node.port(), "status")).contains("First: balsa cluster level 3");
+        assertThat(Tool.at(node.port(), "status"))
+                .contains("(cluster version 2); run 'balsa cluster finalize-upgrade'");
         try (RawClient client = RawClient.connect(node.port())) {
-            assertThat(client.call("INCREX n")).contains("needs cluster level 3");
+            assertThat(client.call("INCREX n")).contains("needs cluster version 3");
             assertThat(client.call("BITOP ONE d n")).isEqualTo("-ERR syntax error");
             assertThat(client.call("XADD s ACKED * f v")).contains("Invalid stream ID");
             assertThat(client.call("EVAL redis.call('DELIFEQ',KEYS[1],1) 1 n")).contains("Unknown Redis command");
@@ -66,8 +71,8 @@ class LevelTest {
         assertThat(flags() & ~FIRST_FLAGS).isNotZero();
         assertThat(flags() & LEVEL_3_FLAG).isZero();
         node = startAndWrite();
-        assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("all nodes are at level 3");
-        assertThat(Tool.at(node.port(), "status")).doesNotContain("level");
+        assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("all nodes are at cluster version 3");
+        assertThat(Tool.at(node.port(), "status")).doesNotContain("upgrade", "cluster version");
         try (RawClient client = RawClient.connect(node.port())) {
             assertThat(client.call("EVAL server.call('SET',KEYS[1],1) 1 n")).isEqualTo("$-1");
             assertThat(client.call("DELIFEQ n 1")).isEqualTo(":1");
@@ -82,7 +87,7 @@ class LevelTest {
         node.stop();
         Files.writeString(directory.resolve("level"), "4\r\n");
         assertThatThrownBy(() -> ClusterVersion.of(directory))
-                .hasMessageContaining("start the version that has raised it");
+                .hasMessageContaining("start the release that finalized the upgrade");
     }
 
     private LocalNode startAndWrite() throws IOException {

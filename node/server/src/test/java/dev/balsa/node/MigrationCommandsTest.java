@@ -72,7 +72,7 @@ class MigrationCommandsTest {
         assertThat(client.call("CONFIG SET maxmemory 1")).isEqualTo("+OK");
         String one = client.call("CLUSTER MIGRATION IMPORT 15000 16383").substring("$40 ".length());
         String other = client.call("CLUSTER MIGRATION IMPORT 9000 9999").substring("$40 ".length());
-        assertThat(client.call("CLUSTER MIGRATION IMPORT 8500 9000")).contains("on their way already");
+        assertThat(client.call("CLUSTER MIGRATION IMPORT 8500 9000")).contains("already being migrated");
         assertThat(client.call("CLUSTER MIGRATION CANCEL ID " + one)).isEqualTo(":1");
         assertThat(client.call("CLUSTER MIGRATION CANCEL ID " + one)).isEqualTo(":0");
         assertThat(client.call("BALSA GROUP 1 BALSA SLOTS SHOW")).endsWith("$1 0 $9 9000-9999");
@@ -93,7 +93,7 @@ class MigrationCommandsTest {
         assertThat(client.call("CLUSTER MIGRATION CANCEL")).isEqualTo("-ERR syntax error");
         String good = "CLUSTER MIGRATESLOTS SLOTSRANGE 9000 9999 NODE " + self;
         assertThat(client.call(good + " SLOTSRANGE 1 2 NODE nobody")).isEqualTo("-ERR Unknown node nobody");
-        assertThat(client.call(good + " SLOTSRANGE 9999 9999 NODE " + self)).contains("on their way already");
+        assertThat(client.call(good + " SLOTSRANGE 9999 9999 NODE " + self)).contains("already being migrated");
         assertThat(client.call(good + " SLOTSRANGE 1 2 NODE")).isEqualTo("-ERR syntax error");
         assertThat(client.call("CONFIG SET appendfsync everysec")).isEqualTo("+OK");
         assertThat(client.call(good)).contains("appendfsync is 'always'");

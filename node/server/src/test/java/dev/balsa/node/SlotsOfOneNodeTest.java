@@ -60,8 +60,8 @@ class SlotsOfOneNodeTest {
         // The script accesses an undeclared key of the other group, and fails there.
         assertThat(client.call("EVAL redis.call('SET','a',1);redis.call('SET',KEYS[1],3) 1 {c}not"))
                 .contains("non local");
-        assertThat(tool("cluster", "move", "3300", "--to", "1", "--wait", "60")).contains("1 slots are on their way");
-        assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60")).contains("1 slots are on their way");
+        assertThat(tool("cluster", "move", "3300", "--to", "1", "--wait", "60")).contains("1 slots are moving");
+        assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60")).contains("1 slots are moving");
         // Copy the files to simulate a kill, because a clean shutdown writes snapshots.
         await().atMost(TIMEOUT).until(() -> Files.readString(directory.resolve("map")).contains("15495"));
         try (Stream<Path> files = Files.walk(directory)) {
@@ -90,7 +90,7 @@ class SlotsOfOneNodeTest {
                 assertThat(client.call("DBSIZE")).isEqualTo(":100");
                 assertThat(client.call("KEYS *")).startsWith("*100 ");
             }
-            assertThat(move.get()).contains("on their way");
+            assertThat(move.get()).contains("are moving to group");
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
             assertThat(client.call("DBSIZE")).isEqualTo(":0");
         }
@@ -101,7 +101,7 @@ class SlotsOfOneNodeTest {
         client.send("EVAL", "for i = 1, 6e4 do redis.call('SADD', KEYS[1], 'member:' .. i) end", "1", "b");
         assertThat(client.reply()).isEqualTo("$-1");
         assertThat(client.call("CONFIG SET move-bytes-per-second-max 300kb")).isEqualTo("+OK");
-        assertThat(tool("cluster", "move", "3300", "--to", "1")).contains("1 slots are on their way");
+        assertThat(tool("cluster", "move", "3300", "--to", "1")).contains("1 slots are moving");
         await().atMost(TIMEOUT)
                 .until(() -> tool("status").contains("moving: group 0: 1 slots are on their way to group 1"));
         int changes = 0;
@@ -112,15 +112,17 @@ class SlotsOfOneNodeTest {
         }
         assertThat(changes).isPositive();
         assertThat(tool("status")).doesNotContain("moving");
-        assertThat(tool("cluster", "move", "3300", "--to", "1", "--dry-run")).contains("group 1 has them");
+        assertThat(tool("cluster", "move", "3300", "--to", "1", "--dry-run"))
+                .contains("group 1 already owns these slots");
         assertThat(client.call("SCARD b")).isEqualTo(":" + (60_000 + changes));
     }
 
     @Test
     void a_busy_group_gives_slots_away_and_a_hot_key_is_named() throws IOException {
         assertThat(client.call("CONFIG SET balance-after-seconds 2")).isEqualTo("+OK");
-        workUntil(List.of("b"), "slot 3300 makes 100 % of that, as with the key b: it would be as hot anywhere");
-        workUntil(List.of("b", "c", "f", "g", "j", "k"), "slots are moving", "of its slots go to group 1");
+        workUntil(List.of("b"),
+                "slot 3300 accounts for 100 % of that, for example the key b: moving it would not help");
+        workUntil(List.of("b", "c", "f", "g", "j", "k"), "slots are moving", "of its slots to group 1");
     }
 
     /** Keeps group 0 as busy as the machine allows, until the balancer's status contains one of the strings. */

@@ -51,8 +51,8 @@ class SyntaxTest {
         assertThat(docs.toString()).contains("history");
         RespReply history = items(items(docs).get(1)).get(indexOf(items(items(docs).get(1)), "history") + 1);
         assertThat(items(history).stream().map(entry -> text(items(entry).get(0)) + " " + text(items(entry).get(1))))
-                .containsExactly("2.6.12 Takes NX, XX, EX, PX.", "6.0.0 Takes KEEPTTL.", "6.2.0 Takes GET, EXAT, PXAT.",
-                        "8.4.0 Takes IFEQ, IFNE, IFDEQ, IFDNE.");
+                .containsExactly("2.6.12 Added NX, XX, EX, PX.", "6.0.0 Added KEEPTTL.", "6.2.0 Added GET, EXAT, PXAT.",
+                        "8.4.0 Added IFEQ, IFNE, IFDEQ, IFDNE.");
     }
 
     @Integration

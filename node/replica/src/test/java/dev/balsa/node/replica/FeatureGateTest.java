@@ -119,7 +119,7 @@ class FeatureGateTest extends LoopSteps {
         lead(group);
         Args open = Args.of("BALSA", "SENDER", "OPEN", "7", "2");
         submit(open);
-        assertThat(answers.removeLast()).contains("ERR a member does not answer, or is of a version");
+        assertThat(answers.removeLast()).contains("ERR a member is unreachable, or runs a release");
         assertThat(raft.proposed).isEmpty();
         leadAgain(NEW);
         submit(open);
@@ -132,7 +132,7 @@ class FeatureGateTest extends LoopSteps {
         lead(group);
         Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
         submit(lend);
-        assertThat(answers.removeLast()).contains("NOLOAN a member does not answer, or is of a version");
+        assertThat(answers.removeLast()).contains("NOLOAN a member is unreachable, or runs a release");
         assertThat(raft.proposed).isEmpty();
         leadAgain(NEW);
         submit(lend);

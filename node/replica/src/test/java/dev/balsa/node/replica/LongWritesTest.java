@@ -128,7 +128,8 @@ class LongWritesTest extends LoopSteps {
         assertThat(answers).containsExactly("+OK SET long");
         onLoop(() -> write("SET", "long", LONG.repeat(42)));
         awaitOnLoop(() -> answers.size() == 2);
-        assertThat(answers.get(1)).startsWith("-ERR command of 67200036 bytes: while a member of its group runs an");
+        assertThat(answers.get(1)).startsWith("-ERR command of 67200036 bytes exceeds the limit of ")
+                .contains("while a member of its group runs an");
     }
 
     @Test

@@ -227,7 +227,7 @@ class WaitingClientsTest extends LoopSteps {
         }
         commit();
         ask("fourth", "BLPOP", "k", "0");
-        assertThat(answers).containsExactly("fourth -ERR too many clients wait (blocked-clients-max 3)");
+        assertThat(answers).containsExactly("fourth -ERR too many blocked clients (blocked-clients-max 3)");
     }
 
     @Test

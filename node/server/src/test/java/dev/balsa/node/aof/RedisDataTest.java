@@ -121,7 +121,7 @@ class RedisDataTest {
     @Test
     void a_stream_is_as_long_as_its_entries_whatever_the_file_says() throws IOException {
         assertThat(keys(RedisData.at(resource("stream-length.rdb")))).containsEntry("0 orders", "5 entries");
-        assertThat(odd).singleElement().asString().contains("'orders'").contains("7 entries").contains("has 5");
+        assertThat(odd).singleElement().asString().contains("'orders'").contains("7 entries").contains("contains 5");
     }
 
     @Test

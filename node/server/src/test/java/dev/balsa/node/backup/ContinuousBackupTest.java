@@ -90,7 +90,7 @@ class ContinuousBackupTest {
                     () -> s3.faults.addAll(List.of("", "", "", "", "403 AccessDenied")));
             assertThat(figures.backups()).hasSize(1);
             assertThat(figures.trouble()).startsWith("old backups cannot be pruned");
-            assertThat(lines).noneMatch(line -> line.contains("tried again"));
+            assertThat(lines).noneMatch(line -> line.contains("will retry in"));
         }
     }
 

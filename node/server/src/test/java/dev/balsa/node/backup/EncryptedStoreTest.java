@@ -38,10 +38,10 @@ class EncryptedStoreTest {
         Path file = directory.resolve("file");
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(whole, whole.length - 21));
-        assertThatThrownBy(() -> read("a")).hasMessageContaining("not whole");
+        assertThatThrownBy(() -> read("a")).hasMessageContaining("is truncated");
         whole[100]++;
         Files.write(file, whole);
-        assertThatThrownBy(() -> read("a")).hasMessageContaining("changed since");
+        assertThatThrownBy(() -> read("a")).hasMessageContaining("has been modified");
         Files.writeString(file, "from before there was a key");
         assertThat(read("a")).isEqualTo(27);
     }

@@ -154,7 +154,7 @@ class RestoreTest {
         emptyBackup(Backup.REVISION);
         segment(1, "SET a text", "INCR a");
         assertThat(balsa("backup verify")).isEqualTo(1);
-        assertThat(said.toString()).contains("was refused", "incomplete").doesNotContain("all is well");
+        assertThat(said.toString()).contains("was refused", "incomplete").doesNotContain("backup verified");
         assertThat(balsa("restore", "--rdb", directory.resolve("out.rdb").toString())).isEqualTo(1);
     }
 

@@ -31,11 +31,11 @@ class InitialMapTest {
         makeGroups(3);
         founded.keep();
         check(3, Map.of());
-        refused(1, "founded with 3 groups", "groups 1", "'groups 3'", "import");
-        refused(4, "founded with 3 groups");
+        refused(1, "bootstrapped with 3 groups", "groups 1", "'groups 3'", "import");
+        refused(4, "bootstrapped with 3 groups");
         Files.delete(directory.resolve("map"));
         Files.createFile(directory.resolve("map"));
-        refused(3, "map does not say");
+        refused(3, "map is not a valid cluster map");
     }
 
     @Test
@@ -60,12 +60,12 @@ class InitialMapTest {
         check(5, Map.of());
         Map<Integer, List<Integer>> three = Map.of(0, List.of(0, 5460), 1, List.of(5461), 2, List.of(16383));
         check(3, three);
-        refused(1, three, "founded with 3 groups");
-        refused(4, three, "founded with 3 groups");
+        refused(1, three, "bootstrapped with 3 groups");
+        refused(4, three, "bootstrapped with 3 groups");
         // An operator tried three groups and reverted, so the other two are empty.
         Map<Integer, List<Integer>> tried = Map.of(0, List.of(0, 16383));
         check(1, tried);
-        refused(3, tried, "founded with one group");
+        refused(3, tried, "bootstrapped with one group");
     }
 
     @Test

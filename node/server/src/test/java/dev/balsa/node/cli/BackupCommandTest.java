@@ -62,7 +62,7 @@ class BackupCommandTest {
         }
         assertThat(run("backup", "list", place)).isZero();
         assertThat(run("backup", "verify", place)).isZero();
-        assertThat(out.toString()).contains("all is well: " + (KEYS + 3) + " keys");
+        assertThat(out.toString()).contains("backup verified: " + (KEYS + 3) + " keys");
         Path redisDirectory = Files.createDirectory(directory.resolve("redis"));
         String dump = redisDirectory.resolve("dump.rdb").toString();
         assertThat(run("restore", place, "--rdb", dump)).as(err::toString).isZero();
@@ -136,7 +136,7 @@ class BackupCommandTest {
             assertThat(run("backup", "now", place, "--addr", "127.0.0.1:1")).isEqualTo(1);
             assertThat(err.toString()).contains("127.0.0.1:1: Connection refused");
             assertThat(run("restore", place, "--at", "2020-01-01T00:00:00Z", "--rdb", directory + "/x")).isEqualTo(2);
-            assertThat(err.toString()).contains("the oldest moment in").doesNotContain("\tat ");
+            assertThat(err.toString()).contains("the oldest one in").doesNotContain("\tat ");
         } finally {
             keeper.interrupt();
             keeper.join();
@@ -181,7 +181,7 @@ class BackupCommandTest {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")));
         try (RespClient client = node.connect()) {
-            assertThat(ask(client, "BALSA", "BACKUP")).contains("this node keeps no backups");
+            assertThat(ask(client, "BALSA", "BACKUP")).contains("this node does not write backups");
             ask(client, "CONFIG", "SET", "backup-to", place);
             awaitReply(client, "T\\d{6}Z-");
             Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(

@@ -42,7 +42,7 @@ class ChangedPasswordTest {
         run(raftPort, "new", client -> {
             // The warning appears once the log is replayed; the ports open earlier.
             Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !said.list.isEmpty());
-            assertThat(said.list).singleElement().asString().contains("does NOT COUNT");
+            assertThat(said.list).singleElement().asString().contains("is IGNORED");
             assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
             assertThat(ask(client, "AUTH", "old")).contains("OK");
             // The SHA-256 of "old": only the hash is stored.

@@ -74,27 +74,28 @@ class FailureTest {
     void what_ends_a_start_is_one_sentence() throws IOException {
         String notDirectory = file("file", "");
         String port = Integer.toString(Ports.free());
-        assertOneSentence("file cannot be made: ", "server", "--port", port, "--dir", notDirectory);
-        assertOneSentence("file/below cannot be made: ", "server", "--port", port, "--dir", notDirectory + "/below");
-        assertOneSentence("file cannot be made: ", "up", "--dir", notDirectory);
+        assertOneSentence("file cannot be created: ", "server", "--port", port, "--dir", notDirectory);
+        assertOneSentence("file/below cannot be created: ", "server", "--port", port, "--dir", notDirectory + "/below");
+        assertOneSentence("file cannot be created: ", "up", "--dir", notDirectory);
         assertOneSentence("'no.such.host.invalid'", "server", "--port", port, "--dir", directory.toString(), "--bind",
                 "no.such.host.invalid");
-        assertOneSentence("no-such.conf: there is no such file", "server", "no-such.conf");
+        assertOneSentence("no-such.conf: no such file", "server", "no-such.conf");
         assertOneSentence("no-such.rdb", "import", "no-such.rdb");
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String theirs = Integer.toString(taken.getLocalPort());
-            assertOneSentence("port " + theirs + " (port) is taken", "server", "--port", theirs, "--raft-port", port,
+            assertOneSentence("port " + theirs + " (port) is in use", "server", "--port", theirs, "--raft-port", port,
                     "--dir", directory.toString());
-            assertOneSentence("port " + theirs + " (raft-port, for replication) is taken", "server", "--port", port,
+            assertOneSentence("port " + theirs + " (raft-port, for replication) is in use", "server", "--port", port,
                     "--raft-port", theirs, "--dir", directory.toString());
-            assertOneSentence("port " + theirs + " (port) is taken", "proxy", file("proxy.conf", "seeds a:1"), "--port",
-                    theirs);
+            assertOneSentence("port " + theirs + " (port) is in use", "proxy", file("proxy.conf", "seeds a:1"),
+                    "--port", theirs);
         }
     }
 
     @Test
     void words_that_are_no_text_are_refused_before_they_name_a_file() {
-        assertThat(Failure.unreadable("server", "--dir", "b\uFFFDro")).startsWith("word 3 of the command line is no text")
+        assertThat(Failure.unreadable("server", "--dir", "b\uFFFDro"))
+                .startsWith("argument 3 of the command line is invalid")
                 .contains("LC_ALL=C.UTF-8");
         assertThat(Failure.unreadable("server", "--dir", "büro")).isNull();
     }

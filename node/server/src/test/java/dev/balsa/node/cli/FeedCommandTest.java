@@ -59,7 +59,7 @@ class FeedCommandTest {
             ask(client, "CONFIG", "SET", "feed-max-bytes", "1");
             Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
                 ask(client, "SET", "{0}a", "1");
-                return ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "1-0").contains("are gone");
+                return ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "1-0").contains("are no longer retained");
             });
         } finally {
             node.stop();

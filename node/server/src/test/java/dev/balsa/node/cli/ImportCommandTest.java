@@ -61,7 +61,7 @@ class ImportCommandTest {
             int status = run("import", file.toString(), "--addr", "127.0.0.1:" + relay.port());
             assertThat(status).as(out.toString()).isZero();
             assertThat(relay.broken()).isPositive();
-            assertThat(out.toString()).contains("imported 7 of 7 keys").contains("trying again");
+            assertThat(out.toString()).contains("imported 7 of 7 keys").contains("retrying");
             assertThat(ask(client, "DBSIZE")).isEqualTo("(integer) 7");
             assertThat(ask(client, "LRANGE", "list", "0", "-1")).isEqualTo(strings(i -> "e" + i % 7 + FILLER));
             assertThat(ask(client, "ZRANGE", "zset", "0", "-1")).isEqualTo(strings(i -> "m" + i + FILLER));
@@ -86,7 +86,7 @@ class ImportCommandTest {
 
             ask(client, "SET", "new", "mine");
             assertThat(run("import", resource("aof-beside-old-dump"), "--addr", address)).isZero();
-            assertThat(out.toString()).contains("imported 1 of 2 keys, 1 existed already");
+            assertThat(out.toString()).contains("imported 1 of 2 keys, 1 already existed");
             assertThat(ask(client, "MGET", "balance", "new")).isEqualTo("[\"250\", \"mine\"]");
             assertThat(run("import", resource("aof-beside-old-dump"), "--addr", address, "--replace")).isZero();
             assertThat(ask(client, "MGET", "balance", "new")).isEqualTo("[\"250\", \"y\"]");

@@ -78,7 +78,7 @@ class LauncherTest {
     void a_place_that_java_cannot_name_is_refused_with_a_reason() throws Exception {
         assertThat(shell(Map.of(), "at='a:b'\n" + INSTALL + "\"$at/balsa\" help")).contains("takes a colon");
         assertThat(shell(Map.of(), "at=$(printf 'b\\374ro')\n" + INSTALL + "\"$at/balsa\" help"))
-                .contains("no valid UTF-8");
+                .contains("not valid UTF-8");
     }
 
     @Test

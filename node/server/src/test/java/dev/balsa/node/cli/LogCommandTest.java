@@ -223,7 +223,7 @@ class LogCommandTest {
         assertThat(err.toString())
                 .contains(file.toString())
                 .containsPattern("at offset \\d+")
-                .contains("up to 1 are whole");
+                .contains("up to 1 are intact");
         assertThat(run("log", "export", "--dir", root.toString(), "--out", aof().toString())).isEqualTo(1);
         assertThat(aof()).doesNotExist();
         assertThat(run("log", "export", "--dir", root.toString(), "--until", "1", "--out", aof().toString())).isZero();

@@ -23,7 +23,7 @@ class PortCheckTest {
     void a_server_that_has_the_port_is_named() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> PortCheck.requireFree(HOST, server.getLocalPort(), "port", "Go away"))
-                    .hasMessageMatching("port " + server.getLocalPort() + " \\(port\\) is taken( by java.* \\(pid "
+                    .hasMessageMatching("port " + server.getLocalPort() + " \\(port\\) is in use( by java.* \\(pid "
                             + ProcessHandle.current().pid() + "\\))?\\. Go away\\.");
         }
     }
@@ -37,7 +37,7 @@ class PortCheckTest {
                 Socket _ = server.accept()) {
             int port = outgoing.getLocalPort();
             assertThatThrownBy(() -> PortCheck.requireFree(HOST, port, "port", "Go away", 0))
-                    .hasMessageContaining("is taken");
+                    .hasMessageContaining("is in use");
             waiting = CompletableFuture.runAsync(() -> PortCheck.requireFree(HOST, port, "port", "Go away"));
         }
         waiting.get(30, TimeUnit.SECONDS);

@@ -27,7 +27,7 @@ class ServiceNoticesTest {
         try {
             systemd.bind(new DomainSocketAddress(address));
             int status = ServiceNotices.follow(serving -> {
-                assertThat(read(systemd)).startsWith("STATUS=starts");
+                assertThat(read(systemd)).startsWith("STATUS=starting");
                 serving.run();
                 assertThat(read(systemd)).contains("READY=1\n");
                 return 3;

@@ -25,7 +25,7 @@ final class StandingTest {
         ClusterReport all = report(3, 0, 0);
         ClusterMap.Group alone = new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
         ClusterReport report = new ClusterReport(new ClusterMap(1, NODES, List.of(alone)), all.answers());
-        assertThat(ReplicaHealth.objection(report, NODES.get(0))).contains("on no other node");
+        assertThat(ReplicaHealth.objection(report, NODES.get(0))).contains("no replica on another node");
         assertThat(ReplicaHealth.objection(report, NODES.get(1))).isNull();
     }
 
@@ -60,10 +60,10 @@ final class StandingTest {
     @Test
     void else_the_answer_names_the_group_and_who_is_missing() {
         assertThat(ReplicaHealth.objection(report(3, 0, 41_000), NODES.get(1)))
-                .isEqualTo("group 2 would be left without a majority: node 3 is 41,000 entries behind");
+                .isEqualTo("group 2 would lose its quorum: node 3 is 41,000 entries behind");
         assertThat(ReplicaHealth.objection(report(3, -1, 0), NODES.get(0)))
-                .isEqualTo("group 2 would be left without a majority: node 2 is down");
+                .isEqualTo("group 2 would lose its quorum: node 2 is down");
         assertThat(ReplicaHealth.objection(report(2, 0), NODES.get(1)))
-                .isEqualTo("group 2 would be left without a majority: it has 2 members only");
+                .isEqualTo("group 2 would lose its quorum: it has only 2 members");
     }
 }

@@ -55,7 +55,7 @@ class StartConfigTest {
     void a_secret_that_is_not_there_is_no_empty_password() throws Exception {
         String missing = directory.resolve("missing").toString();
         assertThatThrownBy(() -> node(Map.of("BALSA_REQUIREPASS_FILE", missing))).isInstanceOf(UserError.class)
-                .hasMessageContainingAll("BALSA_REQUIREPASS_FILE", missing, "no such file", "Mount it");
+                .hasMessageContainingAll("BALSA_REQUIREPASS_FILE", missing, "no such file", "Mount the file");
         String empty = file("empty", "\n");
         assertThatThrownBy(() -> node(Map.of("BALSA_REQUIREPASS_FILE", empty))).hasMessageContaining("is empty");
         assertThatThrownBy(() -> node(Map.of("BALSA_REQUIREPASS_FILE", empty, "BALSA_REQUIREPASS", "secret")))

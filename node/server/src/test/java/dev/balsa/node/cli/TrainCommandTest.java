@@ -15,6 +15,6 @@ final class TrainCommandTest {
         StringWriter out = new StringWriter();
         CommandLine line = Balsa.commandLine().setOut(new PrintWriter(out));
         assertThat(line.execute("train", "--seconds", "5")).isZero();
-        assertThat(out.toString()).matches("Java has seen [0-9]{3,} commands\\s+");
+        assertThat(out.toString()).matches("trained the JVM with [0-9]{3,} commands\\s+");
     }
 }

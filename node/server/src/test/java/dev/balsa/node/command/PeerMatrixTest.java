@@ -70,7 +70,7 @@ class PeerMatrixTest {
 
             var migration = CompletableFuture.runAsync(
                     () -> run(0, "migrate", url, "--to", to, "--replace", "--spool", directory.toString()));
-            await().atMost(TIMEOUT).until(() -> output.toString().contains("keys are there") || migration.isDone());
+            await().atMost(TIMEOUT).until(() -> output.toString().contains("keys are loaded") || migration.isDone());
             send(source, writes::next);
             // Valkey accepts this time, and Redis does not.
             source.call("HSET", "far", "f", "1");

@@ -65,6 +65,6 @@ class KindsOfFilesTest {
         assertThat(config.warnings()).isEmpty();
         assertThat(config.maxMemoryBytes()).isEqualTo(33L << 20);
         assertThat(NodeConfig.load(file, List.of()).warnings()).singleElement().asString()
-                .contains("daemonize yes (it stays in the foreground");
+                .contains("daemonize yes (the server always runs in the foreground");
     }
 }

@@ -66,14 +66,14 @@ final class NamedMembersTest {
     void what_is_wrong_is_said_in_one_sentence_with_the_way_out() {
         assertThatThrownBy(() -> load("--cluster-members", LINE, "--node-name", "db1"))
                 .hasMessageContaining("node-name is db1, which is not among the cluster-members balsa-0.balsa:6379, ")
-                .hasMessageContaining("say which of them this node is, by node-name");
+                .hasMessageContaining("set node-name to one of them");
         assertThatThrownBy(() -> load("--cluster-members", "a:1,a:2", "--node-name", "a"))
-                .hasMessageContaining("fits several");
+                .hasMessageContaining("matches several");
         assertThatThrownBy(() -> load("--cluster-members", "a,b,a", "--node-name", "a"))
                 .hasMessageContaining("names a twice");
         assertThatThrownBy(() -> load("--cluster-members", "a,b/c", "--node-name", "a"))
-                .hasMessageContaining("'b/c' is no host");
+                .hasMessageContaining("'b/c' is not a valid host");
         assertThatThrownBy(() -> load("--cluster-members", "a,b", "--node-id", "0".repeat(40)))
-                .hasMessageContaining("leave out");
+                .hasMessageContaining("use either");
     }
 }

@@ -176,9 +176,9 @@ class NodeConfigTest {
     @Test
     void a_member_that_is_not_in_the_list_is_an_error() {
         String line = "cluster-node " + ID + " 10.0.0.1 7001 7002 7003\n";
-        assertThatThrownBy(() -> of(line)).hasMessageContaining("need node-id");
+        assertThatThrownBy(() -> of(line)).hasMessageContaining("require node-id");
         assertThatThrownBy(() -> of(line + "node-id " + ID.replace('0', '9')))
-                .hasMessageContaining("in no cluster-node line");
+                .hasMessageContaining("does not appear in any cluster-node line");
         assertThatThrownBy(() -> of("cluster-node x 10.0.0.1 1 2 3")).hasMessageContaining("40 hex digits");
     }
 

@@ -61,8 +61,8 @@ class RedisDirectivesTest {
             boolean refused = row.fate.equals("refused") && !value.equals("\"\"") && !value.equals("no");
             if (refused) {
                 assertThatThrownBy(() -> file(row.name + " " + value)).isInstanceOf(ConfigException.class)
-                        .hasMessageContaining("is refused");
-                assertThatThrownBy(() -> NodeConfig.load(null, arguments)).hasMessageContaining("is refused");
+                        .hasMessageContaining("is not supported");
+                assertThatThrownBy(() -> NodeConfig.load(null, arguments)).hasMessageContaining("is not supported");
             } else {
                 NodeConfig config = file(row.name + " " + value);
                 NodeConfig same = NodeConfig.load(null, arguments);

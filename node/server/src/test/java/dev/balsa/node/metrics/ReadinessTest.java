@@ -75,7 +75,7 @@ class ReadinessTest {
     void a_leader_that_does_not_answer_serves_nobody_here() {
         leaders.onLeader(2, 1, "b..invalid:6");
         assertThat(unready((_, _) -> CompletableFuture.failedFuture(new IOException("no"))))
-                .isEqualTo("group 2 is led at b..invalid:5, which does not answer");
+                .isEqualTo("group 2 is led by b..invalid:5, which is not responding");
     }
 
     @Test

@@ -44,7 +44,7 @@ class BalancePlannerTest {
         group("abc", 0.4, 0);
         group("bca", 0, 0);
         assertThat(remedy()).isEqualTo(
-                new Remedy.Lead("the groups that a leads take 90 % of a core, the mean is 40 %", 3, "c"));
+                new Remedy.Lead("the groups led by a use 90 % of a core, the mean is 40 %", 3, "c"));
         assertThat(groups.stream().map(group -> PreferredLeaders.of(map(), group, policy.choose(3, "c"))))
                 .containsExactly("a", "b", "c", "c", "b");
     }
@@ -79,7 +79,7 @@ class BalancePlannerTest {
         group("a", 0, 3 * GIB);
         group("b", 0, GIB);
         group("b", 0, 2 * GIB);
-        assertThat(remedy()).isEqualTo(new Remedy.Swap("one node keeps 4096 MB more than another", "a", 1, "b", 4));
+        assertThat(remedy()).isEqualTo(new Remedy.Swap("one node stores 4096 MB more than another", "a", 1, "b", 4));
     }
 
     @Test

@@ -54,7 +54,7 @@ class ForeignFileTest {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
         }
         assertThat(repaired).hasSize(8)
-                .allMatch(line -> line.matches("key 'nothing \\d+' holds nothing and is left out"));
+                .allMatch(line -> line.matches("key 'nothing \\d+' is empty and was skipped"));
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
             assertThatThrownBy(() -> RdbReader.load(file, keyspace, new Recorded())).isInstanceOf(RdbException.class);
         }
@@ -70,7 +70,7 @@ class ForeignFileTest {
         try (Keyspace keyspace = load(file("REDIS0010", beside))) {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
         }
-        assertThat(repaired).singleElement().asString().contains("the module ");
+        assertThat(repaired).singleElement().asString().contains("data of module ");
         Path keys = file("REDIS0010", out -> {
             for (int i = 0; i < 7; i++) {
                 out.writeByte(RdbFormat.TYPE_MODULE);
