@@ -30,7 +30,7 @@
     <module>chaos-tests</module>
   </modules>
 
-  <!-- Every version of the project stands here and nowhere else. -->
+  <!-- All dependency and plugin versions are defined here. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -60,7 +60,7 @@
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.7.0</redisson.version>
     <snakeyaml.version>2.6</snakeyaml.version>
-    <!-- The real Helm, and Kubernetes' own models: of deploy/test/chart alone. -->
+    <!-- Helm and the Kubernetes API models, used only by deploy/test/chart. -->
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <spring-session.version>4.0.0</spring-session.version>
@@ -82,13 +82,13 @@
     <plugin.deploy.version>3.1.4</plugin.deploy.version>
     <plugin.site.version>3.21.0</plugin.site.version>
     <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xms1g -Xmx1g -XX:InlineSmallCode=600 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -XX:-PartialPeelLoop -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
-    <!-- The machine that tests find. Some modules say another one, so that nothing depends on where it runs. -->
+    <!-- Extra JVM options for tests. Some modules set an unusual locale and time zone to expose dependence on the environment. -->
     <surefire.machine/>
-    <!-- So many processes share the tests of a module. The chaos tier always has the machine for itself. -->
+    <!-- The number of JVMs that share a module's tests. The chaos tier always uses one. -->
     <surefire.forks>2</surefire.forks>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
-    <!-- Test tiers: see docs/testing.md. The profile of another tier turns the unit tier off. -->
+    <!-- Test tiers: see docs/development/testing.md. The profile of another tier turns the unit tier off. -->
     <unit.skip>${skipTests}</unit.skip>
     <unit.excluded>integration,chaos,nightly</unit.excluded>
     <unit.strict>true</unit.strict>
@@ -97,7 +97,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Raft itself: elections, log replication, membership. Its transport is ours, so Bolt, its netty-all and Hessian stay out. -->
+      <!-- Raft itself: elections, log replication, membership. Balsa has its own transport, so Bolt, its netty-all and Hessian are excluded. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
         <artifactId>jraft-core</artifactId>
@@ -115,7 +115,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <!-- JRaft's stock log storage. -->
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
-      <!-- Logging: the interface everywhere, the backend in the processes. -->
+      <!-- Logging: the API in all modules, the backend only in the server. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <!-- The command line of the balsa launcher. -->
@@ -124,9 +124,9 @@
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- The JSON of the command line and of trace exports. -->
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-      <!-- Reads the key forms of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->
+      <!-- Reads the key formats of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
-      <!-- The console's tables change each second without losing focus or selection: 5 KB that are better than our own. One file of it is put into the jar. -->
+      <!-- Updates the console's tables without losing focus or selection, in 5 KB and better than custom code would. Only one file of it goes into the jar. -->
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <!-- Null annotations, checked by NullAway. -->
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
@@ -138,19 +138,19 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
-      <!-- Tests: the clients that people use. -->
+      <!-- Tests: widely used Redis clients. -->
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>
-      <!-- Lettuce's and Redisson's; older ones carry annotations whose classes are missing. -->
+      <!-- Used by Lettuce and Redisson. Older versions carry annotations whose classes are missing. -->
       <dependency><groupId>io.projectreactor</groupId><artifactId>reactor-core</artifactId><version>${reactor.version}</version></dependency>
       <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version></dependency>
-      <!-- Web applications keep sessions with it: deadlines, an index, keyspace events. It brings spring-data-redis. -->
+      <!-- Tests: a web session store that uses TTLs, an index and keyspace events. It pulls in spring-data-redis. -->
       <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><version>${spring-session.version}</version></dependency>
 
-      <!-- Tests: reads the compose file of the chaos tests. Redisson's own. -->
+      <!-- Tests: reads the compose file of the chaos tests. Redisson depends on it too. -->
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
 
-      <!-- Tests: JRaft's stock transport, to measure ours against. -->
+      <!-- Tests: JRaft's stock transport, the baseline for benchmarks of Balsa's. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
         <artifactId>bolt</artifactId>
@@ -161,7 +161,7 @@
         </exclusions>
       </dependency>
 
-      <!-- Our own modules. -->
+      <!-- Balsa's modules. -->
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-log</artifactId><version>${project.version}</version></dependency>
@@ -200,12 +200,12 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${plugin.jar.version}</version>
-          <!-- Nothing in the manifest of who builds, so that everybody gets the same bytes. -->
+          <!-- Keeps details of the build environment out of the manifest, so that the build is reproducible. -->
           <configuration><archive><manifest><addDefaultEntries>false</addDefaultEntries><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
           <executions>
             <execution>
               <id>testkit</id>
-              <!-- Also in a build without tests, then empty: Maven looks for it. -->
+              <!-- Built (empty) even when tests are skipped, because Maven still resolves it. -->
               <configuration><skip>false</skip><excludes><exclude>commands/**</exclude></excludes></configuration>
             </execution>
           </executions>
@@ -230,7 +230,7 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-restricted</arg>
               <arg>-Werror</arg>
-              <!-- javac ends before the optimising compiler pays. -->
+              <!-- javac exits before the optimising compiler pays off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>

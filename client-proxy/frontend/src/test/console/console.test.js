@@ -163,6 +163,15 @@ test('a backup is written when somebody wants one', async () => {
   await done();
 });
 
+test('the overview warns while appendfsync can lose acknowledged writes', async () => {
+  const { page, done } = await open();
+  await store.call('CONFIG', 'SET', 'appendfsync', 'everysec');
+  await page.locator('.problem', { hasText: /appendfsync is everysec/ }).first().waitFor();
+  await store.call('CONFIG', 'SET', 'appendfsync', 'always');
+  await page.getByText('The cluster is healthy').waitFor();
+  await done();
+});
+
 test('a leader goes while one looks', async () => {
   const { page, done } = await open();
   await page.getByText('The cluster is healthy').waitFor();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   lost-ack       Pending: an unknown outcome is reported as a success
  *   double-apply   BatchRefusal, NodeLink: an unknown outcome counts as "not executed", so the frontend retries
  *   forgets-void   TransactionTable: a transaction commits although it was aborted and its keys were released
- *   passes-loans   SlotLockQueue, CommandSlots: commands do not wait for slot locks
+ *   ignores-locks  SlotLockQueue, CommandSlots: commands do not wait for slot locks
  *   returns-early  CrossGroupTransaction: the slot locks are released before the commit
  *   resumes-blind  SessionTable: session recovery reports that no write of a lost connection was executed
  *   drops-changes  GroupEffects: writes are missing from the change feed
@@ -44,7 +44,7 @@ public final class PlantedBug {
     public static final String NO_FSYNC = "no-fsync";
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
-            "passes-loans", "returns-early", "resumes-blind", "drops-changes", NO_FSYNC);
+            "ignores-locks", "returns-early", "resumes-blind", "drops-changes", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
@@ -122,8 +122,8 @@ public final class PlantedBug {
                     "double-apply dev/balsa/proxy/upstream/NodeLink" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
             case "forgets-void dev/balsa/node/state/TransactionTable" -> always("mayCommit", 1);
-            case "passes-loans dev/balsa/node/replica/SlotLockQueue" -> always("mustWait", 0);
-            case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
+            case "ignores-locks dev/balsa/node/replica/SlotLockQueue" -> always("mustWait", 0);
+            case "ignores-locks dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
             case "returns-early dev/balsa/proxy/twophase/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
                     .aconst_null().invokevirtual(ClassDesc.ofInternalName(type), "release",
                             MethodTypeDesc.ofDescriptor("(Ljava/util/List;)V")));

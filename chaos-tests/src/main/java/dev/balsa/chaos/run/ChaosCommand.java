@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "  lost-ack       a write of unknown outcome is answered with OK",
             "  double-apply   a write of unknown outcome is sent again, without its request id",
             "  forgets-void   an aborted transaction still commits; needs the fault txn-pause",
-            "  passes-loans   commands ignore slot locks",
+            "  ignores-locks  commands ignore slot locks",
             "  returns-early  slot locks are released before the commit",
             "  resumes-blind  session recovery reports that no write of a lost connection was executed",
             "  drops-changes  writes are missing from the change feed; needs --backup-points",
@@ -210,6 +210,7 @@ public final class ChaosCommand implements Callable<Integer> {
             List<String> names = workloads.contains("all") ? Workloads.names() : workloads;
             names.forEach(Workloads::named);
             List<Fault> chosen = journey ? List.of() : Faults.named(faults);
+            bug = bug.equals("passes-loans") ? "ignores-locks" : bug; // The released name.
             PlantedBug.check(bug);
             if (mebibytesMax < 1 || mebibytesMax > 64) {
                 throw new IllegalArgumentException("--value-max must be 1 to 64");

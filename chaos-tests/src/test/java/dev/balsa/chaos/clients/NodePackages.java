@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Installs the programs of {@code src/test/npm} and their packages. */
-final class NodePackages {
+public final class NodePackages {
     private static final Path SOURCE = Path.of("src/test/npm");
     private static final Path INSTALLED = Path.of("target/npm");
     /** Matches the npm errors for a registry that is unreachable, lacks the packages or denies them. */
@@ -26,12 +26,12 @@ final class NodePackages {
     private NodePackages() {}
 
     /** Returns the path of a program after {@link #install}. */
-    static String program(String name) {
+    public static String program(String name) {
         return INSTALLED.resolve(name).toString();
     }
 
     /** Installs the versions in package-lock.json, and keeps packages that are already installed. */
-    static synchronized void install() throws IOException, InterruptedException {
+    public static synchronized void install() throws IOException, InterruptedException {
         Files.createDirectories(INSTALLED);
         // Test classes in other JVMs install into the same directory.
         try (FileChannel file = FileChannel.open(INSTALLED.resolve("install.lock"), CREATE, WRITE);

@@ -1,6 +1,5 @@
 package dev.balsa.chaos.simulation;
 
-import com.alipay.sofa.jraft.entity.Task;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.ControllerLoop;

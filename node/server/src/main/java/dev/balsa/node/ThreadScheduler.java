@@ -1,6 +1,5 @@
 package dev.balsa.node;
 
-import com.alipay.sofa.jraft.entity.Task;
 import dev.balsa.node.controller.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

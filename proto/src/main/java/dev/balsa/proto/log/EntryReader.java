@@ -72,7 +72,7 @@ public final class EntryReader {
         int stored = (int) EntryWriter.INT.get(array, start + EntryHeader.CHECKSUM_AT);
         if (stored != (int) checksum.getValue()) {
             throw new EntryFormatException(
-                    String.format(Locale.ROOT, "checksum %08x where %08x stands", (int) checksum.getValue(), stored),
+                    String.format(Locale.ROOT, "checksum is %08x, expected %08x", (int) checksum.getValue(), stored),
                     EntryHeader.CHECKSUM_AT);
         }
         if ((array[start + EntryHeader.FLAGS_AT] & ~EntryHeader.KNOWN) != 0) {

@@ -12,15 +12,15 @@ public enum Feature {
     /** The effects of Redis 7.2 in the cases in which the first release differed. */
     REDIS_7_2_EFFECTS(3, "apply the effects of Redis 7.2"),
     /** Replication from a Redis server. */
-    FOLLOW(4, "follow a server"),
+    FOLLOW(4, "replicate from a Redis server"),
     SLOT_MIGRATION(5, "move slots"),
     /** Client sessions, which make retried writes execute exactly once. */
-    SESSIONS(6, "resume writes"),
+    SESSIONS(6, "recover writes"),
     /** Two-phase commit across groups. */
-    TRANSACTIONS(7, "lend keys"),
+    TRANSACTIONS(7, "run cross-group transactions"),
     LARGE_VALUE_MIGRATION(8, "move large values"),
     /** The commands and options of Redis 8.8 and Valkey 9.1. */
-    LEVEL_3(9, "run the commands of cluster level 3");
+    LEVEL_3(9, "run the commands of cluster version 3");
 
     /** The entry format of the first release, which has none of the features. */
     public static final int FIRST_FORMAT = 1;

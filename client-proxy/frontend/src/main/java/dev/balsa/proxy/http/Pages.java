@@ -12,11 +12,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Maps paths to responses. Owned by the port's event loop, except for {@link #serve} and {@link #leave}. */
-final class Pages {
+public final class Pages {
     private static final Answer ALIVE = Answer.of(200, "alive");
     private static final Answer READY = Answer.of(200, "ready");
 
-    private static final List<Metric<Pages>> OWN = List.of(
+    /** The metrics of the process that only the HTTP port reports. */
+    public static final List<Metric<Pages>> OWN = List.of(
             Metric.histogram("balsa_loop_delay_seconds",
                     "Queueing delay of a task in an event loop, sampled every second.",
                     pages -> pages.loops.delays()),

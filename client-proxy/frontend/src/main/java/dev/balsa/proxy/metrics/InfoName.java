@@ -59,11 +59,11 @@ public record InfoName<S>(String section, String field, String status) {
             if (now != null) {
                 form.accept(now, text);
             }
-        }, null, (source, text) -> {});
+        }, List.of(), (source, text) -> {});
     }
 
     Metric<S> read(Function<S, ? extends @Nullable Object> value) {
-        return new Metric<>(this, value, (source, text) -> {}, null, (source, text) -> {});
+        return new Metric<>(this, value, (source, text) -> {}, List.of(), (source, text) -> {});
     }
 
     /**
@@ -83,7 +83,7 @@ public record InfoName<S>(String section, String field, String status) {
         return new Metric<>(this, all,
                 (source, text) -> all.apply(source).forEach(one -> text.line(field + name.apply(one),
                         parts -> line.forEach(figure -> figure.info(one, parts)))),
-                null,
+                figures.stream().flatMap(figure -> figure.families().stream()).toList(),
                 (source, text) -> text.each(figures, all.apply(source), one -> new String[] {label, name.apply(one)}));
     }
 }

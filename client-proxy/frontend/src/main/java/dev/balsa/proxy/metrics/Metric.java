@@ -1,6 +1,7 @@
 package dev.balsa.proxy.metrics;
 
 import dev.balsa.proxy.latency.LatencyBuckets;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,18 +16,18 @@ public final class Metric<S> {
     private final InfoName<S> name;
     private final Function<S, ? extends @Nullable Object> value;
     private final BiConsumer<S, InfoText> info;
-    private final @Nullable Family family;
+    private final List<Family> families;
     private final BiConsumer<S, MetricsText> metrics;
 
     /** The metadata that precedes the samples of a Prometheus metric family. */
-    record Family(String type, String name, String help) {}
+    public record Family(String type, String name, String help) {}
 
     Metric(InfoName<S> name, Function<S, ? extends @Nullable Object> value, BiConsumer<S, InfoText> info,
-            @Nullable Family family, BiConsumer<S, MetricsText> metrics) {
+            List<Family> families, BiConsumer<S, MetricsText> metrics) {
         this.name = name;
         this.value = value;
         this.info = info;
-        this.family = family;
+        this.families = families;
         this.metrics = metrics;
     }
 
@@ -61,7 +62,7 @@ public final class Metric<S> {
     }
 
     private static <S> Metric<S> labelled(Family family, BiConsumer<S, MetricsText> samples) {
-        return new Metric<>(InfoName.none(), source -> null, (source, text) -> {}, null,
+        return new Metric<>(InfoName.none(), source -> null, (source, text) -> {}, List.of(family),
                 (source, text) -> samples.accept(source, text.begin(family)));
     }
 
@@ -76,7 +77,7 @@ public final class Metric<S> {
     }
 
     private Metric<S> called(Family now) {
-        return new Metric<>(name, value, info, now, (source, text) -> {
+        return new Metric<>(name, value, info, List.of(now), (source, text) -> {
             Object found = value.apply(source);
             if (found != null) {
                 text.begin(now).value(found);
@@ -88,7 +89,7 @@ public final class Metric<S> {
     public <R> Metric<R> from(Function<R, S> source) {
         return new Metric<>(new InfoName<>(name.section(), name.field(), name.status()),
                 other -> value.apply(source.apply(other)),
-                (other, text) -> info.accept(source.apply(other), text), family,
+                (other, text) -> info.accept(source.apply(other), text), families,
                 (other, text) -> metrics.accept(source.apply(other), text));
     }
 
@@ -118,7 +119,8 @@ public final class Metric<S> {
         metrics.accept(source, text);
     }
 
-    @Nullable Family family() {
-        return family;
+    /** Returns the Prometheus families that this row writes. */
+    public List<Family> families() {
+        return families;
     }
 }

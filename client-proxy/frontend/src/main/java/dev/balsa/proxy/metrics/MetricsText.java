@@ -35,8 +35,7 @@ public final class MetricsText {
     /** Writes one family for each metric, with one sample for each item. */
     public <T> void each(List<Metric<T>> table, List<T> things, Function<T, String[]> labels) {
         for (Metric<T> figure : table) {
-            Metric.Family next = figure.family();
-            if (next != null) {
+            for (Metric.Family next : figure.families()) {
                 begin(next);
                 for (T thing : things) {
                     Object value = figure.value(thing);

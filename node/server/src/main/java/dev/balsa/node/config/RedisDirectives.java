@@ -84,6 +84,9 @@ final class RedisDirectives {
 
     /** Directives that support only one value, and for which ignoring another value would be unsafe. */
     static final List<Directive> ONE_MEANING = List.of(
+            none("tls-auth-clients-user", new Kind.Only("off", List.of(),
+                    "clients must authenticate with AUTH or HELLO"), "off",
+                    "client certificates are not mapped to ACL users"),
             only("cluster-enabled", "no",
                     "the nodes would run as independent servers; to form a cluster, set cluster-members"
                             + " HOST1,HOST2,HOST3 on all nodes"),
@@ -271,10 +274,7 @@ final class RedisDirectives {
             none("rdma-rx-size", new Text(), "1048576", TRANSPORT),
             none("slot-migration-max-failover-repl-bytes", new Text(), "0", SLOTS),
             none("tls-auto-reload-interval", new Text(), "0",
-                    "use tls-files-check-millis or CONFIG SET to reload certificates"),
-            none("tls-auth-clients-user", new Kind.Only("off", List.of(),
-                    "clients must authenticate with AUTH or HELLO"), "off",
-                    "client certificates are not mapped to ACL users"));
+                    "use tls-files-check-millis or CONFIG SET to reload certificates"));
 
     /** Directives for Redis developers, which CONFIG GET shows only when they are requested by name. */
     static final List<Directive> HIDDEN = List.of(

@@ -5,25 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Directive.Effect;
 import dev.balsa.proxy.config.Kind;
+import dev.balsa.testkit.GeneratedPage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The directive reference page matches the table. -Dbalsa.docs.rewrite=true regenerates it. */
+/** Generates the configuration reference from the table of directives. */
 class DirectivesPageTest {
-    private static final Path PAGE = Path.of("../../docs/configuration.md");
-    private static final String BEGIN = "<!-- made from the table of directives: DirectivesPageTest -->\n";
-
     @Test
     void the_page_has_every_directive_as_the_table_has_it() throws IOException {
-        String page = Files.readString(PAGE);
-        assertThat(page).contains(BEGIN);
-        String introduction = page.substring(0, page.indexOf(BEGIN) + BEGIN.length());
-        if (Boolean.getBoolean("balsa.docs.rewrite")) {
-            Files.writeString(PAGE, introduction + tables());
+        GeneratedPage page = new GeneratedPage();
+        for (Directives.Section section : Directives.SECTIONS) {
+            List<Directive> rows = section.rows().stream().filter(row -> !isIgnored(row)).toList();
+            if (!rows.isEmpty()) {
+                page.heading(section.title()).table("Directive", "Default", "Change", "Description");
+                rows.forEach(row -> page.row(names(row), initial(row), change(row), row.note()));
+            }
         }
-        assertThat(Files.readString(PAGE)).isEqualTo(introduction + tables());
+        page.heading("Directives without effect").table("Directives", "Reason");
+        Map<String, String> byReason = Directives.all().stream().filter(DirectivesPageTest::isIgnored)
+                .collect(Collectors.groupingBy(Directive::note, LinkedHashMap::new,
+                        Collectors.mapping(DirectivesPageTest::names, Collectors.joining(", "))));
+        byReason.forEach((reason, names) -> page.row(names, reason));
+        page.check("configuration.md", DirectivesPageTest.class);
     }
 
     @Test
@@ -31,24 +38,20 @@ class DirectivesPageTest {
         assertThat(Directives.all()).allMatch(row -> !row.note().isBlank());
     }
 
-    private static String tables() {
-        StringBuilder text = new StringBuilder();
-        for (Directives.Section section : Directives.SECTIONS) {
-            text.append("\n## ").append(section.title()).append("\n\n| | default | counts | |\n|---|---|---|---|\n");
-            for (Directive row : section.rows()) {
-                text.append("| `").append(row.name()).append("` | ").append(initial(row)).append(" | ")
-                        .append(counts(row)).append(" | ").append(row.note().replace("|", "\\|")).append(" |\n");
-            }
-        }
-        return text.toString();
+    private static boolean isIgnored(Directive row) {
+        return row.effect() == Effect.NONE && !(row.kind() instanceof Kind.Only);
+    }
+
+    private static String names(Directive row) {
+        return "`" + row.name() + "`"
+                + (row.releasedName().equals(row.name()) ? "" : " (alias `" + row.releasedName() + "`)");
     }
 
     private static String initial(Directive row) {
-        return row.initial().isEmpty() ? ""
+        return row.initial().isEmpty() ? "empty"
                 : "`" + (row.kind() instanceof Kind.Bytes ? size(Long.parseLong(row.initial())) : row.initial()) + "`";
     }
 
-    /** Formats a size with its unit, as in a configuration file. */
     private static String size(long bytes) {
         String[] units = {"", "kb", "mb", "gb"};
         int unit = 0;
@@ -60,10 +63,10 @@ class DirectivesPageTest {
         return count + units[unit];
     }
 
-    private static String counts(Directive row) {
-        if (row.kind() instanceof Kind.Only) {
-            return "no other value";
+    private static String change(Directive row) {
+        if (row.kind() instanceof Kind.Only || row.effect() == Effect.ALWAYS) {
+            return "fixed";
         }
-        return row.effect() == Effect.AT_ONCE ? "at once" : row.effect() == Effect.NONE ? "no effect" : "at the start";
+        return row.effect() == Effect.AT_ONCE ? "dynamic" : "restart";
     }
 }

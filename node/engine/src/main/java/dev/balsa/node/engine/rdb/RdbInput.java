@@ -147,7 +147,7 @@ final class RdbInput {
     long readLength() throws IOException {
         int first = readByte();
         if (first >= RdbFormat.ENCODED) {
-            throw problem("an encoded value stands where a length belongs");
+            throw problem("expected a length, but found an encoded value");
         }
         return readLength(first);
     }

@@ -53,7 +53,7 @@ public final class RdbMerge {
             keysAt.put(file.getKey(), merge.readHead(file.getValue(), file.getKey(), keysAt.isEmpty()));
         }
         if (!ownership.isConsistent(merge.slots)) {
-            throw new IOException("slots are on their way from group to group: try again when they have arrived");
+            throw new IOException("slots are migrating between groups: retry when the migration has finished");
         }
         merge.fields.putAll(fields);
         RdbOutput out = new RdbOutput(into, progress, false);

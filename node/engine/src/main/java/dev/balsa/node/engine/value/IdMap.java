@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /*
  * The problem: a map sorted by stream ID (128 bits) with a few numbers per ID, for the nodes of a stream and the
- * pending entries of a consumer group or consumer. IDs are mostly added at the end and removed at the front, and a
+ * pending entries of a consumer group or consumer. IDs are mostly added at the end and removed at the head, and a
  * snapshot may retain the whole map.
  *
  *     chunks   [ . ][ . ][ . ]         an array, itself copied once for each snapshot

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 
 /*
  * The problem: store millions of entries with mostly the same field names, which are appended at the end, trimmed at
- * the front, read in ranges, and written to a file without conversion.
+ * the head, read in ranges, and written to a file without conversion.
  *
  *     IdMap   ID of a node's first entry -> reference of a listpack:
  *

@@ -45,7 +45,7 @@ final class FinalizeUpgradeCommand extends Subcommand implements Callable<Intege
 
     @Override
     public Integer call() throws IOException {
-        // 'cluster level' alone reads like a query, and must not start an irreversible change.
+        // The alias without a version reads like a query, and must not start an irreversible change.
         if (version == null && !spec.root().commandLine().getParseResult().expandedArgs().contains(spec.name())) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'VERSION'");
         }

@@ -1,0 +1,25 @@
+package dev.balsa.node.docs;
+
+import dev.balsa.node.cli.Balsa;
+import dev.balsa.testkit.GeneratedPage;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Generates the command-line reference from the help texts. */
+class CliPageTest {
+    @Test
+    void the_page_has_the_help_of_every_command() throws IOException {
+        GeneratedPage page = new GeneratedPage();
+        add(page, Balsa.commandLine().setUsageHelpAutoWidth(false));
+        page.check("cli.md", CliPageTest.class);
+    }
+
+    private static void add(GeneratedPage page, CommandLine command) {
+        String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF)
+                .replace(System.getProperty("java.io.tmpdir"), "/tmp");
+        page.heading(command.getCommandSpec().qualifiedName()).block("```text\n" + help + "```");
+        command.getSubcommands().values().stream().distinct()
+                .filter(sub -> !sub.getCommandSpec().helpCommand()).forEach(sub -> add(page, sub));
+    }
+}
