@@ -1,4 +1,4 @@
-"""Measures throughput per second after a start and on a new leader, and the write outage when all nodes are killed."""
+"""Measures throughput per second after a start and on a new leader, and the write outage when nodes are killed."""
 
 import os
 import re
@@ -102,8 +102,13 @@ def measure(given: Namespace, target: Target, command: str, pipeline: int) -> di
         events: dict[str, dict[str, Any]] = {"start": {"pause": ready - begun, "speeds": first, "warm": warm}}
         if isinstance(target, BalsaCluster):
             # Paused rather than killed: `up` would restart it on the cores being measured.
-            pause = interrupt(target, [target.leader_pid()], signal.SIGSTOP)
+            leader = target.leader_pid()
+            pause = interrupt(target, [leader], signal.SIGSTOP)
             events["new leader"] = {"pause": pause, "speeds": load.shown(time.monotonic()), "warm": warm}
+            os.kill(leader, signal.SIGCONT)
+            target.wait_for_nodes()
+            events["leader killed"] = {"pause": interrupt(target, [target.leader_pid()], signal.SIGKILL)}
+            target.wait_for_nodes()
             events["all killed"] = {"pause": interrupt(target, list(target.node_pids().values()), signal.SIGKILL)}
     return events
 
@@ -122,7 +127,7 @@ def interrupt(target: BalsaCluster, pids: list[int], number: signal.Signals) -> 
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
-    line = "{:<22}{:<5}{:>5}  {:<12}{:>10}{:>11}" + "{:>11}" * len(SHOWN_SECONDS)
+    line = "{:<22}{:<5}{:>5}  {:<14}{:>10}{:>11}" + "{:>11}" * len(SHOWN_SECONDS)
     print("\n" + line.format("server", "cmd", "pipe", "after", "pause s", "warm /s", *(f"second {one}" for one in SHOWN_SECONDS)), file=out)
     for row in rows:
         runs = row["runs"]

@@ -216,6 +216,10 @@ class BalsaCluster(Target):
                    "--dir", str(self.directory / "data")]
         self.launch("front", command, self.port)
         wait_for_write(self.port)
+        self.wait_for_nodes()
+
+    def wait_for_nodes(self) -> None:
+        """Waits until every node accepts a write."""
         for i in range(1, self.nodes + 1):
             wait_for_write(self.port + i)
 
