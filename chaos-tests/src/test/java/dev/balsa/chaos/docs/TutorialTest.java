@@ -103,8 +103,11 @@ class TutorialTest {
     }
 
     private static List<String> normalized(String output) {
-        return output.lines().map(line -> line.replaceAll("(?<!\\S)/\\S+", "PATH")
-                .replaceAll("\\b[0-9a-f]{8}\\b|[^\\s,(]*\\d[^\\s,)]*", "N").replaceAll(" +", " ").strip()).toList();
+        // Lines with a timestamp report progress, which depends on the speed of the machine.
+        return output.lines().filter(line -> !line.matches("\\d\\d:\\d\\d[:. ].*"))
+                .map(line -> line.replaceAll("(?<!\\S)/\\S+", "PATH")
+                        .replaceAll("\\b[0-9a-f]{8}\\b|[^\\s,(]*\\d[^\\s,)]*", "N").replaceAll(" +", " ").strip())
+                .toList();
     }
 
     private String run(String command) throws Exception {

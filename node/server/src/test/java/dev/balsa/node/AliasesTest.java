@@ -55,7 +55,7 @@ class AliasesTest {
                     "\"cluster-version\": 3", "\"healthy\": true", "\"epoch\"", "\"nodes\"", "\"groups\"", "\"host\"",
                     "\"port\"", "\"cluster-port\"", "\"raft-port\"", "\"state\": \"up\"", "\"leader\"");
             assertThat(Tool.at(node.port(), "cluster", "may-stop", "1"))
-                    .startsWith("no: ").isEqualTo(Tool.at(node.port(), "cluster", "ok-to-stop", "1"));
+                    .startsWith("yes").isEqualTo(Tool.at(node.port(), "cluster", "ok-to-stop", "1"));
             assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).startsWith("nothing to do");
             assertThat(Tool.at(node.port(), "cluster", "level")).contains("Missing required parameter");
         } finally {

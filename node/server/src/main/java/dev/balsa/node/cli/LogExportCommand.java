@@ -36,6 +36,8 @@ import picocli.CommandLine.Option;
             "leader (see 'balsa status'), or stop earlier with --until. In a single-member group, every entry is",
             "committed.",
             "",
+            "If the log contains a slot migration, the file has only the final state of the group.",
+            "",
             "Examples:",
             "  balsa log export --dir .balsa/node1",
             "  balsa log export --dir /var/lib/balsa --group 2 --until 1000 --out group2.aof"

@@ -51,7 +51,8 @@ public final class Directives {
             live("port", PORT, "6379",
                     "Port for non-cluster clients, on which any node accepts any command; 0 disables it. CONFIG SET"
                             + " can change it only on a standalone server."),
-            start("cluster-port", PORT, "0", "Port for cluster-aware clients, proxies and other nodes; 0 disables it."),
+            start("cluster-port", PORT, "0", "Port for cluster-aware clients, proxies and other nodes; 0 disables it. With cluster-members, the"
+                            + " default is port + 100."),
             start("bind", new Words(), Bind.EVERYWHERE,
                     "Addresses to listen on. An address with a leading minus is skipped if it is unavailable."),
             start("unixsocket", new Text(), "", "Path of a Unix socket for local clients; empty disables it."),
