@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -19,7 +20,7 @@ public final class GeneratedPage {
     public static Path root() {
         Path directory = Path.of("").toAbsolutePath();
         while (!Files.exists(directory.resolve("proto/pom.xml"))) {
-            directory = directory.getParent();
+            directory = Objects.requireNonNull(directory.getParent(), "not inside the repository");
         }
         return directory;
     }
