@@ -86,6 +86,8 @@
     <surefire.machine/>
     <!-- The number of JVMs that share a module's tests. The chaos tier always uses one. -->
     <surefire.forks>2</surefire.forks>
+    <!-- The launcher runs Maven on JDK 25 and compiles in that process, which saves one JVM start for each module. -->
+    <javac.fork>true</javac.fork>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
     <!-- Test tiers: see docs/development/testing.md. The profile of another tier turns the unit tier off. -->
@@ -224,7 +226,7 @@
           <version>${plugin.compiler.version}</version>
           <configuration>
             <release>${java.release}</release>
-            <fork>true</fork>
+            <fork>${javac.fork}</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
