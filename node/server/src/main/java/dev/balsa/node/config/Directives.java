@@ -153,7 +153,7 @@ public final class Directives {
     private static final List<Directive> SCRIPTS = List.of(
             live("script-instructions-max", new Whole(1000, Long.MAX_VALUE), "2000000000",
                     "Maximum number of Lua instructions before a script is aborted. The default corresponds to between"
-                            + " a few seconds and over a minute."),
+                            + " a second and over a minute."),
             live("script-memory-max-bytes", new Bytes(MIB, GIB), Long.toString(64 * MIB),
                     "Memory in bytes that a script may allocate unconditionally; it gets more only while most of the"
                             + " heap is free. Also the maximum size of a reply within a script."),
