@@ -45,7 +45,6 @@ public final class LongCommand {
         return id != 0;
     }
 
-    /** Returns whether no long command is in progress. */
     public boolean isEmpty() {
         return bytes.length == 0;
     }
@@ -102,9 +101,7 @@ public final class LongCommand {
         slabs.prepare(bytes.length, length);
     }
 
-    /**
-     * Removes and returns the complete command. Returns null if it is missing because the leader changed in between.
-     */
+    /** Removes and returns the complete command, or null if it is missing because the leader has changed. */
     public @Nullable Bytes take(long ofId) {
         if (isEmpty() || ofId != id || arrived < bytes.length) {
             return null;

@@ -21,7 +21,6 @@ public final class RemoteKeys {
 
     /** A key in one of the databases; equal by content. */
     public record Place(int database, ByteBuffer name) {
-        /** The key's name. */
         public byte[] key() {
             byte[] bytes = new byte[name.remaining()];
             name.duplicate().get(bytes);

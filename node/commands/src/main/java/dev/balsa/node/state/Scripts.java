@@ -75,7 +75,6 @@ public final class Scripts {
         }
     }
 
-    /** The resource limits of scripts. */
     public ScriptLimits limits() {
         return limits;
     }
@@ -142,7 +141,6 @@ public final class Scripts {
         return texts;
     }
 
-    /** The number of scripts. */
     public int size() {
         return loaded.size() + evaluated.size();
     }

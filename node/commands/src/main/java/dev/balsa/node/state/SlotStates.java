@@ -110,7 +110,6 @@ public final class SlotStates implements SlotFilter {
         return version != 0;
     }
 
-    /** Sets the listener for acquired slots. */
     public void listener(Listener listener) {
         this.listener = listener;
     }

@@ -51,9 +51,7 @@ public final class SourcePosition {
         }
     }
 
-    /**
-     * Returns whether there is a source. Keys then expire only when the source deletes them, not at their expiry time.
-     */
+    /** Returns whether there is a source. Keys then expire only when the source deletes them. */
     public boolean isFollowed() {
         return !streams.isEmpty();
     }

@@ -108,7 +108,6 @@ public final class Waiters {
 
     /** A key in a database; equal by content. */
     public record Key(int database, ByteBuffer name) {
-        /** The key's name. */
         public byte[] copy() {
             byte[] bytes = new byte[name.remaining()];
             name.duplicate().get(bytes);
@@ -140,12 +139,10 @@ public final class Waiters {
 
     // -- waiters ------------------------------------------------------------------------------------------------
 
-    /** Returns whether there are no waiters. */
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** The number of waiters. */
     public int size() {
         return all.size();
     }

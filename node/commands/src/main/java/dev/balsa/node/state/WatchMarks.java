@@ -68,12 +68,10 @@ public final class WatchMarks {
         }
     }
 
-    /** Returns whether no key is watched. */
     public boolean isEmpty() {
         return marks.isEmpty();
     }
 
-    /** The number of watched keys. */
     public int size() {
         return marks.size();
     }
@@ -120,7 +118,6 @@ public final class WatchMarks {
         }
     }
 
-    /** The ID of the next mark. */
     public long nextId() {
         return nextId;
     }

@@ -39,7 +39,6 @@ final class Blobs implements SlotTable.Names {
     static final int TIMED = 2;
     static final int LARGE = 3;
 
-    /** Size of a large value's ID. */
     static final int LARGE_BYTES = 4;
 
     /** Size of the key's own expiry time, stored before the fields of a TIMED hash or after the ID of a large one. */
@@ -90,7 +89,6 @@ final class Blobs implements SlotTable.Names {
                 | (!isInteger(kind) && valueLength > NARROW_MAX ? WIDE_VALUE : 0);
     }
 
-    /** The size of a blob in bytes. */
     static long bytes(int flags, int keyLength, int valueLength) {
         return valueStart(flags, keyLength) + (isInteger(flags) ? Long.BYTES : (long) valueLength);
     }
@@ -210,7 +208,6 @@ final class Blobs implements SlotTable.Names {
         return memory.get(LONG, valueOffset(at));
     }
 
-    /** The ID of a large value. */
     int largeId(long at) {
         return memory.get(INT_LAYOUT, valueOffset(at));
     }

@@ -63,7 +63,6 @@ public final class Database extends KeyPlaces {
         return expiry == null ? 0 : expiry.ofFields();
     }
 
-    /** Number of keys in a slot. */
     public int sizeOfSlot(int slot) {
         return table == null ? 0 : table.size(slot);
     }
@@ -237,9 +236,7 @@ public final class Database extends KeyPlaces {
         return timed;
     }
 
-    /**
-     * Copies the value of {@code ref} (any type) and its TTL to a key of {@code target}, replacing any existing value.
-     */
+    /** Copies the value of {@code ref} (any type) and its TTL to a key of {@code target}, replacing its value. */
     public void copy(int ref, Database target, byte[] key, int offset, int length) {
         place(ref, target, key, offset, length, true);
     }

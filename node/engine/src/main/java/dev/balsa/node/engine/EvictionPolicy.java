@@ -48,7 +48,6 @@ public enum EvictionPolicy {
         return texts;
     }
 
-    /** True if the policy evicts keys. */
     public boolean evicts() {
         return choice != Choice.NONE;
     }
@@ -58,7 +57,6 @@ public enum EvictionPolicy {
         return choice == Choice.WITH_DEADLINE;
     }
 
-    /** True if keys are chosen at random. */
     public boolean isRandom() {
         return this == ALLKEYS_RANDOM || this == VOLATILE_RANDOM;
     }

@@ -31,11 +31,7 @@ public final class HashBuilder {
         add(name, value, 0);
     }
 
-    /**
-     * As {@link #add(byte[], byte[])}.
-     *
-     * @param deadlineMillis the expiry time; 0 = none
-     */
+    /** As {@link #add(byte[], byte[])}, with an expiry time; 0 = none. */
     public void add(byte[] name, byte[] value, long deadlineMillis) {
         int longer = Math.max(name.length, value.length);
         if (large == null && !staysPacked && longer > db.limits().hashMaxListpackValueBytes()) {
@@ -58,12 +54,7 @@ public final class HashBuilder {
 
     /** True if a field was added twice. */
     public boolean hasTwins() {
-        byte[][] sorted = names.toArray(new byte[0][]);
-        Arrays.sort(sorted, Arrays::compareUnsigned);
-        for (int i = 1; i < sorted.length; i++) {
-            twins |= Arrays.equals(sorted[i - 1], sorted[i]);
-        }
-        return twins;
+        return twins || SetBuilder.hasTwins(names);
     }
 
     /** Keeps the hash packed regardless of the limits, as it was stored when they were higher. */
@@ -88,7 +79,6 @@ public final class HashBuilder {
         }
     }
 
-    /** Frees the hash without storing it. */
     public void discard() {
         if (large != null) {
             large.discard();
@@ -105,21 +95,13 @@ public final class HashBuilder {
                 db.redateFields(key, offset, length);
             }
         } else if (timed) {
-            storeTimed(key, offset, length, deadlineMillis);
+            int ref = db.putTimed(key, offset, length, packedBytes(), deadlineMillis);
+            write(db.valueOffset(ref) + Blobs.OWN_DEADLINE_BYTES);
+            db.redateFields(key, offset, length);
         } else {
-            storePacked(key, offset, length, deadlineMillis);
+            int ref = db.putPacked(key, offset, length, ValueType.HASH, false, packedBytes(), deadlineMillis);
+            write(db.valueOffset(ref));
         }
-    }
-
-    private void storePacked(byte[] key, int offset, int length, long deadlineMillis) {
-        int ref = db.putPacked(key, offset, length, ValueType.HASH, false, packedBytes(), deadlineMillis);
-        write(db.valueOffset(ref));
-    }
-
-    private void storeTimed(byte[] key, int offset, int length, long deadlineMillis) {
-        int ref = db.putTimed(key, offset, length, packedBytes(), deadlineMillis);
-        write(db.valueOffset(ref) + Blobs.OWN_DEADLINE_BYTES);
-        db.redateFields(key, offset, length);
     }
 
     private int packedBytes() {

@@ -95,7 +95,6 @@ public final class KeyChanges {
         }
     }
 
-    /** The receiver of the events. */
     public KeyEventSink sink() {
         return sink;
     }

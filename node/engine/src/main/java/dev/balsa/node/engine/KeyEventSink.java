@@ -4,7 +4,6 @@ import java.util.List;
 
 /** Receives key events on the replica that is responsible for reporting them. Called on the engine thread. */
 public interface KeyEventSink {
-    /** A sink that ignores all events. */
     KeyEventSink NONE = new KeyEventSink() {
         @Override
         public boolean wanted() {

@@ -5,7 +5,6 @@ import dev.balsa.proto.slot.Slots;
 
 /** The position of a key: its hash slot, and its position within the slot, which is a {@link ByteHash}. */
 final class KeyHash {
-    /** Number of slots. */
     static final int SLOTS = Slots.COUNT;
 
     private KeyHash() {}

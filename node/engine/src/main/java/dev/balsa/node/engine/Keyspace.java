@@ -230,7 +230,6 @@ public final class Keyspace implements AutoCloseable {
         return true;
     }
 
-    /** The accessor for field TTLs. */
     FieldExpiry fields() {
         return fields;
     }
@@ -383,14 +382,11 @@ public final class Keyspace implements AutoCloseable {
         return slabs.heldBytes();
     }
 
-    /**
-     * Bytes of address space not used by any page. Writes are rejected before this falls below what one entry may add.
-     */
+    /** Bytes of address space outside all pages. Writes are rejected before this is less than one entry may add. */
     public long freeBytes() {
         return slabs.freeBytes();
     }
 
-    /** The storage for large values. */
     public ValueSpace space() {
         return space;
     }
@@ -448,7 +444,6 @@ public final class Keyspace implements AutoCloseable {
         return view;
     }
 
-    /** True if a snapshot is open. */
     public boolean snapshotOpen() {
         releaseClosedView();
         return view != null;

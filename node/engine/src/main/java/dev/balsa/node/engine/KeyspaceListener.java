@@ -4,7 +4,6 @@ import java.util.List;
 
 /** Listener for expirations, evictions and internal errors. */
 public interface KeyspaceListener {
-    /** A listener that ignores all events. */
     KeyspaceListener NONE = (_, _) -> {};
 
     /** The key expired and was removed. */

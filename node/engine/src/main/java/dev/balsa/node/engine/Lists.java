@@ -157,7 +157,6 @@ public final class Lists {
         }
     }
 
-    /** Replaces the element at an index. */
     public void set(long index, byte[] value, int offset, int length) {
         willAdd(length, 1);
         if (isLarge) {

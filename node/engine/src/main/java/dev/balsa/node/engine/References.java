@@ -28,7 +28,6 @@ public abstract sealed class References permits KeyPlaces {
         entry = new BlobView(blobs, keyspace.large()::get);
     }
 
-    /** The keyspace that this database belongs to. */
     public Keyspace keyspace() {
         return keyspace;
     }
@@ -87,7 +86,6 @@ public abstract sealed class References permits KeyPlaces {
         return blobs.valueLength(at(ref));
     }
 
-    /** The size limits of the packed encodings. */
     public EncodingLimits limits() {
         return keyspace.limits();
     }

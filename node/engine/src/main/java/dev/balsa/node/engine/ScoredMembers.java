@@ -28,7 +28,6 @@ public final class ScoredMembers {
         return bytes;
     }
 
-    /** The offset of the name of member {@code i}. */
     public int offset(int i) {
         return i == 0 ? 0 : ends[i - 1];
     }
@@ -60,7 +59,6 @@ public final class ScoredMembers {
         added(at + length, score);
     }
 
-    /** Adds a member. */
     public void add(byte[] name, int offset, int length, double score) {
         int at = ensureCapacity(length);
         System.arraycopy(name, offset, bytes, at, length);
@@ -133,7 +131,6 @@ public final class ScoredMembers {
         }
     }
 
-    /** True if two members have the same name. */
     public boolean sameName(int a, int b) {
         return compareNames(a, b) == 0;
     }

@@ -27,7 +27,6 @@ public final class SetBuilder {
         limits = db.keyspace.limits();
     }
 
-    /** Number of members. */
     public long size() {
         return large == null ? few.size() : large.size();
     }
@@ -51,12 +50,17 @@ public final class SetBuilder {
 
     /** True if a member was added twice. */
     public boolean hasTwins() {
-        byte[][] sorted = few.toArray(new byte[0][]);
+        return twins || hasTwins(few);
+    }
+
+    static boolean hasTwins(List<byte[]> names) {
+        byte[][] sorted = names.toArray(new byte[0][]);
         Arrays.sort(sorted, Arrays::compareUnsigned);
+        boolean found = false;
         for (int i = 1; i < sorted.length; i++) {
-            twins |= Arrays.equals(sorted[i - 1], sorted[i]);
+            found |= Arrays.equals(sorted[i - 1], sorted[i]);
         }
-        return twins;
+        return found;
     }
 
     /** True if the set is not large and all its members are integers. */
@@ -83,7 +87,6 @@ public final class SetBuilder {
         }
     }
 
-    /** Frees the set without storing it. */
     public void discard() {
         if (large != null) {
             large.discard();

@@ -41,7 +41,6 @@ public final class Sets {
 
     // -- reading ------------------------------------------------------------------------------------------------
 
-    /** Number of members. */
     public long size(int ref) {
         if (db.isLarge(ref)) {
             return large(ref).size();

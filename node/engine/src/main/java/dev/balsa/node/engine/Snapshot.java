@@ -11,13 +11,11 @@ public interface Snapshot extends AutoCloseable {
     /** The log time of the snapshot. Keys that have expired by then are omitted. */
     long logMillis();
 
-    /** The size limits of the packed encodings. */
     EncodingLimits limits();
 
     /** The source code of each function library, by name. */
     SortedMap<String, byte[]> libraries();
 
-    /** Number of databases. */
     int databases();
 
     /**

@@ -72,7 +72,6 @@ public final class SortedSetBuilder {
         return true;
     }
 
-    /** Frees any memory that was allocated. */
     public void discard() {
         while (large != null && !large.isFreed()) {
             large.free(Integer.MAX_VALUE);

@@ -308,7 +308,6 @@ public final class SortedSets {
         return from;
     }
 
-    /** The number of members selected. */
     public int count() {
         return count;
     }

@@ -106,12 +106,10 @@ public final class Budget {
         return limits;
     }
 
-    /** The number of instructions used. */
     public long used() {
         return limits.instructions() - instructions - later;
     }
 
-    /** The number of bytes used. */
     public long usedBytes() {
         return limits.memoryBytes() + grown - memory;
     }

@@ -14,7 +14,6 @@ public final class ByteBuilder {
         this.budget = budget;
     }
 
-    /** The number of bytes added. */
     public int length() {
         return length;
     }
@@ -73,7 +72,6 @@ public final class ByteBuilder {
         return this;
     }
 
-    /** Empties the builder. */
     public void clear() {
         length = 0;
     }

@@ -19,12 +19,10 @@ public final class Closure extends LuaFunction {
         return new Closure(chunk.main(), NOTHING, environment);
     }
 
-    /** The table of its globals. */
     public LuaTable environment() {
         return environment;
     }
 
-    /** Sets the table of its globals. */
     public void environment(LuaTable table) {
         environment = table;
     }

@@ -25,7 +25,6 @@ public final class CompileState {
     private @Nullable Throwable failure;
     private final BitSet genericAt = new BitSet();
 
-    /** The compiled form, or null. */
     @Nullable Code code() {
         return code;
     }
@@ -53,9 +52,7 @@ public final class CompileState {
         return generic || genericAt.get(pc / Op.SIZE);
     }
 
-    /**
-     * Deoptimizes after arithmetic found a non-number: the interpreter continues, and recompilation accounts for it.
-     */
+    /** Deoptimizes after arithmetic found a non-number: the interpreter continues, and recompilation adapts. */
     static Object surprised(LuaState x, Frame f) {
         CompileState compileState = Interpreter.proto(f).compileState();
         if (!compileState.isGeneric(f.pc)) {

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class Coroutines {
     private Coroutines() {}
 
-    /** coroutine.create. */
     public static Object create(LuaState x, Object[] args) {
         if (!(Arguments.value(args, 1) instanceof Closure body)) {
             throw Arguments.bad(x, 1, "Lua function expected");
@@ -23,7 +22,6 @@ public final class Coroutines {
         return new Coroutine(body);
     }
 
-    /** coroutine.wrap. */
     public static Object wrap(LuaState x, Object[] args) {
         Coroutine made = (Coroutine) create(x, args);
         return new Builtin("wrap", (state, values) -> {
@@ -45,7 +43,6 @@ public final class Coroutines {
         throw Arguments.bad(x, 1, "coroutine expected");
     }
 
-    /** coroutine.resume. */
     public static Object resume(LuaState x, Object[] args) {
         Coroutine thread = thread(x, args);
         try {
@@ -56,13 +53,11 @@ public final class Coroutines {
         }
     }
 
-    /** coroutine.running. */
     public static Object running(LuaState x, Object[] args) {
         Coroutine current = x.coroutine;
         return current == null ? Nil.NIL : current;
     }
 
-    /** coroutine.status. */
     public static Object status(LuaState x, Object[] args) {
         return LuaString.of(thread(x, args).status.name().toLowerCase(Locale.ROOT));
     }

@@ -2,9 +2,7 @@ package dev.balsa.node.lua;
 
 import java.util.BitSet;
 
-/**
- * The data flow and control flow of each {@link Op}, for the analyses: registers read and written, and jump targets.
- */
+/** The data and control flow of each {@link Op}, for the analyses: registers read and written, and jump targets. */
 final class Flow {
     private Flow() {}
 

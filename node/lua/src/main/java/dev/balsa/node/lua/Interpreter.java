@@ -92,9 +92,7 @@ final class Interpreter {
         return all;
     }
 
-    /**
-     * Begins a call. Returns true if a Lua function got a frame or the coroutine yielded; otherwise the call is done.
-     */
+    /** Begins a call. Returns true if a Lua function got a frame or the coroutine yielded, false if it is done. */
     static boolean call(LuaState x, Frame f, int a, int count, int wanted) {
         Object callee = f.registers[a];
         if (callee instanceof Closure closure && count >= 0 && !closure.proto.variadic()) {
@@ -134,7 +132,6 @@ final class Interpreter {
         return handler;
     }
 
-    /** Performs a tail call. */
     static boolean tailCall(LuaState x, Frame f, int a, int count) {
         Object callee = f.registers[a];
         LuaFunction function = function(x, callee);

@@ -26,9 +26,7 @@ public final class LuaError extends RuntimeException {
         return value;
     }
 
-    /**
-     * The chunk in which it was raised, or {@code =[C]} outside Lua code; empty until the error has left a function.
-     */
+    /** The chunk that raised it, or {@code =[C]} outside Lua code; empty until the error has left a function. */
     public String source() {
         return source;
     }

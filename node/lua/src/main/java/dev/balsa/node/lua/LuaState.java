@@ -317,9 +317,7 @@ public final class LuaState {
         return null;
     }
 
-    /**
-     * The function at a stack level: null if there is no such level, nil for Java or a frame replaced by a tail call.
-     */
+    /** The function at a stack level: null without such a level, nil for Java or a frame replaced by a tail call. */
     public @Nullable Object functionAt(int level) {
         Frame at = level(level);
         return at == null ? null : at.function == null ? Nil.NIL : at.function;

@@ -526,9 +526,7 @@ public final class LuaTable {
         return i;
     }
 
-    /**
-     * The position from which {@link #next(int)} continues after {@code key}; 0 for nil, -1 if there is no such key.
-     */
+    /** The position from which {@link #next(int)} continues after {@code key}; 0 for nil, -1 for an absent key. */
     public int position(Object key) {
         if (key == Nil.NIL) {
             return 0;

@@ -13,7 +13,6 @@ public final class Metatables {
 
     private Metatables() {}
 
-    /** The metatable of a value, or null. */
     public static @Nullable LuaTable of(LuaState x, Object value) {
         if (value instanceof LuaTable table) {
             return table.metatable();

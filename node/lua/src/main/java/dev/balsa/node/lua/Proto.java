@@ -28,7 +28,6 @@ public record Proto(
         CompileState compileState) {
     private static final int CALL_COST = 8;
 
-    /** The line of the instruction at {@code pc}. */
     int lineAt(int pc) {
         return lines[pc >> 2];
     }

@@ -7,7 +7,6 @@ import dev.balsa.node.lua.value.Nil;
 public final class TypeNames {
     private TypeNames() {}
 
-    /** The name of the type of a value. */
     public static String of(Object value) {
         return switch (value) {
             case Nil _ -> "nil";

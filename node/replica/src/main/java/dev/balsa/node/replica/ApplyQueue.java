@@ -26,9 +26,7 @@ final class ApplyQueue implements Executor {
     /** Permits are units of 256 bytes, so that int permits reach 512 GiB. */
     private static final int UNIT_BYTES = 256;
 
-    /**
-     * Bytes that may be queued without waking the loop: a few hundred commands, or a fraction of a millisecond of work.
-     */
+    /** Bytes that may be queued without waking the loop: a few hundred commands, or under a millisecond of work. */
     private static final int LAZY_BYTES_MAX = 32 * 1024;
 
     /** The longest time that a lazily queued task waits. */

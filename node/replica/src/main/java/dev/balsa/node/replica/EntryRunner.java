@@ -121,7 +121,6 @@ public final class EntryRunner {
         }
     }
 
-    /** Returns the number of loaded functions. */
     long functions() {
         return scripting.functionCount(state.scripts());
     }

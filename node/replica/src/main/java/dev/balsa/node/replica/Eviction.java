@@ -45,7 +45,6 @@ final class Eviction {
         return proposals.mayPropose() && !group.scripts.isRunning();
     }
 
-    /** Applies new eviction settings. */
     void settings(EvictionSettings settings) {
         if (settings.policy() != this.settings.policy()) {
             pool.clear();

@@ -33,7 +33,6 @@ public interface GroupEnvironment extends ScriptSettings {
         return "OOM command not allowed when used memory > 'maxmemory'.";
     }
 
-    /** Returns the eviction settings. */
     EvictionSettings eviction();
 
     /** Returns why entries are restricted to the format of the first release, or an empty string if they are not. */

@@ -47,7 +47,6 @@ public record GroupStats(
         return database < keys.size() ? keys.get(database) : Keys.NONE;
     }
 
-    /** Returns the number of keys in all databases. */
     public long keyCount() {
         long count = 0;
         for (Keys database : keys) {

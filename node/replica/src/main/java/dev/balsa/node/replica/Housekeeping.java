@@ -54,9 +54,7 @@ final class Housekeeping {
         schedule(false);
     }
 
-    /**
-     * Returns whether active expiry is on. It is off during a migration, because the source server deletes the keys.
-     */
+    /** Returns whether active expiry is on. It is off during a migration, where the source deletes the keys. */
     boolean isActive() {
         return expiry == Expiry.AT_ONCE && !runner.state().source().isFollowed();
     }

@@ -54,9 +54,7 @@ public final class LongReplies {
         }
     }
 
-    /**
-     * If too much memory is retained, aborts the replies of clients that are not reading and closes their connections.
-     */
+    /** If too much memory is retained, aborts the replies to clients that are not reading and disconnects them. */
     void limit(long deferredBytes) {
         if (deferredBytes <= HELD_BACK_MAX_BYTES) {
             return;

@@ -7,7 +7,6 @@ import dev.balsa.proto.resp.RespWriter;
 /** The node's services for scripts: Pub/Sub, command statistics, the ACL log and node information. Thread-safe. */
 @FunctionalInterface
 public interface MessageSink {
-    /** Discards everything. */
     MessageSink NONE = (shard, channel, message) -> {};
 
     /** @param shard true for SPUBLISH */

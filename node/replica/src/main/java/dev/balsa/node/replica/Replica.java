@@ -174,7 +174,6 @@ public final class Replica implements AutoCloseable {
         return slots.runner().listeners();
     }
 
-    /** Pauses or resumes the commits of cross-group transactions. */
     public void pauseCommits(boolean paused) {
         loop().execute(() -> slots.locks().commitsWait(paused));
     }

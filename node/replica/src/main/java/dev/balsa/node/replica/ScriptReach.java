@@ -59,7 +59,6 @@ final class ScriptReach implements Scripting.Surroundings {
         return InternalCommand.WITHOUT_MEMORY.args(RequestBytes.words(args));
     }
 
-    /** Sets the supervisor of long-running scripts. */
     void watch(ScriptWatch by) {
         watch = by;
     }

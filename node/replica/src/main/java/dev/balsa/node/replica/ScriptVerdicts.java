@@ -106,9 +106,7 @@ public final class ScriptVerdicts {
         return isGo(answer(script, -times));
     }
 
-    /**
-     * Returns the reply to a call, or the verdict on a memory request if {@code call} is negative; null if none yet.
-     */
+    /** Returns the reply to a call or, if {@code call} is negative, a memory verdict; null if there is none yet. */
     public synchronized byte @Nullable [] answer(long script, long call) {
         return heard.get(new Asked(script, call));
     }

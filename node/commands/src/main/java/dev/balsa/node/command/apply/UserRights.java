@@ -32,7 +32,6 @@ public final class UserRights {
 
     private record Key(String user, String rights) {}
 
-    /** Creates an instance without a listener. */
     public UserRights() {
         this((reason, object, user) -> {});
     }

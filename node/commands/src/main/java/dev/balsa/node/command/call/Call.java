@@ -23,14 +23,10 @@ import org.jspecify.annotations.Nullable;
  * the log or is a read. Reused; owned by the group's engine thread.
  */
 public final class Call {
-    /**
-     * Approximate size of the part of a long reply written per event loop iteration: well under a millisecond of work.
-     */
+    /** Approximate size of the slice of a long reply per event loop iteration: well under a millisecond of work. */
     static final int SLICE_BYTES = 16 << 10;
 
-    /**
-     * Up to this many elements are written without slicing, whatever their size. Most ranges of large values are short.
-     */
+    /** Up to this many elements are written unsliced, whatever their size. Most ranges of large values are short. */
     public static final int DIRECT_MAX = 64;
 
     private final ReplicaState state;
@@ -96,10 +92,7 @@ public final class Call {
         return context.isLevel3();
     }
 
-    /**
-     * Returns whether the command is a replay of one that another server ran, in a migration or from an append-only
-     * file.
-     */
+    /** Returns whether the command replays one of another server, in a migration or from an append-only file. */
     public boolean isReplay() {
         return !isPast(nowMillis());
     }
@@ -112,9 +105,7 @@ public final class Call {
         }
     }
 
-    /**
-     * Treats the lookups of the keys that the command writes as reads, so that a missing key raises a keymiss event.
-     */
+    /** Treats the lookups of written keys as reads, so that a missing key raises a keymiss event. */
     public void looksUp() {
         KeyChanges noted = keyspace.changes();
         if (noted != null) {
@@ -177,10 +168,7 @@ public final class Call {
         return args;
     }
 
-    /**
-     * Sets whether the execution that {@link #next} has prepared may leave a long reply unfinished; see
-     * {@link #takeRest}.
-     */
+    /** Sets whether the execution prepared by {@link #next} may leave part of a long reply to {@link #takeRest}. */
     public Call sliced(boolean may) {
         sliced = may;
         return this;
@@ -244,7 +232,6 @@ public final class Call {
         return keyspace;
     }
 
-    /** The selected database. */
     public Database db() {
         return keyspace.database(databaseIndex);
     }
@@ -317,6 +304,16 @@ public final class Call {
         return replyIfWrongType(ref, type) ? Keyspace.MISSING : ref;
     }
 
+    /** Like {@link #findOrZero}, but replies with {@code error} if the key does not exist. */
+    public int findOrError(int i, ValueType type, String error) {
+        int ref = find(i);
+        if (ref == Keyspace.MISSING) {
+            reply.error(error);
+            return ref;
+        }
+        return replyIfWrongType(ref, type) ? Keyspace.MISSING : ref;
+    }
+
     /** Like {@link #find}, without recording an access. */
     public int peek(int i) {
         int ref = db().find(args.array(), args.offset(i), args.length(i));
@@ -371,9 +368,7 @@ public final class Call {
         return true;
     }
 
-    /**
-     * Parses argument {@code i} as an integer into {@link #number()}, or replies with Redis' error and returns false.
-     */
+    /** Parses argument {@code i} as an integer into {@link #number()}; returns false after Redis' error. */
     public boolean readsInteger(int i) {
         return readsInteger(i, CommandError.NOT_AN_INTEGER);
     }
@@ -389,11 +384,16 @@ public final class Call {
 
     /** Like {@link #readsInteger}, for 32-bit integers. */
     public boolean readsInt(int i) {
+        return readsWithin(i, Integer.MIN_VALUE, Integer.MAX_VALUE, CommandError.NOT_AN_INT);
+    }
+
+    /** Like {@link #readsInteger}, but replies with {@code outside} to an integer that is not between two bounds. */
+    public boolean readsWithin(int i, long least, long most, String outside) {
         if (!readsInteger(i)) {
             return false;
         }
-        if (number != (int) number) {
-            reply.error(CommandError.NOT_AN_INT);
+        if (number < least || number > most) {
+            reply.error(outside);
             return false;
         }
         return true;

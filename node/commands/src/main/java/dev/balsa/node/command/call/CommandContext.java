@@ -7,7 +7,6 @@ public interface CommandContext {
     /** The commands that a script or a transaction may run. */
     CommandTable commands();
 
-    /** Returns whether the current command was called by a script. */
     boolean inScript();
 
     /**

@@ -98,11 +98,6 @@ public final class CommandError {
         return "ERR wrong number of arguments for '" + name + "' command";
     }
 
-    /** The error for an integer outside inclusive bounds. */
-    public static String range(long least, long most) {
-        return "ERR value is out of range, value must between " + least + " and " + most;
-    }
-
     /** The error for an expiry time that is not positive or overflows a 64-bit number of milliseconds. */
     public static String expireTime(String name) {
         return "ERR invalid expire time in '" + name + "' command";

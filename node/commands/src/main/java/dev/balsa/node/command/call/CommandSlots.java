@@ -42,9 +42,7 @@ public final class CommandSlots {
         default void requiresUnlocked(int slot) {}
     }
 
-    /**
-     * Returns {@link #HERE}, or a slot that the group does not hold because it is outgoing, gone or not yet imported.
-     */
+    /** Returns {@link #HERE}, or a slot that is not held because it is outgoing, gone or not yet imported. */
     public static int missing(CommandTable commands, Args args, SlotStates slots) {
         Missing first = new Missing(slots);
         find(commands, args, first);

@@ -52,9 +52,7 @@ public final class CommandTable {
         return command.subcommands().isEmpty() || args.count() == 1 ? command : subcommand(command, args);
     }
 
-    /**
-     * Returns the error line (without the minus) if the request names a known but unsupported command, otherwise null.
-     */
+    /** Returns the error line (without the minus) for a known but unsupported command, otherwise null. */
     public @Nullable String refusal(Args args) {
         Command command = find(args);
         return command == null ? null : command.refusal();

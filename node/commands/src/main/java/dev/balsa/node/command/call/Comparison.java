@@ -17,7 +17,6 @@ public enum Comparison {
     IFDEQ(true, true),
     IFDNE(true, false);
 
-    /** The number of hexadecimal digits in a digest. */
     private static final int DIGEST_LENGTH = 16;
 
     private static final Comparison[] ALL = values();

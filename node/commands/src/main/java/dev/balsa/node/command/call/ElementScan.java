@@ -76,7 +76,6 @@ public final class ElementScan {
         return true;
     }
 
-    /** The reference of the key. */
     public int ref() {
         return ref;
     }
@@ -95,7 +94,6 @@ public final class ElementScan {
         return values;
     }
 
-    /** Returns whether an element matches the pattern. */
     public boolean matches(StringView name) {
         if (patternAt == ANY) {
             return true;

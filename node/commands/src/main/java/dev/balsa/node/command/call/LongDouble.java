@@ -48,7 +48,6 @@ public final class LongDouble {
         return infinite;
     }
 
-    /** Returns the number with the opposite sign. */
     public LongDouble negated() {
         return new LongDouble(mantissa.negate(), exponent, infinite);
     }
@@ -73,9 +72,7 @@ public final class LongDouble {
         return exponent >= 0 ? product.shiftLeft(exponent) : product.negate().shiftRight(-exponent).negate();
     }
 
-    /**
-     * Formats the number as Redis does: at most 17 decimal places, no trailing zeros, no exponent, no negative zero.
-     */
+    /** Formats as Redis does: at most 17 decimal places, no trailing zeros, no exponent, no negative zero. */
     public String text() {
         if (exponent >= 0) {
             return mantissa.shiftLeft(exponent).toString();

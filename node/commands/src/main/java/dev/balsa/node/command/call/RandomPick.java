@@ -27,20 +27,13 @@ public final class RandomPick {
         this.wanted = wanted;
     }
 
-    /**
-     * Parses argument {@code i} as a signed count into {@link Call#number}, or replies with Redis' error and returns
-     * false.
-     */
+    /** Parses argument {@code i} as a signed count into {@link Call#number}; returns false after Redis' error. */
     public static boolean readsCount(Call call, int i) {
-        if (!call.readsInteger(i)) {
-            return false;
-        }
-        if (call.number() == Long.MIN_VALUE) {
-            call.reply().error(CommandError.range(-Long.MAX_VALUE, Long.MAX_VALUE));
+        if (!call.readsRange(i, -Long.MAX_VALUE, Long.MAX_VALUE, null)) {
             return false;
         }
         if (call.number() < -REPEATED_MAX) {
-            call.reply().error(CommandError.range(-REPEATED_MAX, Long.MAX_VALUE));
+            call.reply().error(CommandError.outOfRange(-REPEATED_MAX, Long.MAX_VALUE));
             return false;
         }
         return true;
@@ -59,7 +52,6 @@ public final class RandomPick {
         return takes;
     }
 
-    /** The seed of the next pick. */
     public long nextSeed() {
         return random.next();
     }

@@ -122,7 +122,6 @@ public final class Row {
         return this;
     }
 
-    /** Adds ACL categories. */
     public Row acl(String... more) {
         categories.addAll(List.of(more));
         return this;

@@ -123,18 +123,9 @@ public final class Scan implements Database.KeyVisitor {
         return true;
     }
 
-    /**
-     * Parses argument {@code i} as the minimum number of elements to visit. Returns 0 after replying with Redis' error.
-     */
+    /** Parses argument {@code i} as the minimum number of elements to visit. Returns 0 after Redis' error. */
     static int count(Call call, int i) {
-        if (!call.readsInteger(i)) {
-            return 0;
-        }
-        if (call.number() < 1) {
-            call.reply().error(SYNTAX);
-            return 0;
-        }
-        return (int) Math.min(call.number(), Integer.MAX_VALUE);
+        return call.readsWithin(i, 1, Long.MAX_VALUE, SYNTAX) ? (int) Math.min(call.number(), Integer.MAX_VALUE) : 0;
     }
 
     /**

@@ -83,7 +83,6 @@ public final class Strings {
         return db.isInteger(ref) ? Decimal.length(db.integer(ref)) : db.valueLength(ref);
     }
 
-    /** A copy of the bytes. */
     public static byte[] bytes(Database db, int ref) {
         if (db.isInteger(ref)) {
             return Long.toString(db.integer(ref)).getBytes(StandardCharsets.US_ASCII);

@@ -49,19 +49,16 @@ public final class Syntax {
     }
 
     private Argument item() {
-        Argument item;
-        if (tryConsume("[")) {
-            Argument inner = item();
-            if (!tryConsume("]")) {
-                throw wrong("]");
-            }
-            boolean repeated = tryConsume("...");
-            item = new Argument(inner.name(), inner.type(), inner.keySpec(), inner.token(), inner.since(), true,
-                    inner.multiple() || repeated, repeated, inner.arguments());
-        } else {
-            item = plain();
+        if (!tryConsume("[")) {
+            return plain();
         }
-        return item;
+        Argument inner = item();
+        if (!tryConsume("]")) {
+            throw wrong("]");
+        }
+        boolean repeated = tryConsume("...");
+        return new Argument(inner.name(), inner.type(), inner.keySpec(), inner.token(), inner.since(), true,
+                inner.multiple() || repeated, repeated, inner.arguments());
     }
 
     private Argument plain() {

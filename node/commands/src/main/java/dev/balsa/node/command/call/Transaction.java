@@ -32,9 +32,7 @@ public final class Transaction {
         return InternalCommand.isExec(spec.name());
     }
 
-    /**
-     * Starts reading a transaction; returns false if it is malformed. {@code args} must not change while it is read.
-     */
+    /** Starts reading a transaction; returns false if it is malformed. {@code args} must not change meanwhile. */
     public boolean open(Args args, int databases) {
         all = args;
         commands = 0;
@@ -61,7 +59,6 @@ public final class Transaction {
         return true;
     }
 
-    /** The number of commands. */
     public int commands() {
         return commands;
     }

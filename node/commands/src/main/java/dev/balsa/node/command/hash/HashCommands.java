@@ -428,9 +428,7 @@ public final class HashCommands {
 
     // -- shared helpers -------------------------------------------------------------------------------------------
 
-    /**
-     * Opens the hash in argument 1 for writing, whether or not it exists. Returns null after replying with an error.
-     */
+    /** Opens the hash in argument 1 for writing, whether or not it exists. Returns null after an error reply. */
     static @Nullable Hashes open(Call call) {
         int ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {

@@ -147,10 +147,7 @@ public final class HashExpireCommands {
         return setExpiry(call, hashes, i, deadline) ? CHANGED : DELETED;
     }
 
-    /**
-     * Returns whether the condition in an argument holds. A field without an expiry time counts as having an infinite
-     * TTL.
-     */
+    /** Returns whether the condition in an argument holds. A field without an expiry time has an infinite TTL. */
     private static boolean holds(Args args, int at, long old, long deadline) {
         if (args.is(at, "NX")) {
             return old == 0;
@@ -336,11 +333,7 @@ public final class HashExpireCommands {
             call.reply().error(FIELDS_MISMATCH);
             return -1;
         }
-        if (!call.readsInteger(i + 1, notPositive)) {
-            return -1;
-        }
-        if (call.number() < 1) {
-            call.reply().error(notPositive);
+        if (!call.readsRange(i + 1, 1, Long.MAX_VALUE, notPositive)) {
             return -1;
         }
         if (call.number() != args.count() - i - 2L) {
@@ -355,14 +348,10 @@ public final class HashExpireCommands {
      * returns {@link #INVALID}.
      */
     static long readExpiry(Call call, int i, Unit unit, String name) {
-        if (!call.readsInteger(i)) {
+        if (!call.readsWithin(i, 0, Long.MAX_VALUE, NEGATIVE_EXPIRE_TIME)) {
             return INVALID;
         }
         long time = call.number();
-        if (time < 0) {
-            call.reply().error(NEGATIVE_EXPIRE_TIME);
-            return INVALID;
-        }
         long now = unit.isAbsolute() ? 0 : call.nowMillis();
         long most = unit.isInSeconds() ? DEADLINE_MAX_MILLIS / 1000 : DEADLINE_MAX_MILLIS;
         if (time > most && unit == Unit.MILLIS_AT && call.isReplay() && call.isLevel3()) {

@@ -149,9 +149,7 @@ public final class ExpireCommands {
         return bits;
     }
 
-    /**
-     * Returns whether the expiry time may change from {@code current} (0 = none, treated as infinite) to {@code next}.
-     */
+    /** Returns whether the expiry time may change from {@code current} (0 = none, or infinite) to {@code next}. */
     private static boolean holds(int conditions, long current, long next) {
         boolean none = current == 0;
         return ((conditions & NX) == 0 || none)

@@ -91,11 +91,11 @@ public final class KeyCommands {
             read("randomkey", 1, KeyCommands::randomKey).of("generic")
                     .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
                     .doc("1.0.0", "O(1)", "Returns a random key name."),
-            read("keys", 2, KeyCommands::keys).of("generic").acl("dangerous")
+            read("keys", 2, Scan::keys).of("generic").acl("dangerous")
                     .tips("request_policy:all_shards", "nondeterministic_output_order")
                     .syntax("pattern")
                     .doc("1.0.0", "O(N), N = keys in the database", "Returns all key names that match a pattern."),
-            read("scan", -2, KeyCommands::scan).of("generic")
+            read("scan", -2, Scan::scan).of("generic")
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type^6.0.0]")
                     .doc("2.8.0", "O(1) per call, O(N) for all keys",
@@ -155,12 +155,8 @@ public final class KeyCommands {
         }
         long evicted = 0;
         for (int i = 2; i < args.count(); i += 2) {
-            if (!call.readsInt(i)) {
-                return;
-            }
-            int database = (int) call.number();
-            if (database < 0 || database >= call.keyspace().databases()) {
-                call.reply().error(DB_INDEX);
+            int database = readDatabase(call, i);
+            if (database < 0) {
                 return;
             }
             boolean there = call.keyspace().evict(database, args.array(), args.offset(i + 1), args.length(i + 1));
@@ -257,7 +253,7 @@ public final class KeyCommands {
         boolean copies = ref != MISSING
                 && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
         if (copies) {
-            copy(call, ref, target, 2);
+            call.db().copy(ref, target, args.array(), args.offset(2), args.length(2));
         }
         call.reply().integer(copies ? 1 : 0);
     }
@@ -307,14 +303,10 @@ public final class KeyCommands {
             call.reply().error(BUSY_KEY);
             return;
         }
-        if (!call.readsInteger(2)) {
+        if (!call.readsWithin(2, 0, Long.MAX_VALUE, INVALID_TTL)) {
             return;
         }
         long ttl = call.number();
-        if (ttl < 0) {
-            call.reply().error(INVALID_TTL);
-            return;
-        }
         if (!options.absoluteTtl() && ttl > Long.MAX_VALUE - call.nowMillis() && call.context().isAs72()) {
             call.reply().error(CommandError.expireTime("restore"));
             return;
@@ -351,16 +343,6 @@ public final class KeyCommands {
         }
     }
 
-    // KEYS pattern
-    private static void keys(Call call) {
-        Scan.keys(call);
-    }
-
-    // SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]
-    private static void scan(Call call) {
-        Scan.scan(call);
-    }
-
     // DBSIZE
     private static void dbSize(Call call) {
         call.reply().integer(call.db().size());
@@ -394,11 +376,11 @@ public final class KeyCommands {
 
     // SWAPDB index1 index2
     private static void swapDb(Call call) {
-        if (!readsDatabase(call, 1, FIRST_DB_INDEX)) {
+        if (!call.readsRange(1, Integer.MIN_VALUE, Integer.MAX_VALUE, FIRST_DB_INDEX)) {
             return;
         }
         int first = (int) call.number();
-        if (!readsDatabase(call, 2, SECOND_DB_INDEX)) {
+        if (!call.readsRange(2, Integer.MIN_VALUE, Integer.MAX_VALUE, SECOND_DB_INDEX)) {
             return;
         }
         int second = (int) call.number();
@@ -427,11 +409,6 @@ public final class KeyCommands {
         call.db().move(ref, target, args.array(), args.offset(to), args.length(to));
     }
 
-    private static void copy(Call call, int ref, Database target, int to) {
-        Args args = call.args();
-        call.db().copy(ref, target, args.array(), args.offset(to), args.length(to));
-    }
-
     /** Returns the database index in argument {@code i}, or -1 after replying with Redis' error. */
     private static int readDatabase(Call call, int i) {
         if (!call.readsInt(i)) {
@@ -442,17 +419,6 @@ public final class KeyCommands {
             return -1;
         }
         return (int) call.number();
-    }
-
-    private static boolean readsDatabase(Call call, int i, String error) {
-        if (!call.readsInteger(i, error)) {
-            return false;
-        }
-        if (call.number() != (int) call.number()) {
-            call.reply().error(error);
-            return false;
-        }
-        return true;
     }
 
     // -- events ---------------------------------------------------------------------------------------------------

@@ -27,12 +27,12 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, in
             } else if (args.is(i, "ABSTTL")) {
                 absoluteTtl = true;
             } else if (more && frequency < 0 && args.is(i, "IDLETIME")) {
-                if (!readsWithin(call, ++i, Long.MAX_VALUE, CommandError.INVALID_IDLETIME)) {
+                if (!call.readsWithin(++i, 0, Long.MAX_VALUE, CommandError.INVALID_IDLETIME)) {
                     return null;
                 }
                 idleSeconds = call.number();
             } else if (more && idleSeconds < 0 && args.is(i, "FREQ")) {
-                if (!readsWithin(call, ++i, 255, CommandError.INVALID_FREQ)) {
+                if (!call.readsWithin(++i, 0, 255, CommandError.INVALID_FREQ)) {
                     return null;
                 }
                 frequency = (int) call.number();
@@ -52,16 +52,5 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, in
         if (frequency >= 0) {
             db.setFrequency(ref, frequency);
         }
-    }
-
-    private static boolean readsWithin(Call call, int i, long max, String error) {
-        if (!call.readsInteger(i)) {
-            return false;
-        }
-        if (call.number() < 0 || call.number() > max) {
-            call.reply().error(error);
-            return false;
-        }
-        return true;
     }
 }

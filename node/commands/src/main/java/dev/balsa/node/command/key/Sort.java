@@ -61,13 +61,10 @@ final class Sort {
             } else if (args.is(i, "ALPHA")) {
                 alpha = true;
             } else if (args.is(i, "LIMIT") && behind >= 2) {
-                if (!call.readsInteger(i + 1)) {
+                if (!call.readsStartAndStop(i + 1)) {
                     return false;
                 }
-                offset = call.number();
-                if (!call.readsInteger(i + 2)) {
-                    return false;
-                }
+                offset = call.start();
                 count = call.number();
                 i += 2;
             } else if (args.is(i, "STORE") && behind >= 1 && stores) {
@@ -254,10 +251,7 @@ final class Sort {
         return weight != null && (weight.length == 0 || weight[0] == 0);
     }
 
-    /**
-     * Parses the text up to a zero byte as C's strtod does. Returns NaN if characters remain, and 0 for an empty
-     * string.
-     */
+    /** Parses the text up to a zero byte as C's strtod does. Returns NaN if characters remain, 0 if it is empty. */
     private static double number(byte[] text, int offset, int length) {
         int end = offset;
         while (end < offset + length && text[end] != 0) {

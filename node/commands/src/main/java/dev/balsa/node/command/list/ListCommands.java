@@ -134,10 +134,8 @@ public final class ListCommands {
 
     // LSET key index element
     private static void lset(Call call) {
-        int ref = call.find(1);
-        if (ref == MISSING) {
-            call.reply().error(NO_SUCH_KEY);
-        } else if (!call.replyIfWrongType(ref, ValueType.LIST) && call.readsInteger(2)) {
+        int ref = call.findOrError(1, ValueType.LIST, NO_SUCH_KEY);
+        if (ref != MISSING && call.readsInteger(2)) {
             Args args = call.args();
             Lists list = call.list(1, ref);
             // Redis truncates the index to 32 bits, and a replay must match the source.
@@ -377,16 +375,9 @@ public final class ListCommands {
     static void pop(Call call, Lists list, boolean first, long count) {
         long size = list.size();
         long taken = Math.min(count, size);
-        if (first) {
-            replyRange(call, list, 0, taken, true);
-            if (taken > 0) {
-                list.removeRange(0, taken);
-            }
-        } else {
-            replyRange(call, list, size - 1, taken, false);
-            if (taken > 0) {
-                list.removeRange(size - taken, taken);
-            }
+        replyRange(call, list, first ? 0 : size - 1, taken, first);
+        if (taken > 0) {
+            list.removeRange(first ? 0 : size - taken, taken);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.balsa.node.command.list;
 
-import static dev.balsa.node.command.call.CommandError.NUMKEYS;
 import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.command.call.Row.table;
 import static dev.balsa.node.command.call.Row.write;
@@ -11,9 +10,9 @@ import static dev.balsa.proto.command.CommandFlag.MOVABLEKEYS;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.KeyspaceEvents;
+import dev.balsa.node.command.call.MultiPop;
 import dev.balsa.node.command.call.WaitTimeout;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Lists;
@@ -189,30 +188,11 @@ public final class ListPopCommands {
     // LMPOP numkeys key [key ...] LEFT | RIGHT [COUNT count], or BLMPOP timeout numkeys ..., whose timeout is read last
     private static void popFirst(Call call, int numkeysAt, boolean blocks) {
         Args args = call.args();
-        if (!call.readsRange(numkeysAt, 1, Long.MAX_VALUE, NUMKEYS)) {
+        int endAt = MultiPop.read(call, numkeysAt, "LEFT", "RIGHT");
+        if (endAt < 0) {
             return;
         }
-        long keys = call.number();
-        if (keys >= args.count() - numkeysAt - 1L) {
-            call.reply().error(SYNTAX);
-            return;
-        }
-        int endAt = (int) (numkeysAt + keys + 1);
-        int end = end(call, endAt);
-        if (end == NO_END) {
-            return;
-        }
-        long count = 1;
-        if (args.count() > endAt + 1) {
-            if (args.count() != endAt + 3 || !args.is(endAt + 1, "COUNT")) {
-                countError(call, endAt);
-                return;
-            }
-            if (!call.readsRange(endAt + 2, 1, Long.MAX_VALUE, CommandError.COUNT)) {
-                return;
-            }
-            count = call.number();
-        }
+        long count = call.number();
         long timeout = blocks ? WaitTimeout.read(call, 1) : 0;
         if (timeout == WaitTimeout.INVALID) {
             return;
@@ -225,21 +205,12 @@ public final class ListPopCommands {
             if (!call.replyIfWrongType(ref, ValueType.LIST)) {
                 call.reply().array(2);
                 call.reply().bulk(args, i);
-                ListCommands.pop(call, call.list(i, ref), end == LEFT, count);
+                ListCommands.pop(call, call.list(i, ref), args.is(endAt, "LEFT"), count);
             }
             return;
         }
         if (!blocks || !call.waits(Waiters.Kind.LIST, numkeysAt + 1, endAt, timeout)) {
             call.reply().nilArray();
-        }
-    }
-
-    /** Reports options other than a single COUNT. An invalid count takes precedence over errors after it. */
-    private static void countError(Call call, int endAt) {
-        Args args = call.args();
-        boolean counted = args.is(endAt + 1, "COUNT") && args.count() > endAt + 2;
-        if (!counted || call.readsRange(endAt + 2, 1, Long.MAX_VALUE, CommandError.COUNT)) {
-            call.reply().error(SYNTAX);
         }
     }
 

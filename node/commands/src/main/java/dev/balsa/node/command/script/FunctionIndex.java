@@ -92,7 +92,6 @@ final class FunctionIndex {
         return known != null && java.util.Arrays.equals(known.code(), code) ? known : open(code, globals);
     }
 
-    /** The libraries by name. */
     Map<String, Library> libraries() {
         return libraries;
     }

@@ -9,9 +9,7 @@ import dev.balsa.node.lua.value.Numbers;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Converts a command's reply to a Lua value, as Redis does. Handles one reply at a time; owned by the engine thread.
- */
+/** Converts a command's reply to a Lua value as Redis does, one reply at a time. Owned by the engine thread. */
 final class ReplyValues {
     static final LuaString ERR = LuaString.of("err");
     static final LuaString OK = LuaString.of("ok");

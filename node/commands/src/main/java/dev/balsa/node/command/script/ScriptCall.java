@@ -205,9 +205,7 @@ final class ScriptCall {
         }
     }
 
-    /**
-     * Implements WAIT. No replica has the script's writes yet, because they are propagated only after the script ends.
-     */
+    /** Implements WAIT. No replica has the script's writes yet, because they are propagated after it ends. */
     private static void replyWithoutWaiting(Call call) {
         if (call.readsInteger(1) && call.readsInteger(2, "ERR timeout is not an integer or out of range")) {
             if (call.number() < 0) {
@@ -219,18 +217,13 @@ final class ScriptCall {
     }
 
     private static void select(ScriptRun run, Call call) {
-        if (!call.readsInteger(1)) {
-            return;
-        }
-        if (call.number() < 0 || call.number() >= call.keyspace().databases()) {
-            call.reply().error(CommandError.DB_INDEX);
+        if (!call.readsWithin(1, 0, call.keyspace().databases() - 1, CommandError.DB_INDEX)) {
             return;
         }
         run.database((int) call.number());
         call.reply().ok();
     }
 
-    /** Returns a copy of each argument of a request. */
     static byte[][] copies(Args args) {
         byte[][] words = new byte[args.count()][];
         Arrays.setAll(words, args::copy);

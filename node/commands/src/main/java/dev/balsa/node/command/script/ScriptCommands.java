@@ -264,9 +264,7 @@ public final class ScriptCommands {
         Scripting.of(call).run(call, script.sha(), compiled.flags(), reads).script(compiled, keys);
     }
 
-    /**
-     * Parses the number of keys in argument 2 into {@link Call#number()}, or replies with an error and returns false.
-     */
+    /** Parses the number of keys in argument 2 into {@link Call#number()}; returns false after an error reply. */
     static boolean readsKeyCount(Call call, String notANumber) {
         if (!call.readsInteger(2, notANumber)) {
             return false;

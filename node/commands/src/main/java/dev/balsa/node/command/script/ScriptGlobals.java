@@ -96,7 +96,6 @@ final class ScriptGlobals {
         return environment;
     }
 
-    /** The current run. */
     ScriptRun run() {
         ScriptRun now = run;
         if (now == null) {
@@ -165,9 +164,7 @@ final class ScriptGlobals {
         }
     }
 
-    /**
-     * Valkey's name {@code server} is resolved here, so that the table of globals is the same at every cluster version.
-     */
+    /** Valkey's name {@code server} is resolved here, so that the globals are the same at every cluster version. */
     private Object missing(LuaState x, Object[] args) {
         if (args.length != 2) {
             throw x.error("Wrong number of arguments to luaProtectedTableError");

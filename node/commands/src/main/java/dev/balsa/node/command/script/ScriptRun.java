@@ -308,7 +308,6 @@ final class ScriptRun implements RunningScript {
         return call.seed();
     }
 
-    /** Returns whether the script is read-only. */
     boolean readOnly() {
         return readOnly;
     }

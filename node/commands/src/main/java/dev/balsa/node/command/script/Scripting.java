@@ -112,9 +112,7 @@ public final class Scripting implements CommandContext {
         /** Returns and records the reason a command is denied, or returns null if it is allowed. */
         @Nullable String denied(Args args);
 
-        /**
-         * Returns the error line if a command is denied because of the keys that its options refer to, otherwise null.
-         */
+        /** Returns the error line if a command is denied for the keys that its options refer to, otherwise null. */
         @Nullable String problem(Args args);
     }
 
@@ -182,7 +180,6 @@ public final class Scripting implements CommandContext {
         return surroundings;
     }
 
-    /** The compiled form of a script. */
     CompiledScript compiled(Scripts.Script script) {
         CompiledScript known = compiled.get(script.sha());
         if (known != null) {
@@ -241,7 +238,6 @@ public final class Scripting implements CommandContext {
         return found != null && found.flags().noWrites();
     }
 
-    /** Returns the number of functions in these libraries. */
     public int functionCount(Scripts of) {
         return of.libraries().isEmpty() ? 0 : functions(of).size();
     }

@@ -220,11 +220,7 @@ public final class ServerCommands {
                 call.reply().error(SYNTAX);
                 return;
             }
-            if (!call.readsInteger(++i)) {
-                return;
-            }
-            if (call.number() < 0) {
-                call.reply().error(SYNTAX);
+            if (!call.readsWithin(++i, 0, Long.MAX_VALUE, SYNTAX)) {
                 return;
             }
         }

@@ -24,9 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
 
-/**
- * ACL users. The frontend serves the client commands; the group that stores the users sees only subcommands of BALSA.
- */
+/** ACL users. The frontend serves the client commands; the group that stores users sees only BALSA subcommands. */
 public final class UserCommands {
     public static final List<Command> TABLE = table(
             container("acl", -2).of("server")

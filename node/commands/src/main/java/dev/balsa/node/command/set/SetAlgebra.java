@@ -70,14 +70,10 @@ public final class SetAlgebra {
     // SINTERCARD numkeys key [key ...] [LIMIT limit]
     private static void sinterCard(Call call) {
         Args args = call.args();
-        if (!call.readsInteger(1, NUMKEYS)) {
+        if (!call.readsRange(1, 1, Long.MAX_VALUE, NUMKEYS)) {
             return;
         }
         long keys = call.number();
-        if (keys < 1) {
-            call.reply().error(NUMKEYS);
-            return;
-        }
         if (keys > args.count() - 2) {
             call.reply().error(NUMKEYS_TOO_MANY);
             return;
@@ -88,7 +84,7 @@ public final class SetAlgebra {
                 call.reply().error(SYNTAX);
                 return;
             }
-            if (!SetCommands.readsPositive(call, i + 1, LIMIT_NEGATIVE)) {
+            if (!call.readsRange(i + 1, 0, Long.MAX_VALUE, LIMIT_NEGATIVE)) {
                 return;
             }
             limit = call.number();
@@ -128,9 +124,7 @@ public final class SetAlgebra {
         call.reply().integer(result.size());
     }
 
-    /**
-     * Looks up the sets in arguments {@code from} to {@code to} (exclusive). Returns null after replying with an error.
-     */
+    /** Looks up the sets in arguments {@code [from, to)}. Returns null after an error reply. */
     private static int @Nullable [] find(Call call, int from, int to) {
         int[] refs = new int[to - from];
         for (int i = from; i < to; i++) {

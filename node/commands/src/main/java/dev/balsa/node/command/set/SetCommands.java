@@ -73,7 +73,7 @@ public final class SetCommands {
 
     // SADD key member [member ...]
     private static void sadd(Call call) {
-        Sets sets = open(call, 1);
+        Sets sets = open(call);
         if (sets == null) {
             return;
         }
@@ -88,7 +88,7 @@ public final class SetCommands {
 
     // SREM key member [member ...]
     private static void srem(Call call) {
-        Sets sets = open(call, 1);
+        Sets sets = open(call);
         if (sets == null) {
             return;
         }
@@ -140,10 +140,10 @@ public final class SetCommands {
             call.reply().error(SYNTAX);
             return;
         }
-        if (args.count() == 3 && !readsPositive(call, 2, NOT_POSITIVE)) {
+        if (args.count() == 3 && !call.readsRange(2, 0, Long.MAX_VALUE, NOT_POSITIVE)) {
             return;
         }
-        Sets sets = open(call, 1);
+        Sets sets = open(call);
         if (sets == null) {
             return;
         }
@@ -269,31 +269,16 @@ public final class SetCommands {
         }
     }
 
-    /** Parses argument {@code i} as a non-negative integer, or replies with {@code error} and returns false. */
-    static boolean readsPositive(Call call, int i, String error) {
-        if (!call.readsInteger(i, error)) {
-            return false;
-        }
-        if (call.number() < 0) {
-            call.reply().error(error);
-            return false;
-        }
-        return true;
-    }
-
     // -- shared helpers -------------------------------------------------------------------------------------------
 
-    /**
-     * Opens the set in argument {@code i} for writing, whether or not it exists. Returns null after replying with an
-     * error.
-     */
-    private static @Nullable Sets open(Call call, int i) {
-        int ref = call.find(i);
+    /** Opens the set in argument 1 for writing, whether or not it exists. Returns null after an error reply. */
+    private static @Nullable Sets open(Call call) {
+        int ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.SET)) {
             return null;
         }
         Sets sets = call.db().sets();
-        sets.open(call.args().array(), call.args().offset(i), call.args().length(i), ref);
+        sets.open(call.args().array(), call.args().offset(1), call.args().length(1), ref);
         return sets;
     }
 

@@ -220,9 +220,7 @@ final class Geohash {
             return count + 1;
         }
 
-        /**
-         * Returns the largest number of halvings whose cells are at least as wide as the radius; fewer near the poles.
-         */
+        /** Returns the most halvings whose cells are at least as wide as the radius; fewer near the poles. */
         private static int steps(double radiusMeters, double latitude) {
             if (radiusMeters == 0) {
                 return STEPS;

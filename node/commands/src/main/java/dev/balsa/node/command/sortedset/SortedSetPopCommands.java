@@ -1,8 +1,6 @@
 package dev.balsa.node.command.sortedset;
 
-import static dev.balsa.node.command.call.CommandError.COUNT;
 import static dev.balsa.node.command.call.CommandError.NOT_POSITIVE;
-import static dev.balsa.node.command.call.CommandError.NUMKEYS;
 import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.command.call.Row.table;
 import static dev.balsa.node.command.call.Row.write;
@@ -15,6 +13,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.KeyspaceEvents;
+import dev.balsa.node.command.call.MultiPop;
 import dev.balsa.node.command.call.WaitTimeout;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
@@ -129,43 +128,18 @@ public final class SortedSetPopCommands {
 
     // ZMPOP numkeys key [key ...] MIN | MAX [COUNT count], or BZMPOP timeout numkeys ...
     private static void popMany(Call call, int numkeysAt, boolean blocks) {
-        Args args = call.args();
-        if (!call.readsRange(numkeysAt, 1, Long.MAX_VALUE, NUMKEYS)) {
+        int whereAt = MultiPop.read(call, numkeysAt, "MIN", "MAX");
+        if (whereAt < 0) {
             return;
         }
-        long end = numkeysAt + 1 + call.number();
-        if (call.number() > args.count() || end >= args.count()) {
-            call.reply().error(SYNTAX);
-            return;
-        }
-        int whereAt = (int) end;
-        boolean max = args.is(whereAt, "MAX");
-        if (!max && !args.is(whereAt, "MIN")) {
-            call.reply().error(SYNTAX);
-            return;
-        }
-        long wanted = 1;
-        if (args.count() > whereAt + 1) {
-            if (!args.is(whereAt + 1, "COUNT") || args.count() < whereAt + 3) {
-                call.reply().error(SYNTAX);
-                return;
-            }
-            if (!call.readsRange(whereAt + 2, 1, Long.MAX_VALUE, COUNT)) {
-                return;
-            }
-            wanted = call.number();
-            if (args.count() > whereAt + 3) {
-                call.reply().error(SYNTAX);
-                return;
-            }
-        }
+        long wanted = call.number();
         long timeout = blocks ? WaitTimeout.read(call, 1) : 0;
         if (timeout == WaitTimeout.INVALID) {
             return;
         }
         int at = firstThere(call, numkeysAt + 1, whereAt);
         if (at != 0 || !blocks || !call.waits(Waiters.Kind.ZSET, numkeysAt + 1, whereAt, timeout)) {
-            popMany(call, at, wanted, max);
+            popMany(call, at, wanted, call.args().is(whereAt, "MAX"));
         }
     }
 

@@ -84,9 +84,7 @@ final class SortedSetRange {
 
     // -- arguments ------------------------------------------------------------------------------------------------
 
-    /**
-     * Parses the bounds at argument {@code at} and the options after them. Returns false after replying with an error.
-     */
+    /** Parses the bounds at argument {@code at} and the options after them. Returns false after an error reply. */
     boolean reads(int at, boolean mayHaveScores) {
         if (!readsOptions(at + 2, mayHaveScores)) {
             return false;
@@ -111,13 +109,10 @@ final class SortedSetRange {
             if (mayHaveScores && args.is(i, "WITHSCORES")) {
                 withScores = true;
             } else if (args.is(i, "LIMIT") && i + 2 < args.count()) {
-                if (!call.readsInteger(i + 1)) {
+                if (!call.readsStartAndStop(i + 1)) {
                     return false;
                 }
-                offset = call.number();
-                if (!call.readsInteger(i + 2)) {
-                    return false;
-                }
+                offset = call.start();
                 limit = call.number();
                 i += 2;
             } else if (direction == Direction.OPTION && args.is(i, "REV")) {

@@ -1,5 +1,6 @@
 package dev.balsa.node.command.sortedset;
 
+import static dev.balsa.node.command.call.CommandError.OUT_OF_RANGE;
 import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.table;
@@ -28,8 +29,6 @@ public final class SortedSetScanCommands {
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOSCORES^8.0.0]")
                     .doc("2.8.0", "O(1) per call, O(N) for all members",
                             "Iterates over the members and scores of a sorted set."));
-
-    private static final String OUT_OF_RANGE = "ERR value is out of range";
 
     private SortedSetScanCommands() {}
 
@@ -99,16 +98,11 @@ public final class SortedSetScanCommands {
                 if (scan.matches(member)) {
                     SortedSetCommands.replyMember(call, sets);
                     if (scan.values()) {
-                        replyScoreText(call.reply(), sets.score());
+                        call.reply().bulk(RedisDouble.text(sets.score())); // a bulk string in RESP3 too
                     }
                     scan.wrote(scan.values() ? 2 : 1);
                 }
             }));
         }
-    }
-
-    /** A score as a bulk string in either protocol. */
-    private static void replyScoreText(RespWriter reply, double score) {
-        reply.bulk(RedisDouble.text(score));
     }
 }

@@ -200,9 +200,11 @@ final class StreamArguments {
                         return null;
                     }
                 } else if (more && args.is(i, "LIMIT")) {
-                    if (!readsLimit(++i)) {
+                    if (!call.readsWithin(++i, 0, Long.MAX_VALUE, StreamError.LIMIT_NEGATIVE)) {
                         return null;
                     }
+                    limit = call.number();
+                    limitGiven = true;
                 } else if (xadd && args.is(i, "NOMKSTREAM")) {
                     makesStream = false;
                 } else if (references == null && call.isLevel3() && StreamCommands.references(args, i) != null) {
@@ -240,9 +242,7 @@ final class StreamArguments {
             int length = args.length(i);
             byte[] array = args.array();
             boolean partial = length > 2 && array[offset + length - 1] == '*' && array[offset + length - 2] == '-';
-            StreamId id = partial
-                    ? StreamArguments.parse(array, offset, length - 2, 0)
-                    : StreamArguments.parse(array, offset, length, 0);
+            StreamId id = StreamArguments.parse(array, offset, partial ? length - 2 : length, 0);
             if (id == null || (partial && end(array, offset, offset + length - 2, (byte) '-') < offset + length - 2)) {
                 call.reply().error(StreamError.INVALID_ID);
                 return null;
@@ -268,14 +268,10 @@ final class StreamArguments {
             }
             trims = true;
             if (args.is(i, "MAXLEN")) {
-                if (!call.readsInteger(at)) {
+                if (!call.readsWithin(at, 0, Long.MAX_VALUE, StreamError.MAXLEN_NEGATIVE)) {
                     return -1;
                 }
                 maxLength = call.number();
-                if (maxLength < 0) {
-                    call.reply().error(StreamError.MAXLEN_NEGATIVE);
-                    return -1;
-                }
                 return at;
             }
             StreamId id = StreamArguments.id(call, at);
@@ -284,19 +280,6 @@ final class StreamArguments {
             }
             minId = id;
             return at;
-        }
-
-        private boolean readsLimit(int at) {
-            if (!call.readsInteger(at)) {
-                return false;
-            }
-            limit = call.number();
-            if (limit < 0) {
-                call.reply().error(StreamError.LIMIT_NEGATIVE);
-                return false;
-            }
-            limitGiven = true;
-            return true;
         }
 
         private @Nullable Addition done(int idAt, @Nullable StreamId id, boolean seqGiven) {

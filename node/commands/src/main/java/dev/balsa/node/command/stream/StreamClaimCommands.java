@@ -186,14 +186,10 @@ public final class StreamClaimCommands {
         boolean justId = false;
         for (int i = 6; i < args.count(); i++) {
             if (args.is(i, "COUNT") && i + 1 < args.count()) {
-                if (!call.readsInteger(++i, StreamError.COUNT_POSITIVE)) {
+                if (!call.readsRange(++i, 1, Long.MAX_VALUE / 16, StreamError.COUNT_POSITIVE)) {
                     return;
                 }
                 count = call.number();
-                if (count < 1 || count > Long.MAX_VALUE / 16) {
-                    call.reply().error(StreamError.COUNT_POSITIVE);
-                    return;
-                }
             } else if (args.is(i, "JUSTID")) {
                 justId = true;
             } else {
@@ -260,10 +256,7 @@ public final class StreamClaimCommands {
         }
     }
 
-    /**
-     * Returns the delivery count after one more delivery. The highest count marks a fatal failure and is not
-     * incremented.
-     */
+    /** Returns the delivery count after one more delivery. The highest count marks a fatal failure and stays. */
     static long redelivered(Call call, long deliveries) {
         return deliveries == Long.MAX_VALUE && call.isLevel3() ? deliveries : deliveries + 1;
     }

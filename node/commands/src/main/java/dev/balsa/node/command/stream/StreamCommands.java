@@ -228,10 +228,8 @@ public final class StreamCommands {
         if (addition.references() != null) {
             call.rewrite().replaceCommand();
         }
-        int ref = call.find(1);
-        if (ref == MISSING) {
-            call.reply().integer(0);
-        } else if (!call.replyIfWrongType(ref, ValueType.STREAM) && addition.trim() != null) {
+        int ref = call.findOrZero(1, ValueType.STREAM);
+        if (ref != MISSING && addition.trim() != null) {
             long trimmed = StreamTrim.run(call, Streams.forWrite(call.db(), ref), addition);
             if (trimmed == 0) {
                 call.quiet();
@@ -272,10 +270,8 @@ public final class StreamCommands {
                 return;
             }
         }
-        int ref = call.find(1);
-        if (ref == MISSING) {
-            call.reply().error(CommandError.NO_SUCH_KEY);
-        } else if (!call.replyIfWrongType(ref, ValueType.STREAM)) {
+        int ref = call.findOrError(1, ValueType.STREAM, CommandError.NO_SUCH_KEY);
+        if (ref != MISSING) {
             setId(call, ref, id, added, maxDeleted);
         }
     }
@@ -321,10 +317,7 @@ public final class StreamCommands {
      */
     record Deletion(@Nullable Stream stream, References references, List<StreamId> ids) {}
 
-    /**
-     * Parses the options from argument {@code from} on and looks up the stream, or replies with an error and returns
-     * null.
-     */
+    /** Parses the options from argument {@code from} on and looks up the stream. Returns null after an error reply. */
     static @Nullable Deletion deletion(Call call, int from) {
         Args args = call.args();
         References references = null;

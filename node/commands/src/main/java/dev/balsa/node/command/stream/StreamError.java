@@ -49,8 +49,6 @@ final class StreamError {
     static final String GREATER_IN_XREAD =
             "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.";
     static final String TIMEOUT = "ERR timeout is not an integer or out of range";
-    static final String TIMEOUT_NEGATIVE = "ERR timeout is negative";
-    static final String TIMEOUT_TOO_FAR = "ERR timeout is out of range";
     static final String CLAIM_MIN_IDLE = "ERR Invalid min-idle-time argument for XCLAIM";
     static final String CLAIM_IDLE = "ERR Invalid IDLE option argument for XCLAIM";
     static final String CLAIM_TIME = "ERR Invalid TIME option argument for XCLAIM";

@@ -156,7 +156,7 @@ public final class StreamGroupCommands {
 
     // XGROUP DESTROY key group
     private static void destroy(Call call) {
-        int ref = streamOrError(call);
+        int ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -184,7 +184,7 @@ public final class StreamGroupCommands {
             }
             entriesRead = call.number();
         }
-        int ref = streamOrError(call);
+        int ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -208,24 +208,7 @@ public final class StreamGroupCommands {
     }
 
     private static boolean readsEntriesRead(Call call, int i) {
-        if (!call.readsInteger(i)) {
-            return false;
-        }
-        if (call.number() < 0 && call.number() != StreamGroup.UNKNOWN) {
-            call.reply().error(StreamError.READ_NEGATIVE);
-            return false;
-        }
-        return true;
-    }
-
-    /** Returns the stream in argument 2, or MISSING after an error. */
-    private static int streamOrError(Call call) {
-        int ref = call.find(2);
-        if (ref == MISSING) {
-            call.reply().error(StreamError.NO_KEY);
-            return MISSING;
-        }
-        return call.replyIfWrongType(ref, ValueType.STREAM) ? MISSING : ref;
+        return call.readsWithin(i, StreamGroup.UNKNOWN, Long.MAX_VALUE, StreamError.READ_NEGATIVE);
     }
 
     /** Returns whether the group exists but the consumer does not, in which case nothing changes. */
@@ -247,7 +230,7 @@ public final class StreamGroupCommands {
 
     /** Opens the group in arguments 2 and 3 for writing. Returns null after an error. */
     private static @Nullable StreamGroup groupForWrite(Call call) {
-        int ref = streamOrError(call);
+        int ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
         if (ref == MISSING) {
             return null;
         }
@@ -331,9 +314,8 @@ public final class StreamGroupCommands {
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
-        int found = ref == MISSING ? -1 : findGroup(call.args(), Streams.at(call.db(), ref), 2);
+        int found = StreamClaimCommands.findGroup(call, ref);
         if (found < 0) {
-            call.reply().error(StreamError.noKeyOrGroup(call.cText(1), call.cText(2)));
             return;
         }
         StreamGroup group = Streams.at(call.db(), ref).group(found);

@@ -45,7 +45,7 @@ public final class StreamInfoCommands {
 
     // XINFO CONSUMERS key group
     private static void consumers(Call call) {
-        int ref = streamOrError(call);
+        int ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -72,7 +72,7 @@ public final class StreamInfoCommands {
 
     // XINFO GROUPS key
     private static void groups(Call call) {
-        int ref = streamOrError(call);
+        int ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -109,7 +109,7 @@ public final class StreamInfoCommands {
 
     // XINFO STREAM key [FULL [COUNT count]]
     private static void stream(Call call) {
-        int ref = streamOrError(call);
+        int ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -219,15 +219,5 @@ public final class StreamInfoCommands {
             reply.integer(group.deliveredAt(pending));
             reply.integer(group.deliveries(pending));
         }
-    }
-
-    /** Returns the stream in argument 2, or MISSING after an error. */
-    private static int streamOrError(Call call) {
-        int ref = call.find(2);
-        if (ref == MISSING) {
-            call.reply().error(CommandError.NO_SUCH_KEY);
-            return MISSING;
-        }
-        return call.replyIfWrongType(ref, ValueType.STREAM) ? MISSING : ref;
     }
 }

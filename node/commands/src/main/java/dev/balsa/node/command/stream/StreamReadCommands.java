@@ -238,11 +238,11 @@ public final class StreamReadCommands {
                 return false;
             }
             if (call.number() < 0) {
-                call.reply().error(StreamError.TIMEOUT_NEGATIVE);
+                call.reply().error(CommandError.TIMEOUT_NEGATIVE);
                 return false;
             }
             if (call.number() > Long.MAX_VALUE - call.nowMillis()) {
-                call.reply().error(StreamError.TIMEOUT_TOO_FAR);
+                call.reply().error(CommandError.TIMEOUT_TOO_LARGE);
                 return false;
             }
             timeoutMillis = call.number();

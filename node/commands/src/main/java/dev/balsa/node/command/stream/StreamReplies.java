@@ -16,7 +16,6 @@ final class StreamReplies {
         id(call, id.ms(), id.seq());
     }
 
-    /** Writes an ID as a bulk string. */
     static void id(Call call, long ms, long seq) {
         byte[] text = call.scratch();
         int length = unsigned(ms, text, 0);

@@ -72,14 +72,10 @@ public final class BitCommands {
             return;
         }
         long bit = call.number();
-        if (!call.readsInteger(3, BIT_VALUE)) {
+        if (!call.readsRange(3, 0, 1, BIT_VALUE)) {
             return;
         }
         int value = (int) call.number();
-        if (call.number() >> 1 != 0) {
-            call.reply().error(BIT_VALUE);
-            return;
-        }
         int ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
@@ -161,11 +157,7 @@ public final class BitCommands {
     // BITPOS key bit [start [end [BYTE | BIT]]]
     private static void bitPos(Call call) {
         Args args = call.args();
-        if (!call.readsInteger(2)) {
-            return;
-        }
-        if (call.number() >> 1 != 0) {
-            call.reply().error(BIT_WANTED);
+        if (!call.readsWithin(2, 0, 1, BIT_WANTED)) {
             return;
         }
         boolean wanted = call.number() == 1;

@@ -43,6 +43,7 @@ final class Lcs {
      */
     private record Options(boolean len, boolean idx, boolean withMatchLen, long matchMin) {}
 
+    // LCS key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]
     static void run(Call call) {
         Database db = call.db();
         int refA = call.find(1);

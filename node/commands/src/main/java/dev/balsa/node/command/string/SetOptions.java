@@ -1,5 +1,6 @@
 package dev.balsa.node.command.string;
 
+import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Comparison;
 import dev.balsa.node.command.call.ExpireTime;
 import dev.balsa.proto.resp.Args;
@@ -42,6 +43,11 @@ public record SetOptions(
     /** Parses the options of MSETEX from argument {@code from} on; returns null on a syntax error. */
     static @Nullable SetOptions ofMsetEx(Args args, int from) {
         return args.count() == from ? NONE : parse(args, from, Variant.MSETEX);
+    }
+
+    /** Returns the expiry time, 0 if none is given, or {@link ExpireTime#INVALID} after an error reply. */
+    long readDeadline(Call call, String commandName) {
+        return unit == null ? 0 : ExpireTime.read(call, timeAt, unit, commandName);
     }
 
     private static @Nullable SetOptions parse(Args args, int from, Variant taker) {

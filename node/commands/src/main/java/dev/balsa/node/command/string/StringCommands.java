@@ -137,7 +137,7 @@ public final class StringCommands {
                     .events(StringCommands::announceWithExpiry).export(Export.TIMED).key("OW UPDATE", 1)
                     .syntax("key milliseconds:integer value")
                     .doc("2.6.0", "O(1)", "Sets the string value of a key with a time to live in milliseconds."),
-            read("lcs", -3, StringCommands::lcs).of("string").keys("RO ACCESS", 1, 2, 1)
+            read("lcs", -3, Lcs::run).of("string").keys("RO ACCESS", 1, 2, 1)
                     .syntax("key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]")
                     .doc("7.0.0", "O(N*M), N and M = lengths of the strings",
                             "Returns the longest common subsequence of two strings."));
@@ -164,12 +164,9 @@ public final class StringCommands {
             call.reply().error(SYNTAX);
             return;
         }
-        long deadline = 0;
-        if (options.unit() != null) {
-            deadline = ExpireTime.read(call, options.timeAt(), options.unit(), "set");
-            if (deadline == ExpireTime.INVALID) {
-                return;
-            }
+        long deadline = options.readDeadline(call, "set");
+        if (deadline == ExpireTime.INVALID) {
+            return;
         }
         int ref = call.find(1);
         Comparison comparison = options.comparison();
@@ -280,12 +277,9 @@ public final class StringCommands {
         if (call.replyIfWrongType(ref)) {
             return;
         }
-        long deadline = 0;
-        if (options.unit() != null) {
-            deadline = ExpireTime.read(call, options.timeAt(), options.unit(), "getex");
-            if (deadline == ExpireTime.INVALID) {
-                return;
-            }
+        long deadline = options.readDeadline(call, "getex");
+        if (deadline == ExpireTime.INVALID) {
+            return;
         }
         Strings.reply(call, ref);
         if (options.unit() != null && call.isPast(deadline)) {
@@ -320,14 +314,10 @@ public final class StringCommands {
 
     // SETRANGE key offset value
     private static void setRange(Call call) {
-        if (!call.readsInteger(2)) {
+        if (!call.readsWithin(2, 0, Long.MAX_VALUE, OFFSET)) {
             return;
         }
         long at = call.number();
-        if (at < 0) {
-            call.reply().error(OFFSET);
-            return;
-        }
         int ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
@@ -427,12 +417,9 @@ public final class StringCommands {
             call.reply().error(SYNTAX);
             return;
         }
-        long deadline = 0;
-        if (options.unit() != null) {
-            deadline = ExpireTime.read(call, options.timeAt(), options.unit(), "msetex");
-            if (deadline == ExpireTime.INVALID) {
-                return;
-            }
+        long deadline = options.readDeadline(call, "msetex");
+        if (deadline == ExpireTime.INVALID) {
+            return;
         }
         for (int i = 2; i < end; i += 2) {
             if (call.find(i) == MISSING ? options.xx() : options.nx()) {
@@ -464,11 +451,6 @@ public final class StringCommands {
     // PSETEX key milliseconds value
     private static void psetEx(Call call) {
         setWithTime(call, ExpireTime.Unit.MILLIS, "psetex");
-    }
-
-    // LCS key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]
-    private static void lcs(Call call) {
-        Lcs.run(call);
     }
 
     private static void setWithTime(Call call, ExpireTime.Unit unit, String name) {

@@ -92,7 +92,6 @@ final class Chunks {
         return warmCount > WARM_MAX;
     }
 
-    /** The number of chunks in use. */
     int used() {
         return top - 1 - freeCount;
     }

@@ -96,7 +96,6 @@ public final class Slabs implements AutoCloseable {
         return memory;
     }
 
-    /** Byte offset of a blob. */
     public static long offset(int ref) {
         return (ref & 0xffff_ffffL) << 3;
     }
@@ -110,7 +109,6 @@ public final class Slabs implements AutoCloseable {
         return ref;
     }
 
-    /** Frees a blob. */
     public void free(int ref) {
         if (live != null) {
             live.freed(ref, memory.asSlice(offset(ref), capacity(ref)));
@@ -153,7 +151,6 @@ public final class Slabs implements AutoCloseable {
         return pool.trim(Math.ceilDiv(work, WORK_OF_CHUNK));
     }
 
-    /** The capacity of a blob in bytes. */
     public long capacity(int ref) {
         int page = page(ref);
         return kind[page] == LARGE ? (long) used[page] * CHUNK_BYTES : SizeClasses.bytes(kind[page] & 0xff);
@@ -198,9 +195,7 @@ public final class Slabs implements AutoCloseable {
         return usedBytes;
     }
 
-    /**
-     * Bytes of all pages and large blobs, which may be resident. The excess over {@link #usedBytes} is fragmentation.
-     */
+    /** Bytes of all pages and large blobs, possibly resident. The excess over {@link #usedBytes} is fragmentation. */
     public long heldBytes() {
         return (long) pool.used() * CHUNK_BYTES;
     }

@@ -38,9 +38,7 @@ final class RdbFormat {
     /** The AUX field that holds the form hint for the next key ({@link ValueFormat#form}). */
     static final String NEXT_FIELD = "balsa-next";
 
-    /**
-     * A header field of Balsa's files: values keep the encoding in which they were written, regardless of the limits.
-     */
+    /** A header field of Balsa's files: values keep their written encoding, regardless of the limits. */
     static final String FORMS_FIELD = "balsa-forms";
 
     static final int TYPE_STRING = 0;

@@ -54,7 +54,6 @@ final class RdbInput {
         string = digits;
     }
 
-    /** Reads from an array. */
     RdbInput(byte[] bytes, int offset, int length) {
         channel = null;
         totalBytes = length;
@@ -201,7 +200,6 @@ final class RdbInput {
         }
     }
 
-    /** Skips bytes. */
     void skip(int bytes) throws IOException {
         need(bytes);
         at += bytes;

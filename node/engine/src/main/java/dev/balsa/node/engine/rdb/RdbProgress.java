@@ -6,7 +6,6 @@ package dev.balsa.node.engine.rdb;
  */
 @FunctionalInterface
 public interface RdbProgress {
-    /** A listener that ignores all progress. */
     RdbProgress NONE = (_, _) -> {};
 
     /**

@@ -73,7 +73,6 @@ final class ChunkTree {
         return size;
     }
 
-    /** True if there is exactly one chunk. */
     boolean isSingle() {
         return root.isLeaf() && root.used == 1;
     }

@@ -48,7 +48,6 @@ public final class CountedTree {
     private int size;
     private long usedBytes;
 
-    /** Creates an empty tree. */
     public CountedTree(ValueSpace space, Elements elements) {
         this.space = space;
         this.elements = elements;

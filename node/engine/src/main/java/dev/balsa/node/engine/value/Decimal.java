@@ -42,9 +42,7 @@ public final class Decimal {
         return negative ? value : -value;
     }
 
-    /**
-     * Writes the text of {@code value} to {@code into[0..)} (at least {@link #LENGTH_MAX} bytes); returns its length.
-     */
+    /** Writes {@code value} at the start of {@code into} (at least {@link #LENGTH_MAX} bytes); returns its length. */
     public static int write(long value, byte[] into) {
         int length = length(value);
         long rest = value < 0 ? value : -value;

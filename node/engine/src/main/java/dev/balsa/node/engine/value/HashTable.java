@@ -33,7 +33,6 @@ public final class HashTable {
         return new HashTable(to, table.fork(), elements);
     }
 
-    /** The accessor for the elements. */
     public Elements elements() {
         return elements;
     }

@@ -360,7 +360,6 @@ public final class IdMap {
         space.heapChanged(bytes);
     }
 
-    /** Compares two ids. */
     public static int compare(long ms, long seq, long otherMs, long otherSeq) {
         int byMs = Long.compareUnsigned(ms, otherMs);
         return byMs != 0 ? byMs : Long.compareUnsigned(seq, otherSeq);

@@ -28,7 +28,6 @@ public final class Intset {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final int HEADER_BYTES = 8;
 
-    /** The size of an empty intset. */
     public static final int EMPTY_BYTES = HEADER_BYTES;
 
     private final MemorySegment memory;
@@ -37,7 +36,6 @@ public final class Intset {
         this.memory = memory;
     }
 
-    /** Writes an empty intset. */
     public void init(long at) {
         memory.set(INT, at, Short.BYTES);
         memory.set(INT, at + 4, 0);
@@ -100,7 +98,6 @@ public final class Intset {
         memory.set(INT, at + 4, count + 1);
     }
 
-    /** Removes the number at an index. */
     public void remove(long at, int index) {
         int width = width(at);
         int count = count(at);

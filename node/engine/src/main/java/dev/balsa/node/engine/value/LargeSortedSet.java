@@ -51,7 +51,6 @@ public final class LargeSortedSet extends LargeValue {
         return table;
     }
 
-    /** The accessor for the elements. */
     public Elements elements() {
         return elements;
     }

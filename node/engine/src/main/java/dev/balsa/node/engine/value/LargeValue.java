@@ -55,7 +55,6 @@ public abstract class LargeValue {
      */
     public abstract int free(int limit);
 
-    /** True if everything was freed. */
     public abstract boolean isFreed();
 
     /** Immediately frees a value that was never stored under a key. */

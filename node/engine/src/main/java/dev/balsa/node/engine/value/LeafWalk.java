@@ -10,7 +10,6 @@ public final class LeafWalk {
         this.table = table;
     }
 
-    /** True if everything was visited. */
     public boolean isDone() {
         return slot == table.slots();
     }

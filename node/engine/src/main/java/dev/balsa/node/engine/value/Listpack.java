@@ -33,7 +33,6 @@ import java.util.Arrays;
  * segment.
  */
 public final class Listpack {
-    /** The size of an empty listpack. */
     public static final int EMPTY_BYTES = 7;
 
     /** The result of {@link #first}, {@link #next} and similar methods if there is no such entry. */
@@ -75,7 +74,6 @@ public final class Listpack {
         return memory.get(INT, at);
     }
 
-    /** Number of entries. */
     public int count(long at) {
         int count = memory.get(SHORT, at + 4) & 0xffff;
         if (count < COUNT_UNKNOWN) {
@@ -187,9 +185,7 @@ public final class Listpack {
         return body + backLengthBytes(body);
     }
 
-    /**
-     * True if the entry is stored as a number ({@link #integer}); otherwise use {@link #offset} and {@link #length}.
-     */
+    /** True if the entry is stored as an {@link #integer}; otherwise {@link #offset} and {@link #length} apply. */
     public boolean isInteger(long p) {
         int first = memory.get(BYTE, p) & 0xff;
         return first < 0x80 || (first & 0xe0) == 0xc0 || (first >= 0xf1 && first <= 0xf4);

@@ -78,7 +78,6 @@ public final class PackedFields {
         return NONE;
     }
 
-    /** The value of an integer entry. */
     public long integer(long p) {
         return packs.integer(p);
     }

@@ -156,7 +156,6 @@ public final class QuickList extends LargeValue {
         });
     }
 
-    /** The number of chunks. */
     public long chunks() {
         long[] count = {0};
         chunks.forEach((_, _, _) -> count[0]++);
@@ -276,7 +275,6 @@ public final class QuickList extends LargeValue {
         }
     }
 
-    /** Replaces the element at an index. */
     public void set(long index, byte[] value, int offset, int length, int limit) {
         int within = chunks.seek(index);
         int count = chunks.count();

@@ -97,12 +97,10 @@ public final class SlotTable {
         return leaves.length;
     }
 
-    /** Number of references. */
     public long size() {
         return size;
     }
 
-    /** Number of references in a slot. */
     public int size(int slot) {
         long[] leaf = leaves[slot];
         if (leaf != null) {
@@ -134,7 +132,6 @@ public final class SlotTable {
             this.size = size;
         }
 
-        /** Number of references. */
         public long size() {
             return size;
         }

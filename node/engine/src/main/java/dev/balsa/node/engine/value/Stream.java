@@ -33,7 +33,6 @@ public final class Stream extends LargeValue {
     private @Nullable IdempotentProducers producers;
     private boolean freed;
 
-    /** Creates an empty stream. */
     public Stream(ValueSpace space) {
         this(space, new StreamNodes(space), NO_GROUPS, space.epoch());
         space.heapChanged(OBJECT_BYTES);
@@ -184,7 +183,6 @@ public final class Stream extends LargeValue {
         return maxDeleted;
     }
 
-    /** The number of entries ever added. */
     public long entriesAdded() {
         return entriesAdded;
     }
@@ -242,9 +240,7 @@ public final class Stream extends LargeValue {
         return nodes.at(place);
     }
 
-    /**
-     * Appends a node read from a file; false if it is invalid. {@link #counters} must be called after the last node.
-     */
+    /** Appends a node read from a file; false if it is invalid. {@link #counters} must follow the last node. */
     public boolean addNode(long ms, long seq, MemorySegment from, long offset, int bytes) {
         boolean rises = nodes.map().size() == 0 || IdMap.compare(ms, seq, last.ms(), last.seq()) > 0;
         if (!rises || bytes < Listpack.EMPTY_BYTES) {
@@ -461,7 +457,6 @@ public final class Stream extends LargeValue {
 
     // -- consumer groups ------------------------------------------------------------------------------------------
 
-    /** Number of consumer groups. */
     public int groups() {
         return groups.length;
     }
@@ -524,7 +519,6 @@ public final class Stream extends LargeValue {
         return group;
     }
 
-    /** Removes the {@code i}-th group. */
     public void removeGroup(int i) {
         StreamGroup group = groupForWrite(i);
         space.heapChanged(-group.objectBytes());

@@ -2,7 +2,6 @@ package dev.balsa.node.engine.value;
 
 /** The content of a new stream entry: alternating fields and values, as slices of one array. */
 public interface StreamFields {
-    /** Number of fields. */
     int count();
 
     byte[] array();

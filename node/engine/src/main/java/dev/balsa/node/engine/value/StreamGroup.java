@@ -136,7 +136,6 @@ public final class StreamGroup {
 
     // -- consumers ----------------------------------------------------------------------------------------------
 
-    /** Number of consumers. */
     public int consumers() {
         return size;
     }
@@ -219,7 +218,6 @@ public final class StreamGroup {
         return isReleased(place) ? 0 : pending.get(place, DELIVERED_AT);
     }
 
-    /** The delivery count of a pending entry. */
     public long deliveries(long place) {
         return pending.get(place, DELIVERIES);
     }

@@ -13,7 +13,6 @@ public record StreamId(long ms, long seq) implements Comparable<StreamId> {
     /** The lowest id, which no entry has. */
     public static final StreamId ZERO = new StreamId(0, 0);
 
-    /** The highest id. */
     public static final StreamId MAX = new StreamId(-1, -1);
 
     @Override

@@ -234,7 +234,6 @@ final class StreamNodes {
 
     // -- removing -----------------------------------------------------------------------------------------------
 
-    /** Removes a node. */
     void drop(long place) {
         int ref = (int) map.get(place, 0);
         map.remove(place);
@@ -242,9 +241,7 @@ final class StreamNodes {
         space.free(ref);
     }
 
-    /**
-     * Removes the entry whose flags are at offset {@code flagsAt} of a node, and the node if that was its last entry.
-     */
+    /** Removes the entry whose flags are at offset {@code flagsAt} of a node, and the node if it becomes empty. */
     void remove(long place, long flagsAt) {
         if (entries(place) == 1) {
             drop(place);

@@ -129,12 +129,10 @@ public final class ValueSpace {
         return ref;
     }
 
-    /** Byte offset of a blob. */
     public static long offset(int ref) {
         return Slabs.offset(ref);
     }
 
-    /** The capacity of a blob in bytes. */
     public long capacity(int ref) {
         return slabs.capacity(ref);
     }

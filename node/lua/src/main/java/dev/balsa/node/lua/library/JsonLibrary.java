@@ -58,7 +58,8 @@ final class JsonLibrary {
             JsonSettings s = settings(x);
             limit(x, args, 1);
             s.encodeInvalid = option(x, args, s.encodeInvalid, "off", "on", "null");
-            return s.encodeInvalid == JsonSettings.NUMBERS_NULL ? LuaString.of("null") : (Object) (s.encodeInvalid == 1);
+            return s.encodeInvalid == JsonSettings.NUMBERS_NULL ? LuaString.of("null")
+                    : (Object) (s.encodeInvalid == JsonSettings.NUMBERS_WRITTEN);
         });
         add(out, "decode_invalid_numbers", (x, args) -> {
             JsonSettings s = settings(x);

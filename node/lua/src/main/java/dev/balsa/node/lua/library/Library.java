@@ -45,7 +45,6 @@ public final class Library {
         return inner;
     }
 
-    /** The table itself. */
     public LuaTable table() {
         return table;
     }
@@ -63,7 +62,6 @@ public final class Library {
         table.set(budget, name, value);
     }
 
-    /** The value of the named field. */
     public Object get(String name) {
         return table.get(LuaString.of(name));
     }

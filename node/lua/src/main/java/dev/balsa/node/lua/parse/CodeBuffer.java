@@ -72,7 +72,6 @@ final class CodeBuffer {
         return code[at];
     }
 
-    /** Sets the target of a jump. */
     void patch(int jump, int target) {
         int op = code[jump];
         code[jump + (op == Op.FOR_PREPARE || op == Op.FOR_CALL ? 2 : 1)] = target;

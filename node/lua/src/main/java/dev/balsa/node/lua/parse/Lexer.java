@@ -47,7 +47,6 @@ final class Lexer {
         return value;
     }
 
-    /** The current line. */
     int line() {
         return line;
     }

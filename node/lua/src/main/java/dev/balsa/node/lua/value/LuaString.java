@@ -5,7 +5,6 @@ import java.util.Arrays;
 
 /** A Lua string: immutable bytes without an encoding. Conversions to and from Java strings use Latin-1. */
 public final class LuaString implements Comparable<LuaString> {
-    /** The empty string. */
     public static final LuaString EMPTY = new LuaString(new byte[0]);
     /** The memory cost of an instance, excluding its bytes. */
     public static final int OVERHEAD_BYTES = 40;
@@ -43,7 +42,6 @@ public final class LuaString implements Comparable<LuaString> {
         return all;
     }
 
-    /** The length in bytes. */
     public int length() {
         return bytes.length;
     }

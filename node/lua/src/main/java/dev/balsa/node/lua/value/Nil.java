@@ -2,7 +2,6 @@ package dev.balsa.node.lua.value;
 
 /** Lua's nil, so that Java's null is never a value. */
 public final class Nil {
-    /** The only instance. */
     public static final Nil NIL = new Nil();
 
     private Nil() {}

@@ -13,7 +13,6 @@ public final class Random48 {
         seed(seed);
     }
 
-    /** Restarts the sequence from a seed. */
     public void seed(long seed) {
         state = (seed & 0xFFFF_FFFFL) << 16 | LOW;
     }

@@ -27,9 +27,7 @@ public final class KeyCensus {
     private static final int KEYS_AT_ONCE = 32;
     private static final long BUSY_MILLIS = 50;
     private static final long IDLE_MILLIS = 2;
-    /**
-     * The minimum pause between two scans. The pause is also at least {@code REST_FACTOR} times the last scan's cost.
-     */
+    /** The minimum pause between scans. The pause is also at least {@code REST_FACTOR} times the last scan's cost. */
     private static final long REST_NANOS = 5_000_000_000L;
     private static final long REST_FACTOR = 100;
     private static final int LARGEST_MAX = 20;
