@@ -22,6 +22,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -30,10 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A frontend for non-cluster clients that holds no data: every command is forwarded to the leader of its slot.
- * Thread-safe.
- */
+/** A frontend for non-cluster clients that holds no data: each command goes to its slot's leader. Thread-safe. */
 public final class Proxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Proxy.class);
     private static final int RETRY_MILLIS = 200;
@@ -45,8 +43,7 @@ public final class Proxy implements AutoCloseable {
     private final Listeners listeners;
     private final ChannelLinks channelLinks;
     private final @Nullable HttpPort http;
-    private volatile @Nullable Future<?> refreshingCommands;
-    private volatile @Nullable Future<?> refreshingUsers;
+    private final List<Future<?>> refreshes = new CopyOnWriteArrayList<>();
 
     private Proxy(Topology topology, Frontend frontend, UpstreamSettings settings, Listeners listeners,
             @Nullable HttpPort http) {
@@ -107,13 +104,13 @@ public final class Proxy implements AutoCloseable {
         if (http != null) {
             http.serve(new ProxyMetrics(topology), frontend);
         }
-        proxy.refreshingCommands = topology.loop().scheduleWithFixedDelay(
+        proxy.refreshes.add(topology.loop().scheduleWithFixedDelay(
                 BackgroundFailures.guarded("command table refresh", proxy::refreshCommands),
-                COMMANDS_REFRESH_SECONDS, COMMANDS_REFRESH_SECONDS, TimeUnit.SECONDS);
-        proxy.refreshingUsers = topology.loop().scheduleWithFixedDelay(
+                COMMANDS_REFRESH_SECONDS, COMMANDS_REFRESH_SECONDS, TimeUnit.SECONDS));
+        proxy.refreshes.add(topology.loop().scheduleWithFixedDelay(
                 BackgroundFailures.guarded("user refresh", () -> {
                     var _ = proxy.refreshUsers();
-                }), USERS_REFRESH_MILLIS, USERS_REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+                }), USERS_REFRESH_MILLIS, USERS_REFRESH_MILLIS, TimeUnit.MILLISECONDS));
         return proxy;
     }
 
@@ -128,7 +125,6 @@ public final class Proxy implements AutoCloseable {
         });
     }
 
-    /** A query to the cluster. */
     private interface Question<T> {
         T ask() throws InterruptedException, ExecutionException, TimeoutException;
     }
@@ -137,27 +133,20 @@ public final class Proxy implements AutoCloseable {
     private static <T> T insist(int seconds, Question<T> question) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String problem = "no attempt was made";
-        while (System.nanoTime() - deadline < 0) {
-            try {
-                return question.ask();
-            } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
-                problem = String.valueOf(e.getMessage());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted while waiting for the cluster", e);
-            }
-            pause();
-        }
-        throw new IOException("the cluster did not answer within " + seconds + " s: " + problem);
-    }
-
-    private static void pause() throws IOException {
         try {
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            while (System.nanoTime() - deadline < 0) {
+                try {
+                    return question.ask();
+                } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
+                    problem = String.valueOf(e.getMessage());
+                }
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for the cluster", e);
         }
+        throw new IOException("the cluster did not answer within " + seconds + " s: " + problem);
     }
 
     private void refreshCommands() {
@@ -213,13 +202,6 @@ public final class Proxy implements AutoCloseable {
         frontend.clients().closeAll();
         channelLinks.close();
         topology.stop();
-        Future<?> refreshing = refreshingCommands;
-        if (refreshing != null) {
-            refreshing.cancel(false);
-        }
-        Future<?> users = refreshingUsers;
-        if (users != null) {
-            users.cancel(false);
-        }
+        refreshes.forEach(refresh -> refresh.cancel(false));
     }
 }

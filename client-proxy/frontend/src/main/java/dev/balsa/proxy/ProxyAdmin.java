@@ -3,15 +3,14 @@ package dev.balsa.proxy;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
-import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.route.SlowLogs;
 import dev.balsa.proxy.upstream.AtNodes;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -26,8 +25,6 @@ import java.util.function.Supplier;
  * Thread-safe: per-request state is confined to the request's event loop.
  */
 final class ProxyAdmin implements Backend {
-    private static final byte[] CLUSTER_DOWN =
-            "-CLUSTERDOWN The cluster is down\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final String DOWN = "CLUSTERDOWN The cluster is down";
 
     private final Topology topology;
@@ -95,7 +92,7 @@ final class ProxyAdmin implements Backend {
     /** The command changes nothing, so it is retried at the next node after any failure. */
     private void await(Request request, Args args, Iterator<String> nodes) {
         if (!nodes.hasNext() || request.unblocked() != null) {
-            request.reply(CLUSTER_DOWN, 0, CLUSTER_DOWN.length);
+            error(request, DOWN);
             return;
         }
         Request call = InternalRequest.intercepting(request, response -> {
@@ -155,7 +152,7 @@ final class ProxyAdmin implements Backend {
     /** Merges the slow logs of all reachable nodes, because commands execute on the leaders of their groups. */
     private CompletableFuture<byte[]> slowLogs(Request request, Args args) {
         List<CompletableFuture<byte[]>> answers = topology.addresses().stream()
-                .map(node -> command(request, node, args).exceptionally(_ -> errorReply(DOWN))).toList();
+                .map(node -> command(request, node, args).exceptionally(_ -> ReplyBytes.error(DOWN))).toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenCompose(_ -> {
             List<byte[]> logs = answers.stream().map(CompletableFuture::join).filter(log -> log[0] != '-').toList();
             return logs.isEmpty() ? one(request, args) : CompletableFuture.completedFuture(SlowLogs.merge(args, logs));
@@ -164,7 +161,7 @@ final class ProxyAdmin implements Backend {
 
     private void toOne(Request request, Args args, List<String> nodes, int tried, CompletableFuture<byte[]> reply) {
         if (tried == nodes.size()) {
-            reply.complete(errorReply(DOWN));
+            reply.complete(ReplyBytes.error(DOWN));
             return;
         }
         int node = (preferred + tried) % nodes.size();
@@ -190,7 +187,7 @@ final class ProxyAdmin implements Backend {
             byte[] first = {};
             for (int i = 0; i < answers.size(); i++) {
                 if (answers.get(i).isCompletedExceptionally()) {
-                    return errorReply(
+                    return ReplyBytes.error(
                             "ERR node " + nodes.get(i) + " did not answer; other nodes may have executed the command");
                 }
                 byte[] bytes = answers.get(i).join();
@@ -204,13 +201,7 @@ final class ProxyAdmin implements Backend {
     }
 
     private static void error(Request request, String line) {
-        byte[] reply = errorReply(line);
+        byte[] reply = ReplyBytes.error(line);
         request.reply(reply, 0, reply.length);
-    }
-
-    static byte[] errorReply(String line) {
-        RespWriter out = new RespWriter(128);
-        out.error(line);
-        return out.copy();
     }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.proxy;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
@@ -105,7 +106,7 @@ final class ProxySettings {
         return waiting(() -> {
             String refused = own.set(changes);
             if (refused != null) {
-                return ProxyAdmin.errorReply(refused);
+                return ReplyBytes.error(refused);
             }
             byte[] answer = others.size() == 2 ? OK : nodes.apply(Args.of(others.toArray(byte[][]::new))).join();
             if (answer[0] == '-') {
@@ -123,10 +124,10 @@ final class ProxySettings {
                     Map<String, String> old = ProxyConfig.own(ConfigFile.read(file));
                     ConfigRewrite.rewrite(file, own.table(), own.toKeep(), name -> old.getOrDefault(name, ""));
                 } catch (IOException e) {
-                    return ProxyAdmin.errorReply("ERR Rewriting config file: " + e.getMessage());
+                    return ReplyBytes.error("ERR Rewriting config file: " + e.getMessage());
                 }
             } else if (own.isChanged()) {
-                return ProxyAdmin.errorReply("ERR The server is running without a config file");
+                return ReplyBytes.error("ERR The server is running without a config file");
             }
             return nodes.get().join();
         });

@@ -15,10 +15,7 @@ import dev.balsa.proxy.upstream.Upstreams;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +104,6 @@ final class Topology implements ClusterView, LeaderSource {
         return loop;
     }
 
-    /** Starts the periodic refresh. */
     void start() {
         refreshing = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("topology refresh", () -> {
             var _ = refresh();
@@ -125,22 +122,15 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** The cluster addresses of the nodes, or the seeds until the map is known. */
     List<String> addresses() {
-        Set<String> all = new LinkedHashSet<>();
-        for (ClusterMap.Node node : known.map.nodes()) {
-            all.add(node.clusterAddress());
-        }
-        return all.isEmpty() ? seeds : List.copyOf(all);
+        List<String> all = known.map.nodes().stream().map(ClusterMap.Node::clusterAddress).distinct().toList();
+        return all.isEmpty() ? seeds : all;
     }
 
     /** Tries the nodes in turn until one replies without an error. */
     CompletableFuture<byte[]> askAny(Args args) {
-        List<String> nodes = new ArrayList<>(addresses());
-        for (String seed : seeds) {
-            if (!nodes.contains(seed)) {
-                nodes.add(seed);
-            }
-        }
-        return askFrom(nodes, 0, args);
+        List<String> nodes = addresses();
+        Stream<String> otherSeeds = seeds.stream().distinct().filter(seed -> !nodes.contains(seed));
+        return askFrom(Stream.concat(nodes.stream(), otherSeeds).toList(), 0, args);
     }
 
     private CompletableFuture<byte[]> askFrom(List<String> nodes, int i, Args args) {
@@ -193,10 +183,7 @@ final class Topology implements ClusterView, LeaderSource {
         }
     }
 
-    /**
-     * Completes when a majority of the nodes has replied or all requests have finished, so that a hung node does not
-     * delay the update.
-     */
+    /** Completes when a majority has replied or all requests have ended, so that a hung node causes no delay. */
     private CompletableFuture<Void> refreshLeaders() {
         List<String> all = addresses();
         List<String> nodes = all.subList(0, Math.min(all.size(), ASKED_MAX));
@@ -279,12 +266,10 @@ final class Topology implements ClusterView, LeaderSource {
     public void suspect(int group, String address) {
         Known now = known;
         if (now.has(group)) {
-            if (!address.isEmpty()) {
-                String leader = now.leaders.get(group);
-                if (leader.equals(address)) {
-                    // Do not overwrite a leader that another thread has learned in the meantime.
-                    now.leaders.compareAndSet(group, leader, "");
-                }
+            String leader = now.leaders.get(group);
+            if (!address.isEmpty() && leader.equals(address)) {
+                // Do not overwrite a leader that another thread has learned in the meantime.
+                now.leaders.compareAndSet(group, leader, "");
             }
             hurry();
         }

@@ -126,14 +126,8 @@ record Selector(
     }
 
     String shownChannels() {
-        if (allChannels) {
-            return "&*";
-        }
-        StringBuilder text = new StringBuilder();
-        for (Pattern channel : channels) {
-            text.append(text.isEmpty() ? "" : " ").append('&').append(channel.shownText());
-        }
-        return text.toString();
+        return allChannels ? "&*"
+                : String.join(" ", channels.stream().map(channel -> "&" + channel.shownText()).toList());
     }
 
     /** All rules, as in ACL LIST. Applying them to a new selector reproduces this one. */

@@ -24,7 +24,6 @@ final class SelectorDraft {
     private boolean allKeys;
     private boolean allChannels;
 
-    /** Creates a draft that allows nothing. */
     SelectorDraft(CommandIndex index) {
         this.index = index;
     }

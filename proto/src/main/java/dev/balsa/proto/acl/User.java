@@ -103,10 +103,7 @@ public record User(
     public String rules() {
         List<String> words = new ArrayList<>(flags());
         passwords.forEach(hash -> words.add("#" + hash));
-        words.add(selectors.getFirst().shown());
-        for (Selector selector : selectors.subList(1, selectors.size())) {
-            words.add("(" + selector.shown() + ")");
-        }
+        words.add(rights());
         return String.join(" ", words);
     }
 
@@ -147,7 +144,6 @@ public record User(
                 .toList();
     }
 
-    /** A selector in human-readable form. */
     public record Shown(String commands, String keys, String channels) {}
 
     /** Omits the password hashes, because records end up in logs. */

@@ -150,7 +150,6 @@ public final class ClusterMap {
         return ranges;
     }
 
-    /** Returns a copy with the next epoch. */
     public ClusterMap next() {
         return new ClusterMap(epoch + 1, nodes, groups);
     }

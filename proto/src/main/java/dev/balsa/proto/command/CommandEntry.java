@@ -61,10 +61,7 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
     }
 
     private static int singleKeyAt(CommandSpec spec) {
-        if (spec.firstKey() <= 0 || spec.firstKey() != spec.lastKey()) {
-            return 0;
-        }
-        if (spec.keySpecs().size() > 1) {
+        if (spec.firstKey() <= 0 || spec.firstKey() != spec.lastKey() || spec.keySpecs().size() > 1) {
             return 0;
         }
         for (KeySpec keys : spec.keySpecs()) {
@@ -84,9 +81,7 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         };
     }
 
-    /**
-     * Every group has all functions and loaded scripts; scripts cached by EVAL, or running, are in only some groups.
-     */
+    /** All groups have the functions and loaded scripts; only some have a script that EVAL cached or that runs. */
     private static Kind kindOfScripts(String name) {
         return switch (name) {
             case "script|exists", "script|flush", "script|kill", "script|load", "script|show", "function|delete",

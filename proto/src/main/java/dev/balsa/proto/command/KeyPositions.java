@@ -5,7 +5,6 @@ import dev.balsa.proto.command.KeySpec.Range;
 import dev.balsa.proto.command.KeySpec.Unknown;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Finds a request's keys from its command's spec, as Redis does. Stateless and thread-safe. */
 public final class KeyPositions {
@@ -126,13 +125,13 @@ public final class KeyPositions {
         }
         if (spec.begin() > 0) {
             for (int i = spec.begin(); i < count - 1; i++) {
-                if (named(args, i, keyword)) {
+                if (args.is(i, keyword)) {
                     return i + 1;
                 }
             }
         } else {
             for (int i = count + spec.begin(); i > 1; i--) {
-                if (named(args, i, keyword)) {
+                if (args.is(i, keyword)) {
                     return i + 1;
                 }
             }
@@ -150,10 +149,6 @@ public final class KeyPositions {
             }
         }
         return found;
-    }
-
-    private static boolean named(Args args, int i, @Nullable String keyword) {
-        return keyword != null && args.is(i, keyword);
     }
 
     private static int range(Range range, int first, Args args, KeySink sink) {

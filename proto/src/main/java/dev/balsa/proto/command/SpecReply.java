@@ -6,7 +6,6 @@ import dev.balsa.proto.command.KeySpec.Range;
 import dev.balsa.proto.command.KeySpec.Unknown;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -59,13 +58,8 @@ public final class SpecReply {
      */
     public static List<CommandSpec> read(byte[] bytes) {
         try {
-            List<CommandSpec> specs = new ArrayList<>();
-            for (RespReply item : items(RespReply.parse(bytes))) {
-                if (!(item instanceof RespReply.Null)) {
-                    specs.add(spec(item));
-                }
-            }
-            return specs;
+            return items(RespReply.parse(bytes)).stream().filter(item -> !(item instanceof RespReply.Null))
+                    .map(SpecReply::spec).toList();
         } catch (IndexOutOfBoundsException | ArithmeticException e) {
             throw new IllegalArgumentException("no reply to COMMAND: " + e.getMessage(), e);
         }
@@ -97,15 +91,15 @@ public final class SpecReply {
         switch (spec.find()) {
             case Range range -> {
                 type("range", 3, reply);
-                number("lastkey", range.last(), reply);
-                number("keystep", range.step(), reply);
-                number("limit", range.limit(), reply);
+                reply.entry("lastkey", range.last());
+                reply.entry("keystep", range.step());
+                reply.entry("limit", range.limit());
             }
             case Count count -> {
                 type("keynum", 3, reply);
-                number("keynumidx", count.countAt(), reply);
-                number("firstkey", count.firstAt(), reply);
-                number("keystep", count.step(), reply);
+                reply.entry("keynumidx", count.countAt());
+                reply.entry("firstkey", count.firstAt());
+                reply.entry("keystep", count.step());
             }
             case Unknown unknown -> type("unknown", 0, reply);
         }
@@ -116,12 +110,12 @@ public final class SpecReply {
         if (keyword != null) {
             type("keyword", 2, reply);
             reply.entry("keyword", keyword);
-            number("startfrom", spec.begin(), reply);
+            reply.entry("startfrom", spec.begin());
         } else if (spec.find() instanceof Unknown) {
             type("unknown", 0, reply);
         } else {
             type("index", 1, reply);
-            number("index", spec.begin(), reply);
+            reply.entry("index", spec.begin());
         }
     }
 
@@ -132,25 +126,11 @@ public final class SpecReply {
         reply.map(pairs);
     }
 
-    private static void number(String name, int value, RespWriter reply) {
-        reply.bulk(name);
-        reply.integer(value);
-    }
-
     private static CommandSpec spec(RespReply reply) {
         List<RespReply> items = items(reply);
-        List<String> categories = new ArrayList<>();
-        for (RespReply category : items(items.get(6))) {
-            categories.add(text(category).substring(1));
-        }
-        List<KeySpec> keySpecs = new ArrayList<>();
-        for (RespReply keySpec : items(items.get(8))) {
-            keySpecs.add(keySpec(keySpec));
-        }
-        List<CommandSpec> subcommands = new ArrayList<>();
-        for (RespReply sub : items(items.get(9))) {
-            subcommands.add(spec(sub));
-        }
+        List<String> categories = texts(items.get(6)).stream().map(category -> category.substring(1)).toList();
+        List<KeySpec> keySpecs = items(items.get(8)).stream().map(SpecReply::keySpec).toList();
+        List<CommandSpec> subcommands = items(items.get(9)).stream().map(SpecReply::spec).toList();
         return new CommandSpec(
                 text(items.get(0)),
                 number(items.get(1)),

@@ -37,7 +37,6 @@ public final class Args {
         return offsets[i];
     }
 
-    /** Length of argument {@code i} in bytes. */
     public int length(int i) {
         return lengths[i];
     }
@@ -57,7 +56,6 @@ public final class Args {
         return end > start;
     }
 
-    /** A copy of argument {@code i}. */
     public byte[] copy(int i) {
         return Arrays.copyOfRange(array, offsets[i], offsets[i] + lengths[i]);
     }

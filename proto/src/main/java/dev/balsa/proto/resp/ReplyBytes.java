@@ -52,6 +52,13 @@ public final class ReplyBytes {
         return Arrays.copyOfRange(replies, from, from + new RespReplyDecoder().decode(replies, from, replies.length));
     }
 
+    /** Encodes an error reply from its line, which has no minus. */
+    public static byte[] error(String line) {
+        RespWriter out = new RespWriter(line.length() + 8);
+        out.error(line);
+        return out.copy();
+    }
+
     /** The line of an error, without its minus. */
     public static String errorLine(byte[] reply) {
         return new String(reply, 1, lineEnd(reply, 0) - 3, StandardCharsets.ISO_8859_1);

@@ -33,7 +33,6 @@ public final class RequestBytes {
         return slice;
     }
 
-    /** Creates a request from these words. */
     public static Args request(List<byte[]> words) {
         return Args.of(words.toArray(byte[][]::new));
     }
@@ -47,9 +46,7 @@ public final class RequestBytes {
         return words;
     }
 
-    /**
-     * Returns a modifiable list of arguments. Bytes stay as they are, lists are flattened, and the rest becomes text.
-     */
+    /** Returns a modifiable list of arguments: bytes as they are, lists flattened, and the rest as text. */
     public static List<byte[]> words(Object... parts) {
         List<byte[]> words = new ArrayList<>(parts.length);
         for (Object part : parts) {

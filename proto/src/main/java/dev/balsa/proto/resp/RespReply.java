@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * A reply as a tree, for tools and tests. Strings are ISO 8859-1, one char per byte, except verbatim strings.
@@ -261,11 +262,7 @@ public sealed interface RespReply {
         private Printed() {}
 
         private static String list(String open, List<RespReply> items, String close) {
-            StringBuilder text = new StringBuilder(open);
-            for (int i = 0; i < items.size(); i++) {
-                text.append(i == 0 ? "" : ", ").append(items.get(i));
-            }
-            return text.append(close).toString();
+            return items.stream().map(String::valueOf).collect(Collectors.joining(", ", open, close));
         }
 
         private static String quoted(byte[] bytes) {

@@ -8,7 +8,6 @@ import java.util.BitSet;
  * Stateless and thread-safe.
  */
 public final class Slots {
-    /** Number of slots in a cluster. */
     public static final int COUNT = 16_384;
 
     /** The position of the slot in a SCAN cursor. */
@@ -21,7 +20,6 @@ public final class Slots {
 
     private Slots() {}
 
-    /** Slot of argument {@code i}. */
     public static int slot(Args args, int i) {
         return slot(args.array(), args.offset(i), args.length(i));
     }

@@ -66,7 +66,6 @@ public interface StateMachine {
     /** Called from any thread when the group cannot continue. The process should shut down quickly and cleanly. */
     void failed(Throwable cause);
 
-    /** The completion callback of a snapshot. */
     interface SnapshotDone {
         /** @param fileNames the files written, relative to the directory */
         void saved(java.util.List<String> fileNames);

@@ -45,9 +45,7 @@ public final class Users {
         return draft.toUser();
     }
 
-    /**
-     * Sets the listener for changed or deleted users. It receives the previous rules and runs on the changing thread.
-     */
+    /** Sets the listener for changed or deleted users. It gets the previous rules, on the changing thread. */
     public synchronized void onChange(BiConsumer<Account, User> changed) {
         listener = changed;
     }
@@ -93,9 +91,7 @@ public final class Users {
         return account != null && account.user().accepts(password) ? account : null;
     }
 
-    /**
-     * Authenticates nodes and proxies, which check their clients' permissions themselves and are not listed as users.
-     */
+    /** The login of nodes and proxies, which check their clients' permissions and are not listed as users. */
     public LinkLogin links() {
         return links;
     }

@@ -56,9 +56,7 @@ public final class ByteQueue {
         to += length;
     }
 
-    /**
-     * Announces the total size of the data being received, so that the queue grows to it in few steps and no further.
-     */
+    /** Announces the size of the incoming data, so that the queue grows to it in few steps and no further. */
     public void expect(long bytes) {
         expected = bytes;
     }

@@ -2,9 +2,7 @@ package dev.balsa.proxy.buffer;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * A connection's share of {@link RequestMemory}. Only large requests need one. Owned by the connection's event loop.
- */
+/** A connection's share of {@link RequestMemory}, needed only for large requests. Owned by its event loop. */
 public final class RequestShare {
     /** Requests up to this size need no reservation. */
     public static final int SHORT_MAX_BYTES = 1 << 20;

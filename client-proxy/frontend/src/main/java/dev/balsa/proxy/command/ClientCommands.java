@@ -6,9 +6,11 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.ClientRegistry;
 import dev.balsa.proxy.frontend.Session;
+import dev.balsa.proxy.route.Pending;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -74,8 +76,7 @@ final class ClientCommands {
 
     private ClientCommands() {}
 
-    static void run(Caller client, CommandEntry entry, Args args, SessionCommands.Answer answer) {
-        RespWriter reply = answer.reply();
+    static void run(Caller client, CommandEntry entry, Args args, Pending pending, RespWriter reply) {
         Session session = client.session();
         switch (entry.name()) {
             case "client|id" -> reply.integer(client.id());
@@ -91,7 +92,7 @@ final class ClientCommands {
             case "client|info" -> reply.verbatim("txt", client.info());
             case "client|list" -> list(client, args, reply);
             case "client|kill" -> ClientKill.run(client, args, reply);
-            case "client|reply" -> replies(session, args, answer);
+            case "client|reply" -> replies(session, args, pending, reply);
             case "client|no-evict" -> onOff(args, reply, session::noEvict);
             case "client|no-touch" -> onOff(args, reply, session::noTouch);
             case "client|pause" -> pause(client, args, reply);
@@ -146,35 +147,30 @@ final class ClientCommands {
         }
     }
 
-    private static void replies(Session session, Args args, SessionCommands.Answer answer) {
+    private static void replies(Session session, Args args, Pending pending, RespWriter reply) {
         if (args.is(2, "ON")) {
             session.replies(Session.Replies.ON);
-            answer.pending().silent(false);
-            answer.reply().ok();
+            pending.silent(false);
+            reply.ok();
         } else if (args.is(2, "OFF")) {
             session.replies(Session.Replies.OFF);
-            answer.pending().silent(true);
+            pending.silent(true);
         } else if (args.is(2, "SKIP")) {
             if (session.replies() != Session.Replies.OFF) {
                 session.replies(Session.Replies.SKIP_NEXT);
             }
-            answer.pending().silent(true);
+            pending.silent(true);
         } else {
-            answer.reply().error(SessionCommands.SYNTAX_ERROR);
+            reply.error(SessionCommands.SYNTAX_ERROR);
         }
     }
 
-    /** A setter for an ON or OFF option. */
-    private interface Switch {
-        void set(boolean on);
-    }
-
-    private static void onOff(Args args, RespWriter reply, Switch target) {
+    private static void onOff(Args args, RespWriter reply, Consumer<Boolean> target) {
         boolean on = args.is(2, "ON");
         if (!on && !args.is(2, "OFF")) {
             reply.error(SessionCommands.SYNTAX_ERROR);
         } else {
-            target.set(on);
+            target.accept(on);
             reply.ok();
         }
     }

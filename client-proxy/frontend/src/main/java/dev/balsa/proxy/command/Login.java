@@ -120,11 +120,9 @@ final class Login {
                 return;
             }
         }
-        if (authAt > 0) {
-            if (!login(client, args.text(authAt), args.copy(authAt + 1), args.text(0))) {
-                reply.error(WRONGPASS);
-                return;
-            }
+        if (authAt > 0 && !login(client, args.text(authAt), args.copy(authAt + 1), args.text(0))) {
+            reply.error(WRONGPASS);
+            return;
         }
         if (!session.authenticated()) {
             reply.error(HELLO_NOAUTH);

@@ -50,14 +50,8 @@ public final class SessionCommands {
                 reply.ok();
                 client.closeWhenAnswered();
             }
-            default -> {
-                Answer answer = new Answer(pending, reply);
-                if (entry.name().startsWith("acl|")) {
-                    AclCommands.run(client, entry, args, reply);
-                } else {
-                    ClientCommands.run(client, entry, args, answer);
-                }
-            }
+            case String name when name.startsWith("acl|") -> AclCommands.run(client, entry, args, reply);
+            default -> ClientCommands.run(client, entry, args, pending, reply);
         }
         session.commandDone();
         pending.reply(reply.array(), 0, reply.length());
@@ -94,9 +88,6 @@ public final class SessionCommands {
         reply.error("ERR unknown subcommand or wrong number of arguments for '" + args.text(1) + "'. Try " + container
                 + " HELP.");
     }
-
-    /** A command's request, whose reply it may suppress, and the writer of its reply. */
-    record Answer(Pending pending, RespWriter reply) {}
 
     static void ping(Args args, RespWriter reply) {
         if (args.count() > 2) {

@@ -43,7 +43,7 @@ public final class Subscriptions implements Subscriber {
 
     /** True if there is any subscription, which restricts a RESP2 client to a few commands. */
     boolean any() {
-        return channelCount + patternCount + shardCount > 0;
+        return total() > 0;
     }
 
     /** Returns whether the user has lost the permission for any current subscription. */
@@ -69,34 +69,20 @@ public final class Subscriptions implements Subscriber {
 
     /** Returns false if the command must wait for earlier requests; it is decoded again later. */
     public boolean execute(CommandEntry entry, Args args) {
-        switch (entry.name()) {
-            case "subscribe" -> {
-                return subscribe(ChannelKind.CHANNEL, entry, args);
+        return switch (entry.name()) {
+            case "subscribe" -> subscribe(ChannelKind.CHANNEL, entry, args);
+            case "psubscribe" -> subscribe(ChannelKind.PATTERN, entry, args);
+            case "ssubscribe" -> subscribe(ChannelKind.SHARD, entry, args);
+            case "unsubscribe" -> unsubscribe(ChannelKind.CHANNEL, entry, args);
+            case "punsubscribe" -> unsubscribe(ChannelKind.PATTERN, entry, args);
+            case "sunsubscribe" -> unsubscribe(ChannelKind.SHARD, entry, args);
+            case "publish" -> publish(ChannelKind.CHANNEL, entry, args);
+            case "spublish" -> publish(ChannelKind.SHARD, entry, args);
+            default -> {
+                requests.answer(entry, reply -> PubSubStats.run(channels, entry, args, reply));
+                yield true;
             }
-            case "psubscribe" -> {
-                return subscribe(ChannelKind.PATTERN, entry, args);
-            }
-            case "ssubscribe" -> {
-                return subscribe(ChannelKind.SHARD, entry, args);
-            }
-            case "unsubscribe" -> {
-                return unsubscribe(ChannelKind.CHANNEL, entry, args);
-            }
-            case "punsubscribe" -> {
-                return unsubscribe(ChannelKind.PATTERN, entry, args);
-            }
-            case "sunsubscribe" -> {
-                return unsubscribe(ChannelKind.SHARD, entry, args);
-            }
-            case "publish" -> {
-                return publish(ChannelKind.CHANNEL, entry, args);
-            }
-            case "spublish" -> {
-                return publish(ChannelKind.SHARD, entry, args);
-            }
-            default -> requests.answer(entry, reply -> PubSubStats.run(channels, entry, args, reply));
-        }
-        return true;
+        };
     }
 
     // -- subscribing --------------------------------------------------------------------------------------------
@@ -268,10 +254,7 @@ public final class Subscriptions implements Subscriber {
         return true;
     }
 
-    /**
-     * Publishes through one group's leader. All messages of a client use the same leader while it leads, which
-     * preserves their order.
-     */
+    /** Publishes through one group's leader. A client keeps that leader while it leads, which preserves order. */
     private boolean publishElsewhere(ChannelKind kind, CommandEntry entry, Args args) {
         SlotMap slots = client.frontend().view().slots();
         int slot = kind == ChannelKind.SHARD ? Slots.slot(args, 1) : SlotMap.NONE;

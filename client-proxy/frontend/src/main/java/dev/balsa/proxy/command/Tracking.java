@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
  * whose changes are not received yet (its link is still opening) is invalidated immediately.
  */
 
-/**
- * The CLIENT TRACKING state of one client. Owned by the connection's event loop; CLIENT LIST reads the flags on other
- * threads.
- */
+/** A client's CLIENT TRACKING state. Owned by its event loop; CLIENT LIST reads the flags on other threads. */
 public final class Tracking implements Tracker {
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(StandardCharsets.US_ASCII);
 
@@ -67,11 +64,8 @@ public final class Tracking implements Tracker {
         }
 
         boolean names(byte[] key) {
-            if (ofScript) {
-                // A script may read keys that it has not declared.
-                return true;
-            }
-            return has(keys, key);
+            // A script may read keys that it has not declared.
+            return ofScript || has(keys, key);
         }
     }
 
@@ -195,9 +189,7 @@ public final class Tracking implements Tracker {
         forgetQueued();
     }
 
-    /**
-     * Subscribes the process behind this link to changes of keys with these prefixes. An empty list unsubscribes it.
-     */
+    /** Subscribes this link's process to changes of keys with these prefixes. An empty list unsubscribes it. */
     void serveFrontend(List<byte[]> wanted) {
         frontend = !wanted.isEmpty();
         table.frontend(this, wanted);
@@ -244,7 +236,7 @@ public final class Tracking implements Tracker {
             } else if (entry.spec().mayWait(args)) {
                 remember(read);
             } else if (!keys.isEmpty() || entry.writes()) {
-                await(keys, read, keys.isEmpty());
+                await(keys, read, keys.isEmpty(), List.of());
             }
         }
         early.clear();
@@ -314,10 +306,6 @@ public final class Tracking implements Tracker {
         queuedReads.clear();
         queuedUses.clear();
         queuedOnlyForGroup = true;
-    }
-
-    private void await(List<byte[]> keys, List<byte[]> read, boolean mayEmpty) {
-        await(keys, read, mayEmpty, List.of());
     }
 
     private void await(List<byte[]> keys, List<byte[]> read, boolean mayEmpty, List<byte[]> fresh) {
@@ -397,7 +385,7 @@ public final class Tracking implements Tracker {
     @Override
     public void invalid(List<byte[]> keys, long changer) {
         if (frontend) {
-            push(client, frontendMessage(keys, changer));
+            client.outbox().pushFromAnyThread(frontendMessage(keys, changer));
             return;
         }
         Waiting waiting = client.waiting();
@@ -436,7 +424,7 @@ public final class Tracking implements Tracker {
     @Override
     public void allInvalid() {
         if (frontend) {
-            push(client, frontendMessage(null, 0));
+            client.outbox().pushFromAnyThread(frontendMessage(null, 0));
             return;
         }
         inFlight.forEach(one -> one.told = true);
@@ -489,7 +477,7 @@ public final class Tracking implements Tracker {
                 out.push(2);
                 out.bulk("tracking-redir-broken");
                 out.integer(redirect);
-                push(client, out.copy());
+                client.outbox().pushFromAnyThread(out.copy());
             }
             return;
         }
@@ -508,7 +496,7 @@ public final class Tracking implements Tracker {
         // Redis encodes the nil in the protocol of the tracking client, not of the recipient.
         append(keys, keys == null ? out.protocol(client.session().protocol()) : out);
         if (redirect == 0) {
-            push(target, out.copy());
+            target.outbox().pushFromAnyThread(out.copy());
         } else {
             redirect(target, out.copy());
         }
@@ -521,10 +509,6 @@ public final class Tracking implements Tracker {
         } else {
             target.loop().loop().execute(() -> target.outbox().pushInTurn(message));
         }
-    }
-
-    private static void push(Client target, byte[] message) {
-        target.outbox().pushFromAnyThread(message);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR. Stateless; runs on the connection's loop. */
@@ -226,11 +227,7 @@ final class TrackingCommands {
             reply.error("ERR BALSA TRACK is only for nodes and proxies");
             return;
         }
-        List<byte[]> prefixes = new ArrayList<>();
-        for (int i = 2; i < args.count(); i++) {
-            prefixes.add(args.copy(i));
-        }
-        client.tracking().serveFrontend(prefixes);
+        client.tracking().serveFrontend(IntStream.range(2, args.count()).mapToObj(args::copy).toList());
         reply.ok();
     }
 }

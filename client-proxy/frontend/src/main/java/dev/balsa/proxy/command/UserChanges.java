@@ -15,6 +15,7 @@ import dev.balsa.proxy.route.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * ACL SETUSER, DELUSER, LOAD and SAVE. The cluster's users are stored in the metadata group. A change is computed
@@ -33,7 +34,7 @@ public final class UserChanges {
     /** Executes the command and replies to {@code pending}. */
     public static void run(Client client, Pending pending, Args args) {
         Users users = client.frontend().users();
-        List<String> words = words(args);
+        List<String> words = IntStream.range(2, args.count()).mapToObj(args::text).toList();
         switch (pending.entry().name()) {
             case "acl|setuser" -> new Attempt(client, pending, () -> users.planSet(
                     words.get(0), words.subList(1, words.size()))).start();
@@ -43,18 +44,7 @@ public final class UserChanges {
         }
     }
 
-    private static List<String> words(Args args) {
-        List<String> words = new ArrayList<>();
-        for (int i = 2; i < args.count(); i++) {
-            words.add(args.text(i));
-        }
-        return words;
-    }
-
-    /**
-     * Fetches the cluster's current users, then runs {@code then}. If the fetch fails, its error is the reply to
-     * {@code pending}.
-     */
+    /** Fetches the cluster's users, then runs {@code then}. A failed fetch answers {@code pending} with its error. */
     static void catchUp(Client client, Pending pending, Runnable then) {
         Args command = InternalCommand.GET_USERS.args();
         CommandEntry entry = client.frontend().commands().find(command);

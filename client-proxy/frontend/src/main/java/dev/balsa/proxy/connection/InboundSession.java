@@ -52,10 +52,7 @@ final class InboundSession {
         return opens ? new Opening(to, args.number(3), of, place) : to;
     }
 
-    /**
-     * Returns whether this link may carry requests for the group. A request for another group would have no sequence
-     * number.
-     */
+    /** Returns whether this link may carry requests for the group. Those of other groups would not be numbered. */
     boolean isFor(int of) {
         return sender == 0 || of == group;
     }

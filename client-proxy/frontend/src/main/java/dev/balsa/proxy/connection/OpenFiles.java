@@ -11,9 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OpenFiles {
     private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
-    /**
-     * Descriptors reserved for listeners, log segments, snapshots and links to and from other processes of the cluster.
-     */
+    /** Descriptors reserved for listeners, log segments, snapshots and links within the cluster. */
     private static final int KEPT = 256;
 
     private OpenFiles() {}

@@ -258,9 +258,7 @@ final class RequestDispatcher implements Requests {
         return within != null;
     }
 
-    /**
-     * Returns whether a subscribed RESP2 client may send the command. Its reply must be distinguishable from a message.
-     */
+    /** Returns whether a subscribed RESP2 client may send the command, whose reply must not look like a message. */
     private static boolean servesListeners(CommandEntry entry) {
         return switch (entry.name()) {
             case "subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ssubscribe", "sunsubscribe", "ping", "quit",

@@ -32,10 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class RespServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RespServer.class);
     private static final String TOO_MANY = "ERR max number of clients reached";
-    /**
-     * Connections allowed beyond maxclients for other processes of the cluster, so that local clients cannot lock out
-     * theirs.
-     */
+    /** Connections beyond maxclients for the cluster's other processes, so local clients cannot lock theirs out. */
     private static final int LINKS_KEPT = 128;
     /**
      * The maximum number of connections accepted per event loop iteration. By default Netty's epoll transport accepts
@@ -198,7 +195,6 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /** The listening port. */
     public int port() {
         return ((InetSocketAddress) channel.localAddress()).getPort();
     }

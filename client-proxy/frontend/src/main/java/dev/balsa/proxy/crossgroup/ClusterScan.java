@@ -10,6 +10,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * One SCAN call over several groups. A cursor encodes a slot and thereby a group. Slots are scanned in order, and the
@@ -77,12 +78,9 @@ final class ClusterScan {
     }
 
     private Args from(long cursor) {
-        byte[][] words = new byte[args.count()][];
-        for (int i = 0; i < words.length; i++) {
-            words[i] = args.copy(i);
-        }
-        words[1] = Long.toString(cursor).getBytes(StandardCharsets.US_ASCII);
-        return Args.of(words);
+        List<byte[]> words = RequestBytes.words(args);
+        words.set(1, Long.toString(cursor).getBytes(StandardCharsets.US_ASCII));
+        return RequestBytes.request(words);
     }
 
     /** @param end the exclusive end of the slot range that the group is queried for */

@@ -89,10 +89,7 @@ public final class CrossGroupRouter {
         return patterns == null ? Router.CROSSSLOT : patterns;
     }
 
-    /**
-     * The groups that a keyless command covers: all for non-cluster clients, those led by this node for cluster-aware
-     * clients.
-     */
+    /** The groups that a keyless command covers: all, or for a cluster-aware client those that this node leads. */
     private int[] groupsInView() {
         SlotMap slots = router.slots();
         int[] groups = new int[slots.count()];

@@ -84,10 +84,7 @@ final class EverySlot {
         }.submit(entry, groups, request);
     }
 
-    /**
-     * Returns the total number of slots that the groups own. The map supplies it for a group whose slots have never
-     * migrated.
-     */
+    /** Returns how many slots the groups own. The map supplies it for a group whose slots have never migrated. */
     private long slots(int[] groups, byte[][] held) {
         long sum = 0;
         for (int i = 0; i < groups.length; i++) {

@@ -9,10 +9,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's output buffer. Replies are collected during an event loop iteration and then written together. Owned by
- * the event loop.
- */
+/** A client's output buffer, which writes the replies of one loop iteration together. Owned by the event loop. */
 public final class OutputBuffer {
     private static final int FIRST_BYTES = 2 << 10;
     /** Once this much is collected, it is passed to the channel without waiting for the end of the iteration. */
@@ -142,10 +139,7 @@ public final class OutputBuffer {
         return collected != null || unsent != null && unsent.totalPendingWriteBytes() > 0;
     }
 
-    /**
-     * The approximate total number of bytes that the client has read. Changes when output is added and when the client
-     * reads.
-     */
+    /** The approximate number of bytes that the client has read. Changes when it reads and when output is added. */
     public long taken() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         long inSocket = unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();

@@ -59,7 +59,6 @@ public final class ReplyFlow {
         return output.bytes() < Math.min(AHEAD_MAX_BYTES, frontend.replyMemory().windowBytes());
     }
 
-    /** Sends a reply. */
     void append(byte[] bytes, int offset, int length) {
         expectedBytes = Math.max(length, Math.max(EXPECTED_MIN_BYTES, expectedBytes - (expectedBytes >> 4)));
         if (!output.append(bytes, offset, length)) {

@@ -12,10 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks a request against the ACL permissions of the connection's user. Stateless; runs on the connection's event
- * loop.
- */
+/** Checks a request against the ACL permissions of its user. Stateless; runs on the connection's event loop. */
 public final class AccessCheck {
     private AccessCheck() {}
 
@@ -43,9 +40,7 @@ public final class AccessCheck {
         return SortAccess.denied(user, entry, args);
     }
 
-    /**
-     * Rechecks a queued command at EXEC time, because the user's rules may have changed. Returns null if it is allowed.
-     */
+    /** Rechecks a queued command at EXEC, as the user's rules may have changed. Returns null if it is allowed. */
     public static @Nullable String deniedAtExec(Client client, User user, CommandEntry entry, Args args) {
         Denial denial = user.unrestricted() ? null : check(user, entry, args);
         if (denial == null) {

@@ -5,9 +5,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client as seen by other parts of its process. Methods must be called on its event loop unless marked "any thread".
- */
+/** A client as the rest of its process sees it. Methods run on its event loop unless marked "any thread". */
 public interface Client {
     /** Unique within the process. Any thread. */
     default long id() {
@@ -43,9 +41,7 @@ public interface Client {
 
     boolean closed();
 
-    /**
-     * True if the connection is closing: no more input is processed and only outstanding replies are sent. Any thread.
-     */
+    /** True if the connection is closing: it processes no input and only sends outstanding replies. Any thread. */
     boolean leaves();
 
     /** Schedules the connection's pending work for the end of this event loop iteration. */

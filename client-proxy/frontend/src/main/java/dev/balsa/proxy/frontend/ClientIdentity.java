@@ -43,7 +43,6 @@ public record ClientIdentity(long id, Channel channel, String address, String lo
         return at instanceof DomainSocketAddress || at instanceof UnixDomainSocketAddress;
     }
 
-    /** True if the connection is encrypted. */
     public boolean hasTls() {
         return channel.pipeline().get(SslHandler.class) != null;
     }

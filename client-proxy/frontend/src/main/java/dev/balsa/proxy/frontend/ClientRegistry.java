@@ -1,6 +1,5 @@
 package dev.balsa.proxy.frontend;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The client connections of a process, on all its loops and ports. Thread-safe. */
@@ -21,7 +21,6 @@ public final class ClientRegistry {
 
     ClientRegistry() {}
 
-    /** Number of connections. */
     public int count() {
         return count.get();
     }
@@ -31,7 +30,6 @@ public final class ClientRegistry {
         return blocked.get();
     }
 
-    /** Adjusts the number of blocked clients. */
     public void blocked(int more) {
         blocked.addAndGet(more);
     }
@@ -57,23 +55,15 @@ public final class ClientRegistry {
 
     /** The lines of CLIENT LIST, sorted by ID. */
     public String list() {
-        StringBuilder text = new StringBuilder();
-        for (Client client : select(_ -> true)) {
-            text.append(client.info());
-        }
-        return text.toString();
+        return select(_ -> true).stream().map(Client::info).collect(Collectors.joining());
     }
 
-    /**
-     * Applies {@code make} to a connection's address ({@code host:port}) and name. Returns null if the connection is
-     * closed.
-     */
+    /** Applies {@code make} to a connection's {@code host:port} and name. Returns null if it is closed. */
     public <T> @Nullable T describe(long id, BiFunction<String, String, T> make) {
         Client client = clients.get(id);
         return client == null ? null : make.apply(client.peer().address(), client.session().name());
     }
 
-    /** Closes every connection. */
     public void closeAll() {
         clients.values().forEach(Client::kill);
     }
@@ -117,13 +107,6 @@ public final class ClientRegistry {
 
     /** Returns the matching clients, sorted by ID. */
     public List<Client> select(Predicate<Client> matches) {
-        List<Client> found = new ArrayList<>();
-        for (Client client : clients.values()) {
-            if (matches.test(client)) {
-                found.add(client);
-            }
-        }
-        found.sort(Comparator.comparingLong(Client::id));
-        return found;
+        return clients.values().stream().filter(matches).sorted(Comparator.comparingLong(Client::id)).toList();
     }
 }

@@ -93,7 +93,6 @@ public final class Frontend {
         return !view.isNode();
     }
 
-    /** The ACL users. */
     public Users users() {
         return users;
     }
@@ -127,7 +126,6 @@ public final class Frontend {
         }
     }
 
-    /** The recent ACL denials. */
     public AclLog aclLog() {
         return aclLog;
     }

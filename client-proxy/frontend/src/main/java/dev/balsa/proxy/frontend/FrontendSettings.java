@@ -181,31 +181,14 @@ public final class FrontendSettings implements RouteLimits {
 
     /** Applies {@code settings} now and after every CONFIG SET. */
     public void follow(Settings settings) {
-        settings.onChange("protected-mode", value -> {
-            protectedMode = value.equals("yes");
-            return null;
-        });
-        settings.onChange("cross-group-commands", value -> {
-            spansGroups = value.equals("yes");
-            return null;
-        });
-        settings.onChange("write-recovery-timeout-millis", value -> {
-            resumeWritesMillis = Long.parseLong(value);
-            return null;
-        });
-        settings.onChange("cross-group-atomicity", value -> {
-            splitsNothing = value.equals("atomic");
-            return null;
-        });
-        settings.onChange("cross-group-max-bytes", value -> {
-            // A value is copied several times in transit.
-            crossGroupMaxBytes = (int) Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32);
-            return null;
-        });
-        settings.onChange("tcp-keepalive", value -> {
-            keepaliveSeconds = Integer.parseInt(value);
-            return null;
-        });
+        settings.follow("protected-mode", value -> protectedMode = value.equals("yes"));
+        settings.follow("cross-group-commands", value -> spansGroups = value.equals("yes"));
+        settings.follow("write-recovery-timeout-millis", value -> resumeWritesMillis = Long.parseLong(value));
+        settings.follow("cross-group-atomicity", value -> splitsNothing = value.equals("atomic"));
+        // A value is copied several times in transit.
+        settings.follow("cross-group-max-bytes", value ->
+                crossGroupMaxBytes = (int) Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32));
+        settings.follow("tcp-keepalive", value -> keepaliveSeconds = Integer.parseInt(value));
     }
 
     /** The maximum number of unanswered requests per connection, at which reading pauses. */

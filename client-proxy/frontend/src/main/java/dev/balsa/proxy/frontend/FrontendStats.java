@@ -57,7 +57,6 @@ public final class FrontendStats {
         return sum;
     }
 
-    /** Connections refused because of maxclients. */
     public long connectionsRejected() {
         return rejected.sum();
     }

@@ -76,10 +76,7 @@ public final class LoopState {
         return scripts;
     }
 
-    /**
-     * Returns a shared array of at least {@code bytes}. Its content is valid only until the caller returns to the event
-     * loop.
-     */
+    /** Returns a shared array of at least {@code bytes}, valid only until the caller returns to the event loop. */
     public byte[] scratch(int bytes) {
         if (bytes > scratch.length) {
             scratch = new byte[bytes];

@@ -7,9 +7,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import java.util.function.Consumer;
 
-/**
- * The dispatch operations for components that answer or forward a client's requests. Called on the client's event loop.
- */
+/** The dispatch operations for components that answer or forward a client's requests. Called on its loop. */
 public interface Requests {
     /** Replies locally and immediately. */
     void answer(CommandEntry entry, Consumer<RespWriter> write);

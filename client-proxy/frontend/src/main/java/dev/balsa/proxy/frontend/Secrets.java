@@ -4,9 +4,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.config.ConfigFile;
 import java.util.Locale;
 
-/**
- * Identifies the command arguments that are passwords or rules containing them, which are never displayed. Stateless.
- */
+/** Identifies the arguments that are or contain passwords, which are never displayed. Stateless. */
 public final class Secrets {
     /** The text displayed in place of a secret. */
     public static final String SHOWN = "(redacted)";

@@ -6,10 +6,7 @@ import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of a client's connection. Owned by the connection's event loop; CLIENT LIST on other loops may read stale
- * values.
- */
+/** The state of a connection. Owned by its event loop; CLIENT LIST on other loops may read stale values. */
 public final class Session {
     /** CLIENT REPLY. */
     public enum Replies { ON, OFF, SKIP_THIS, SKIP_NEXT }
@@ -199,9 +196,7 @@ public final class Session {
         libName = value;
     }
 
-    /**
-     * True if the client is another frontend, which handles the outcome of each of its clients' commands separately.
-     */
+    /** True if the client is another frontend, which handles the outcome of each forwarded command separately. */
     public boolean isFrontend() {
         return mode == Mode.CLUSTER && libName.equals(InternalCommand.PROXY_LIBRARY) && account().user().unrestricted();
     }

@@ -27,7 +27,6 @@ public final class MetricsText {
         return this;
     }
 
-    /** Writes all metrics of a table. */
     public <S> void all(List<Metric<S>> table, S source) {
         table.forEach(figure -> figure.metrics(source, this));
     }

@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -39,7 +39,6 @@ public final class Channels {
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
-    private final LongAdder deliveredToFrontends = new LongAdder();
     private volatile MessageSource source = MessageSource.NONE;
 
     public Channels() {
@@ -116,13 +115,9 @@ public final class Channels {
             return 0;
         }
         int receivers = count == null ? 0 : count.all();
-        int frontends = count == null ? 0 : count.frontends;
         for (ChannelName pattern : patterns) {
-            Count listening = of(ChannelKind.PATTERN).getOrDefault(pattern, NOBODY);
-            receivers += listening.all();
-            frontends += listening.frontends;
+            receivers += subscribers(ChannelKind.PATTERN, pattern);
         }
-        deliveredToFrontends.add(frontends);
         onEveryLoop(table -> {
             if (count != null) {
                 table.deliver(new Message(kind, name, channel, payload), kind, name, true);
@@ -162,16 +157,12 @@ public final class Channels {
         }
     }
 
-    private interface Delivery {
-        void to(LoopChannels table);
-    }
-
-    private void onEveryLoop(Delivery delivery) {
+    private void onEveryLoop(Consumer<LoopChannels> delivery) {
         loops.forEach((loop, table) -> {
             if (loop.inEventLoop()) {
-                delivery.to(table);
+                delivery.accept(table);
             } else {
-                loop.execute(() -> delivery.to(table));
+                loop.execute(() -> delivery.accept(table));
             }
         });
     }
@@ -185,22 +176,11 @@ public final class Channels {
 
     /** Returns the subscribed names that match the pattern, or all of them if it is null. */
     public List<ChannelName> names(ChannelKind kind, byte @Nullable [] pattern) {
-        List<ChannelName> found = new ArrayList<>();
-        for (ChannelName name : of(kind).keySet()) {
-            if (pattern == null || matches(pattern, name.bytes())) {
-                found.add(name);
-            }
-        }
-        return found;
+        return of(kind).keySet().stream().filter(name -> pattern == null || matches(pattern, name.bytes())).toList();
     }
 
     /** Subscribers of a name; another process counts as one. */
     public int subscribers(ChannelKind kind, ChannelName name) {
         return of(kind).getOrDefault(name, NOBODY).all();
-    }
-
-    /** The number of messages sent to other processes since startup. */
-    public long deliveredToFrontends() {
-        return deliveredToFrontends.sum();
     }
 }

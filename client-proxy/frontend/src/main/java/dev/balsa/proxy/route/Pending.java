@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by its event loop; the reply methods may be called on any thread and dispatch to the loop.
  */
 public final class Pending implements Request {
-    /** The lifecycle state of a request. */
     public enum State { FREE, SUBMITTED, REPLIED, REFUSED, UNKNOWN }
 
     /** A reply or a refused request longer than this does not stay allocated with the pooled object. */

@@ -3,9 +3,7 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 
-/**
- * The receiver of the outcome of a {@link Pending}. Called on the request's event loop, exactly once per submission.
- */
+/** The receiver of a {@link Pending}'s outcome. Called on the request's event loop, exactly once per submission. */
 public interface ReplySink {
     /** Discards all outcomes. */
     ReplySink NOBODY = new ReplySink() {

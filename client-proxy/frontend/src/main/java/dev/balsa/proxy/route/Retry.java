@@ -3,11 +3,7 @@ package dev.balsa.proxy.route;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.RouteLimits;
 
-/**
- * The retry policy for refused requests: delays and timeouts.
- *
- * <p>Thread-safe: its only state is the limits, which are thread-safe.
- */
+/** The delays and timeouts for retries of refused requests. Thread-safe, like the limits that are its only state. */
 public final class Retry {
     /** The retry delay while no leader is known. */
     private static final long NO_LEADER_MILLIS = 10;
@@ -19,10 +15,7 @@ public final class Retry {
         this.limits = limits;
     }
 
-    /**
-     * Returns the delay before the next attempt in milliseconds, or -1 on timeout. The first refusal starts the
-     * timeout.
-     */
+    /** Returns the milliseconds until the next attempt, or -1 on timeout. The first refusal starts the timeout. */
     public long delayMillis(Pending pending, Refusal refusal) {
         long now = System.nanoTime();
         boolean busy = refusal instanceof Refusal.Busy;

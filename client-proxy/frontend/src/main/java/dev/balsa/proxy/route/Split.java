@@ -49,17 +49,14 @@ public final class Split implements ReplySink {
         this.parts = new Pending[requests.size()];
     }
 
-    /** Number of parts. */
     public int size() {
         return parts.length;
     }
 
-    /** The group of part {@code i}. */
     public int group(int i) {
         return groups[i];
     }
 
-    /** The request of part {@code i}. */
     public Args request(int i) {
         return requests.get(i);
     }

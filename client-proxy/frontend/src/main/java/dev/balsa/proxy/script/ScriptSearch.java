@@ -3,6 +3,7 @@ package dev.balsa.proxy.script;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -97,12 +98,8 @@ final class ScriptSearch implements ReplySink {
             String number = new String(bytes, offset + 1, length - 3, StandardCharsets.US_ASCII);
             answered(pending.group(), Integer.parseInt(number));
         } else if (step == Step.FETCH && bytes[offset] == '$') {
-            int from = offset;
-            while (bytes[from] != '\n') {
-                from++;
-            }
             step = Step.GIVE;
-            byte[] text = Arrays.copyOfRange(bytes, from + 1, offset + length - 2);
+            byte[] text = Arrays.copyOfRange(bytes, ReplyBytes.lineEnd(bytes, offset), offset + length - 2);
             send(target, InternalCommand.PUT_SCRIPT.args(text));
         } else {
             answered(pending.group(), 0);

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /*
  * A client of any process must be notified when a key that it has read changes, and keys change at their group's
@@ -29,10 +30,7 @@ import java.util.concurrent.atomic.LongAdder;
  * PONG is newer than the PING. Any possible loss (a broken link, a leader change) invalidates all cached values.
  */
 
-/**
- * The clients of a process that use client-side caching. Thread-safe: each event loop owns the table of its
- * connections.
- */
+/** The clients of a process that use client-side caching. Thread-safe: each event loop owns its own table. */
 public final class Invalidations {
     private static final byte[] EVERYTHING = {};
 
@@ -173,16 +171,12 @@ public final class Invalidations {
         onEveryLoop(LoopTable::send);
     }
 
-    private interface Telling {
-        void to(LoopTable table);
-    }
-
-    private void onEveryLoop(Telling telling) {
+    private void onEveryLoop(Consumer<LoopTable> action) {
         loops.forEach((loop, table) -> {
             if (loop.inEventLoop()) {
-                telling.to(table);
+                action.accept(table);
             } else {
-                loop.execute(() -> telling.to(table));
+                loop.execute(() -> action.accept(table));
             }
         });
     }

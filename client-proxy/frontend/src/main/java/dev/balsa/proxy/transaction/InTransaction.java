@@ -2,7 +2,7 @@ package dev.balsa.proxy.transaction;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -96,7 +96,7 @@ final class InTransaction implements ReplySink {
         CommandEntry entry = command.entry;
         switch (entry.name()) {
             case "unwatch" -> take(ok());
-            case "monitor" -> take(error(NO_MONITOR));
+            case "monitor" -> take(ReplyBytes.error(NO_MONITOR));
             // Commands do not block within a transaction, so WAIT reports the current state immediately.
             case "wait" -> requests.within(entry, Args.of("WAIT", command.args.text(1), shortest(command, 2)),
                     this);
@@ -116,12 +116,6 @@ final class InTransaction implements ReplySink {
         return "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static byte[] error(String line) {
-        RespWriter out = new RespWriter(line.length() + 8);
-        out.error(line);
-        return out.copy();
-    }
-
     private void take(byte[] reply) {
         commands.get(next).reply = reply;
         next++;
@@ -135,12 +129,12 @@ final class InTransaction implements ReplySink {
 
     @Override
     public void refused(Pending pending, Refusal refusal, Args args) {
-        finished(pending, error(refusal.errorLine()));
+        finished(pending, ReplyBytes.error(refusal.errorLine()));
     }
 
     @Override
     public void unknown(Pending pending, String reason) {
-        finished(pending, error("ERR the outcome is unknown: " + reason));
+        finished(pending, ReplyBytes.error("ERR the outcome is unknown: " + reason));
     }
 
     private void finished(Pending pending, byte[] reply) {

@@ -7,9 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Builds a request from the arguments of other requests. They may be large, so each is copied only once, at the end.
- */
+/** Builds a request from the arguments of others. They may be large, so each is copied only once, at the end. */
 final class RequestBuilder {
     /** The maximum encoding overhead of an argument. */
     private static final int EACH_BYTES = 16;

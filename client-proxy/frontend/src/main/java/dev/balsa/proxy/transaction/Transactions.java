@@ -5,6 +5,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
@@ -507,11 +508,7 @@ public final class Transactions implements ReplySink {
     @Override
     public void replied(Pending pending, byte[] bytes, int offset, int length) {
         if (awaited == Awaited.REPLIES && bytes[offset] == '*' && bytes[offset + 1] != '-') {
-            int first = offset;
-            while (bytes[first] != '\n') {
-                first++;
-            }
-            runOwn(pending, Arrays.copyOfRange(bytes, first + 1, offset + length));
+            runOwn(pending, Arrays.copyOfRange(bytes, ReplyBytes.lineEnd(bytes, offset), offset + length));
         } else if (waits()) {
             // Nothing else is in flight.
             byte[] reply = reply(bytes, offset, length);

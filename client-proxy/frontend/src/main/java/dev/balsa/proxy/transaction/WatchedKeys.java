@@ -18,10 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys that a client watches, each with its group and the ID of the group's watch mark. Owned by the connection's
- * event loop.
- */
+/** The keys that a client watches, each with its group and the ID of its mark there. Owned by the client's loop. */
 final class WatchedKeys {
     private static final int MAX = 65_536;
 
@@ -29,19 +26,8 @@ final class WatchedKeys {
     private List<Mark> asked = List.of();
 
     /** A key and the ID of its mark. ID 0 means no mark, for example during a slot migration, and counts as changed. */
-    private static final class Mark {
-        private final int group;
-        private final int database;
-        private final byte[] key;
-        private final long id;
-
-        Mark(int group, int database, byte[] key, long id) {
-            this.group = group;
-            this.database = database;
-            this.key = key;
-            this.id = id;
-        }
-
+    @SuppressWarnings("ArrayRecordComponent") // isOf compares the bytes.
+    private record Mark(int group, int database, byte[] key, long id) {
         boolean isOf(int otherDatabase, byte[] other) {
             return database == otherDatabase && Arrays.equals(key, other);
         }
@@ -52,7 +38,6 @@ final class WatchedKeys {
         return marks.isEmpty() ? SlotMap.NONE : marks.getFirst().group;
     }
 
-    /** The groups of all watched keys. */
     SortedSet<Integer> groups() {
         return marks.stream().map(mark -> mark.group).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -144,7 +129,6 @@ final class WatchedKeys {
         return words.request(InternalCommand.UNWATCH);
     }
 
-    /** Forgets all watched keys. */
     void clear() {
         marks.clear();
     }

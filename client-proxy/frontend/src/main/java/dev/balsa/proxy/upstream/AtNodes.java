@@ -8,6 +8,7 @@ import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public final class AtNodes {
         CommandEntry entry = commands.find(inner);
         String problem = problem(entry, nodes, wanted);
         if (!problem.isEmpty()) {
-            reply(request, error(problem));
+            reply(request, ReplyBytes.error(problem));
         } else if (wanted.equals(ALL) && entry != null && isPolled(entry.name())) {
             String words = new String(inner.array(), inner.start(), inner.end() - inner.start(), ISO_8859_1);
             var _ = shared.get(request.protocol() + words, () -> ask(request, inner, nodes, true))
@@ -63,8 +64,8 @@ public final class AtNodes {
         for (ClusterMap.Node node : nodes) {
             String late = "ERR " + address(node) + " did not answer within " + ANSWER_MILLIS + " ms";
             answers.add(upstreams.command(request.loop(), node.clusterAddress(), inner, request.protocol())
-                    .completeOnTimeout(error(late), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                    .exceptionally(_ -> error("ERR " + address(node) + " cannot be reached")));
+                    .completeOnTimeout(ReplyBytes.error(late), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                    .exceptionally(_ -> ReplyBytes.error("ERR " + address(node) + " cannot be reached")));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenApply(_ ->
                 all ? all(request.protocol(), nodes, answers) : answers.getFirst().join());
@@ -117,12 +118,6 @@ public final class AtNodes {
             out.bulk(nodes.get(i).id());
             out.raw(answer, 0, answer.length);
         }
-        return out.copy();
-    }
-
-    private static byte[] error(String line) {
-        RespWriter out = new RespWriter(128);
-        out.error(line);
         return out.copy();
     }
 

@@ -168,7 +168,7 @@ final class ChannelLink {
             words("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
             words("CLIENT", "SETINFO", "LIB-NAME", InternalCommand.PROXY_LIBRARY);
             for (ChannelKind kind : ChannelKind.values()) {
-                subscribe(kind, owner.wanted(kind));
+                subscribe(kind, owner.names(kind));
             }
             greeted = true;
             if (!owner.trackedPrefixes().isEmpty()) {

@@ -220,17 +220,13 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return invalidations;
     }
 
-    private Set<ChannelName> names(ChannelKind kind) {
+    /** The names that a link subscribes to when it connects. */
+    Set<ChannelName> names(ChannelKind kind) {
         return wanted.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
     }
 
     private Set<ChannelName> establishedNames(ChannelKind kind) {
         return established.computeIfAbsent(kind, _ -> ConcurrentHashMap.newKeySet());
-    }
-
-    /** The names that a link subscribes to when it connects. */
-    Set<ChannelName> wanted(ChannelKind kind) {
-        return names(kind);
     }
 
     Channels channels() {

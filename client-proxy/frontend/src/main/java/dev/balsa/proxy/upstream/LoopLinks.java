@@ -131,7 +131,6 @@ final class LoopLinks {
         return sessionRecovery;
     }
 
-    /** The links of blocking requests. */
     BlockingLinks blocking() {
         return blocking;
     }

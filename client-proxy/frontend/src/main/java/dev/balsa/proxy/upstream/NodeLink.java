@@ -93,10 +93,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.lastUsedNanos = System.nanoTime();
     }
 
-    /**
-     * Sets the listener for a link that carries one request at a time. It is called just before the request is
-     * answered.
-     */
+    /** Sets the listener of a link that carries one request at a time. It runs just before the request is answered. */
     void onEmpty(BiConsumer<NodeLink, Request> listener) {
         onEmpty = listener;
     }

@@ -62,7 +62,6 @@ public interface Request extends RequestContext, ReplyChannel {
         GONE
     }
 
-    /** The reason for a refusal. */
     sealed interface Refusal {
         /**
          * This replica is not the leader; {@code leader} is the leader's cluster address {@code host:port}, or empty.

@@ -52,12 +52,7 @@ public final class Arguments {
             // Redis also accepts 'redis.conf loglevel verbose'.
             return List.of(word);
         }
-        List<String> words;
-        try {
-            words = ConfigFile.split(word.substring(MARK.length()));
-        } catch (ConfigException e) {
-            throw new ConfigException(SOURCE + ":" + at + ": " + e.getMessage());
-        }
+        List<String> words = ConfigFile.split(word.substring(MARK.length()), SOURCE, at);
         if (words.isEmpty()) {
             throw unexpected(at);
         }

@@ -133,24 +133,22 @@ public final class ConfigFile {
             if (line.isEmpty() || line.charAt(0) == '#') {
                 continue;
             }
-            Directive read = directive(line, source, i + 1);
-            if (!read.name().isEmpty()) {
-                directives.add(read);
+            List<String> words = split(line, source, i + 1);
+            if (!words.isEmpty() && !words.getFirst().isEmpty()) {
+                directives.add(new Directive(words.getFirst().toLowerCase(Locale.ROOT),
+                        List.copyOf(words.subList(1, words.size())), source, i + 1));
             }
         }
         return directives;
     }
 
-    private static Directive directive(String line, String source, int number) {
-        List<String> words;
+    /** Like {@link #split(String)}, with the location in an error. */
+    static List<String> split(String line, String source, int number) {
         try {
-            words = split(line);
+            return split(line);
         } catch (ConfigException e) {
             throw new ConfigException(source + ":" + number + ": " + e.getMessage());
         }
-        return words.isEmpty() ? new Directive("", List.of(), source, number)
-                : new Directive(words.getFirst().toLowerCase(Locale.ROOT), List.copyOf(words.subList(1, words.size())),
-                        source, number);
     }
 
     /** Splits a line into words, taking quotes into account. */
@@ -176,8 +174,7 @@ public final class ConfigFile {
         while (i < line.length() && !isBlank(line.charAt(i))) {
             char c = line.charAt(i);
             if (c == '"' || c == '\'') {
-                at[0] = i + 1;
-                i = quoted(line, at, c, word);
+                i = quoted(line, i + 1, c, word);
                 if (i < line.length() && !isBlank(line.charAt(i))) {
                     throw new ConfigException("closing quote must be followed by a space");
                 }
@@ -191,8 +188,8 @@ public final class ConfigFile {
     }
 
     /** Reads up to the closing quote, and returns the position after it. */
-    private static int quoted(String line, int[] at, char quote, StringBuilder word) {
-        int i = at[0];
+    private static int quoted(String line, int from, char quote, StringBuilder word) {
+        int i = from;
         while (i < line.length()) {
             char c = line.charAt(i);
             if (c == quote) {

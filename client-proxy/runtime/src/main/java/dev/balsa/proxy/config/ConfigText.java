@@ -5,6 +5,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Converts losslessly between the bytes of a configuration and text. Valid UTF-8 is decoded. Any other byte, for
@@ -17,7 +18,6 @@ public final class ConfigText {
 
     private ConfigText() {}
 
-    /** Decodes bytes. */
     public static String of(byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -62,9 +62,7 @@ public final class ConfigText {
                 out.put(Character.toString(letter).getBytes(StandardCharsets.UTF_8));
             }
         });
-        byte[] bytes = new byte[out.position()];
-        out.flip().get(bytes);
-        return bytes;
+        return Arrays.copyOf(out.array(), out.position());
     }
 
     /** Returns the original bytes as Latin-1, one character per byte, which is the form of ACL rules. */

@@ -17,7 +17,6 @@ public record Directive(String name, Kind kind, String initial, Effect effect, b
         this(name, kind, initial, effect, settable, note, name);
     }
 
-    /** When a value takes effect. */
     public enum Effect {
         /** At startup only. */
         AT_START,

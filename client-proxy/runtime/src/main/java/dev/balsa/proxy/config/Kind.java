@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringTokenizer;
+import java.util.stream.Collectors;
 
 /** The type of a directive's value. Immutable. */
 public sealed interface Kind {
@@ -28,7 +29,14 @@ public sealed interface Kind {
         return 1;
     }
 
-    /** Yes or no. */
+    /** A kind that takes any number of words. */
+    sealed interface Variadic extends Kind {
+        @Override
+        default int words() {
+            return -1;
+        }
+    }
+
     record Flag() implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -68,12 +76,8 @@ public sealed interface Kind {
         @Override
         public Checked check(List<String> words) {
             long value = parse(words.getFirst());
-            if (value < 0) {
-                return new Bad("argument must be a memory value");
-            }
-            return value < min || value > max
-                    ? new Bad("argument must be between " + min + " and " + max + " inclusive")
-                    : new Good(Long.toString(value));
+            return value < 0 ? new Bad("argument must be a memory value")
+                    : new Whole(min, max).check(List.of(Long.toString(value)));
         }
 
         @Override
@@ -158,7 +162,7 @@ public sealed interface Kind {
     }
 
     /** Any subset of the choices. The first choice represents the empty set. */
-    record Choices(List<String> choices) implements Kind {
+    record Choices(List<String> choices) implements Variadic {
         @Override
         public Checked check(List<String> words) {
             List<String> given = List.of(String.join(" ", words).toLowerCase(Locale.ROOT).strip().split("\\s+", -1));
@@ -172,11 +176,6 @@ public sealed interface Kind {
         @Override
         public String allowed() {
             return "any of " + String.join(", ", choices);
-        }
-
-        @Override
-        public int words() {
-            return -1;
         }
     }
 
@@ -196,7 +195,6 @@ public sealed interface Kind {
         }
     }
 
-    /** Any text. */
     record Text() implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -225,7 +223,7 @@ public sealed interface Kind {
     }
 
     /** A list of decimal numbers from 0 to 100. */
-    record Percentiles() implements Kind {
+    record Percentiles() implements Variadic {
         private static final String NAME = "latency-tracking-info-percentiles";
 
         @Override
@@ -250,15 +248,10 @@ public sealed interface Kind {
         public String allowed() {
             return "numbers from 0 to 100";
         }
-
-        @Override
-        public int words() {
-            return -1;
-        }
     }
 
     /** A list of words, stored with single spaces between them. */
-    record Words() implements Kind {
+    record Words() implements Variadic {
         @Override
         public Checked check(List<String> words) {
             return new Good(String.join(" ", words).strip());
@@ -267,11 +260,6 @@ public sealed interface Kind {
         @Override
         public String allowed() {
             return "words";
-        }
-
-        @Override
-        public int words() {
-            return -1;
         }
     }
 
@@ -283,7 +271,7 @@ public sealed interface Kind {
      * @param same synonyms of that value
      * @param advice a sentence that describes the alternative
      */
-    record Only(String value, List<String> same, String advice) implements Kind {
+    record Only(String value, List<String> same, String advice) implements Variadic {
         @Override
         public Checked check(List<String> words) {
             String given = String.join(" ", words).strip();
@@ -295,15 +283,10 @@ public sealed interface Kind {
         public String allowed() {
             return value.isEmpty() ? "only \"\"" : value;
         }
-
-        @Override
-        public int words() {
-            return -1;
-        }
     }
 
     /** {@code save}: pairs of seconds and changes. Lines accumulate, and an empty value clears the earlier ones. */
-    record SavePoints() implements Kind {
+    record SavePoints() implements Variadic {
         @Override
         public Checked check(List<String> words) {
             String text = String.join(" ", words).strip().replaceAll("\\s+", " ");
@@ -321,15 +304,10 @@ public sealed interface Kind {
         public String allowed() {
             return "save <seconds> <changes> [<seconds> <changes> ...], or save \"\" to disable saving";
         }
-
-        @Override
-        public int words() {
-            return -1;
-        }
     }
 
     /** {@code client-output-buffer-limit}: class, hard limit, soft limit, seconds, repeated. */
-    record OutputLimits() implements Kind {
+    record OutputLimits() implements Variadic {
         private static final List<String> CLASSES = List.of("normal", "slave", "pubsub");
         private static final String FORM =
                 "class hard-bytes soft-bytes soft-seconds, class one of normal, replica, pubsub";
@@ -358,9 +336,7 @@ public sealed interface Kind {
             return new Good(merge("", String.join(" ", shown)));
         }
 
-        /**
-         * Returns the limits of {@code before} overridden by those of {@code after}, each class once, in Redis' order.
-         */
+        /** Returns {@code before} overridden by {@code after}, each class once, in Redis' order. */
         public static String merge(String before, String after) {
             Map<String, String> limits = new LinkedHashMap<>();
             CLASSES.forEach(name -> limits.put(name, ""));
@@ -378,15 +354,10 @@ public sealed interface Kind {
         public String allowed() {
             return FORM;
         }
-
-        @Override
-        public int words() {
-            return -1;
-        }
     }
 
     /** {@code user}: a name and its rules, as in Redis' ACL files; one line for each user. */
-    record UserRules() implements Kind {
+    record UserRules() implements Variadic {
         @Override
         public Checked check(List<String> words) {
             return new Good(String.join(" ", words));
@@ -396,36 +367,25 @@ public sealed interface Kind {
         public String allowed() {
             return "user <name> <rule> [<rule> ...]";
         }
-
-        @Override
-        public int words() {
-            return -1;
-        }
     }
 
     /** {@code notify-keyspace-events}: letters of classes, shown in Redis' order. */
     record KeyspaceEventClasses() implements Kind {
-        private static final String IN_ALL = "g$lshzxet";
+        private static final String IN_ALL = "g$lshzxetd";
         private static final String OTHERS = "KEmn";
         private static final String LETTERS = "A, g$lshzxetd, K, E, m, n";
 
         @Override
         public Checked check(List<String> words) {
-            String given = words.getFirst().replace("A", IN_ALL + "d");
+            String given = words.getFirst().replace("A", IN_ALL);
             for (int i = 0; i < given.length(); i++) {
-                if ((IN_ALL + "d" + OTHERS).indexOf(given.charAt(i)) < 0) {
+                if ((IN_ALL + OTHERS).indexOf(given.charAt(i)) < 0) {
                     return new Bad("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
                 }
             }
-            StringBuilder shown = new StringBuilder();
-            String all = IN_ALL + "d";
-            if (all.chars().allMatch(letter -> given.indexOf(letter) >= 0)) {
-                shown.append('A');
-            } else {
-                all.chars().filter(letter -> given.indexOf(letter) >= 0).forEach(letter -> shown.append((char) letter));
-            }
-            OTHERS.chars().filter(letter -> given.indexOf(letter) >= 0).forEach(letter -> shown.append((char) letter));
-            return new Good(shown.toString());
+            String shown = (IN_ALL + OTHERS).chars().mapToObj(Character::toString).filter(given::contains)
+                    .collect(Collectors.joining());
+            return new Good(shown.replace(IN_ALL, "A"));
         }
 
         @Override

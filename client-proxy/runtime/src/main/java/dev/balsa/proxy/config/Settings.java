@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,6 @@ public final class Settings {
     /** Redis allows changes to these only with enable-protected-configs. */
     private static final Set<String> PROTECTED = Set.of("dir", "dbfilename");
 
-    /** Applies a new value. */
     @FunctionalInterface
     public interface Applier {
         /** @return null on success, or the reason for rejecting the value, in which case nothing has changed */
@@ -47,7 +47,6 @@ public final class Settings {
 
     private record Together(Set<String> names, JointApplier applier) {}
 
-    /** One value to set. */
     public record Change(String name, String value) {}
 
     private final DirectiveTable table;
@@ -86,13 +85,18 @@ public final class Settings {
         }
     }
 
+    /** Like {@link #onChange}, for a listener that accepts every value. */
+    public void follow(String name, Consumer<String> listener) {
+        onChange(name, value -> {
+            listener.accept(value);
+            return null;
+        });
+    }
+
     /** Returns a supplier of the current value of a dynamic numeric setting. */
     public LongSupplier number(String name) {
         AtomicLong number = new AtomicLong();
-        onChange(name, value -> {
-            number.set(Long.parseLong(value));
-            return null;
-        });
+        follow(name, value -> number.set(Long.parseLong(value)));
         return number::get;
     }
 

@@ -24,7 +24,6 @@ public final class LatencyBuckets {
         counts.setOpaque(at, counts.getPlain(at) + 1);
     }
 
-    /** Adds the counts of another histogram. */
     public void add(LatencyBuckets more) {
         for (int i = 0; i < counts.length(); i++) {
             counts.addAndGet(i, more.counts.get(i));

@@ -51,7 +51,6 @@ public record TlsConfig(
     public record Identity(String certFile, String keyFile, String keyPassword) {
         public static final Identity NONE = new Identity("", "", "");
 
-        /** True if no file is configured. */
         public boolean isNone() {
             return certFile.isEmpty() && keyFile.isEmpty();
         }

@@ -74,7 +74,6 @@ public enum IoTransport {
         return wanted;
     }
 
-    /** Returns the transport that these loops use. */
     public static IoTransport of(EventLoopGroup loops) {
         return Arrays.stream(values())
                 .filter(transport -> loops instanceof IoEventLoopGroup io && io.isIoType(transport.handler))

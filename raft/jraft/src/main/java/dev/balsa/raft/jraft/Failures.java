@@ -1,7 +1,6 @@
 package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.error.RaftError;
 import dev.balsa.raft.RaftFailure;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,6 @@ final class Failures {
         return text == null ? String.valueOf(status.getRaftError()) : text;
     }
 
-    /** Completes a future according to JRaft's status. */
     static void complete(CompletableFuture<Void> result, Status status) {
         if (status.isOk()) {
             result.complete(null);

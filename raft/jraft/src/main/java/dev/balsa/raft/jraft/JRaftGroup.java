@@ -301,7 +301,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         believe(new Leadership(term, names.self(), true), config.self());
         alone = isAlone(configuration());
         readIndexRounds.leads(term, replica.steadyMembers());
-        membership.leaderIs(config.self(), term);
+        membership.leaderIs(config.self());
     }
 
     @Override
@@ -318,7 +318,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     public String follows(String leader, long term) {
         String address = names.addressOf(leader);
         believe(new Leadership(term, address, false), leader);
-        membership.leaderIs(leader, term);
+        membership.leaderIs(leader);
         return address;
     }
 

@@ -102,10 +102,7 @@ final class JRaftReplica {
         return identity;
     }
 
-    /**
-     * The reason why the replica cannot serve yet: a conflict during bootstrap, or a snapshot transfer. Null if
-     * neither.
-     */
+    /** The bootstrap conflict or snapshot transfer that keeps the replica from serving; null if there is none. */
     @Nullable String obstacle() {
         GroupBootstrap asking = founding;
         Storages open = storages;

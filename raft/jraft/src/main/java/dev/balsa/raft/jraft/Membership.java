@@ -131,7 +131,7 @@ final class Membership {
     }
 
     /** Called when a leader is known, which completes the pending transfers as successful or aborted. */
-    void leaderIs(String leader, long term) {
+    void leaderIs(String leader) {
         boolean moved = !leader.equals(config.self());
         for (CompletableFuture<Boolean> transfer : transfers) {
             transfer.complete(moved);
@@ -223,7 +223,8 @@ final class Membership {
             }
             Boolean desired = policy.isDesired(peer);
             boolean wanted = desired != null ? desired : lost.contains(peer) || config.initialPeers().contains(peer);
-            var _ = removed.thenCompose(done -> wanted ? add(peer) : removedByHand())
+            // A replica that is not wanted must be added explicitly.
+            var _ = (wanted ? removed.thenCompose(done -> add(peer)) : removed)
                     .thenRun(() -> lost.remove(peer))
                     .whenComplete((done, failure) -> {
                         rejoining.set(false);
@@ -232,14 +233,6 @@ final class Membership {
                         }
                     });
         });
-    }
-
-    /**
-     * Does nothing for a new replica that is not a member, was not removed by {@link #rejoin} and is not configured. It
-     * must be added explicitly.
-     */
-    private static CompletableFuture<Void> removedByHand() {
-        return CompletableFuture.completedFuture(null);
     }
 
     private interface Change {

@@ -51,19 +51,8 @@ final class ReadIndexRounds {
     private volatile int preferred;
 
     /** The other voters in this leader's term, and the encoded request for them. */
-    private static final class Voters {
-        final long term;
-        final List<Endpoint> others;
-        final int needed;
-        final byte[] question;
-
-        Voters(long term, List<Endpoint> others, int needed, byte[] question) {
-            this.term = term;
-            this.others = others;
-            this.needed = needed;
-            this.question = question;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Voters(long term, List<Endpoint> others, int needed, byte[] question) {}
 
     /** The progress of the group, and the fallback to JRaft's own ReadIndex. */
     interface Group extends GroupView {
@@ -122,7 +111,6 @@ final class ReadIndexRounds {
         return true;
     }
 
-    /** One round, for one read barrier. */
     private final class Round extends ReadIndexQuorum {
         private final Voters voters;
         private final InFlightRead read;

@@ -43,10 +43,7 @@ final class DiskFiles implements LogFiles {
         return new DiskFiles(directory, locked(directory, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     }
 
-    /**
-     * Locks a stopped node's log for reading. Throws if a node has it open. Writes nothing, so it works on read-only
-     * media.
-     */
+    /** Locks a stopped node's log; throws if a node has it open. Writes nothing, so read-only media work. */
     static DiskFiles lockShared(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new IOException(directory + " is not a directory");

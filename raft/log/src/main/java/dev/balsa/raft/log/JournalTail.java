@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the entries in a {@link Journal} that follow the end of one closed log. Owned by one thread. */
 final class JournalTail implements Closeable {
-    /** Opens the journal for reading. */
     interface Opener {
         SegmentLogReader open() throws IOException;
     }

@@ -17,7 +17,6 @@ interface LogFiles extends Closeable {
     /** Opens a file for reading and writing, and creates it if it does not exist. */
     LogFile open(String name) throws IOException;
 
-    /** Opens for reading. */
     LogFile openForReading(String name) throws IOException;
 
     /** Atomic; replaces {@code to}. Durable after {@link #syncDirectory}. */

@@ -2,7 +2,6 @@ package dev.balsa.raft.log;
 
 /** Listener for what is found while a log is opened. Called by the opening thread. */
 public interface LogListener {
-    /** A listener that ignores everything. */
     LogListener NONE = new LogListener() {};
 
     /** Called for each live entry of type {@link RecordType#CONFIGURATION}, in index order. */

@@ -29,7 +29,6 @@ final class LogRecovery {
         this.salts = salts;
     }
 
-    /** The components of an open log. */
     record Opened(LogMeta meta, List<Segment> segments, SegmentShelf shelf, Watermark watermark, BatchWriter writer) {}
 
     Opened open() throws IOException {

@@ -44,7 +44,6 @@ final class RecordWindow {
         filled = 0;
     }
 
-    /** Drops the reference to the file. */
     void detach() {
         file = null;
     }

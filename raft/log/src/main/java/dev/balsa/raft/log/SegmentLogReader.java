@@ -67,7 +67,6 @@ public final class SegmentLogReader implements Closeable {
         }
     }
 
-    /** @param journal opens the journal of this log */
     static SegmentLogReader open(LogFiles files, JournalTail.Opener journal) throws IOException {
         LogDirectory directory = LogDirectory.read(files);
         @Nullable LogMeta meta = directory.meta();

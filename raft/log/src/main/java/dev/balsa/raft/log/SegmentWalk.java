@@ -87,12 +87,10 @@ final class SegmentWalk {
         return new LogDamagedException(path, next, expected, what);
     }
 
-    /** The offset of the current record. */
     long offset() {
         return window.offset();
     }
 
-    /** The index of the current record. */
     long index() {
         return expected - 1;
     }

@@ -179,12 +179,10 @@ public final class SegmentLogStorage implements LogStorage {
         return open().firstIndex();
     }
 
-    /** See {@link SegmentLog#syncedIndex}. */
     long syncedIndex() {
         return open().syncedIndex();
     }
 
-    /** See {@link SegmentLog#writtenBytes}. */
     public long writtenBytes() {
         return open().writtenBytes();
     }

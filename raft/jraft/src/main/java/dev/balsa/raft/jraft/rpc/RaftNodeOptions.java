@@ -4,9 +4,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * Raft node options that carry the process's transport. Created by {@link RaftRpc}. Not thread-safe, like JRaft's own.
- */
+/** Raft node options with the process's transport, from {@link RaftRpc}. Not thread-safe, like JRaft's own. */
 final class RaftNodeOptions extends NodeOptions {
     private final RaftRpc rpc;
     private final LongSupplier committed;

@@ -22,12 +22,10 @@ public final class RpcStats {
         return refused.sum();
     }
 
-    /** Requests that timed out. */
     public long requestsTimedOut() {
         return timeouts.sum();
     }
 
-    /** Outgoing connections that were established. */
     public long connectionsMade() {
         return connects.sum();
     }
