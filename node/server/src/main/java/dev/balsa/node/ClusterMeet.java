@@ -16,26 +16,13 @@ import java.util.function.Consumer;
 /**
  * Implements CLUSTER MEET, which redis-cli uses to add a node: an empty standalone server joins the cluster at the
  * given address. To do so, the node shuts down and restarts within the same process. Thread-safe.
+ *
+ * @param ask sends a command to a cluster address
+ * @param join stops this node and makes it join the cluster at that address
  */
-final class ClusterMeet {
+record ClusterMeet(NodeView node, ReplicaRegistry groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+        Consumer<String> join) {
     private static final int TIMEOUT_MILLIS = 5_000;
-
-    private final NodeView node;
-    private final ReplicaRegistry groups;
-    private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
-    private final Consumer<String> join;
-
-    /**
-     * @param ask sends a command to a cluster address
-     * @param join stops this node and makes it join the cluster at that address
-     */
-    ClusterMeet(NodeView node, ReplicaRegistry groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
-            Consumer<String> join) {
-        this.node = node;
-        this.groups = groups;
-        this.ask = ask;
-        this.join = join;
-    }
 
     // CLUSTER MEET host port [bus-port]
     void run(AdminCall call) {

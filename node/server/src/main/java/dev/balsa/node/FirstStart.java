@@ -1,5 +1,7 @@
 package dev.balsa.node;
 
+import static dev.balsa.node.reshard.KeyPieces.word;
+
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.command.Commands;
@@ -18,17 +20,13 @@ import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.config.ConfigFile.ConfigException;
+import dev.balsa.raft.log.DiskSync;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -91,7 +89,7 @@ final class FirstStart {
         }
         if (staging != null && !interrupted) {
             Files.createFile(marker);
-            syncDirectory(directory);
+            DiskSync.directory(directory);
         }
         return staging;
     }
@@ -157,7 +155,7 @@ final class FirstStart {
     /** Marks the import as complete. From here on, the Raft log is authoritative. */
     private static void end(Path directory) throws IOException {
         Files.delete(directory.resolve(MARKER));
-        syncDirectory(directory);
+        DiskSync.directory(directory);
     }
 
     /** Imports the data; returns when every key is in the log. */
@@ -179,12 +177,12 @@ final class FirstStart {
 
     /** Loads a library into every group, because each group has all functions. */
     private void putLibrary(byte[] code) {
-        Args args = Args.of(ascii("FUNCTION"), ascii("LOAD"), ascii("REPLACE"), code);
+        Args args = Args.of(word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
         groups.forEach(group -> submit(group, 0, args));
     }
 
     private void put(int database, EntryView entry, long total) {
-        byte[] key = bytes(entry.segment(), entry.keyOffset(), entry.keyLength());
+        byte[] key = KeyPieces.key(entry);
         Replica group = groupOf(Slots.slot(key, 0, key.length));
         if (KeyPieces.isSmall(entry)) {
             submit(group, database, entry.type() == ValueType.STRING ? set(key, entry) : restore(key, entry));
@@ -209,7 +207,7 @@ final class FirstStart {
             throw new UncheckedIOException(e);
         }
         if (entry.expireAtMillis() != 0) {
-            submit(group, database, Args.of(ascii("PEXPIREAT"), key, ascii(Long.toString(entry.expireAtMillis()))));
+            submit(group, database, Args.of(word("PEXPIREAT"), key, word(Long.toString(entry.expireAtMillis()))));
         }
     }
 
@@ -228,20 +226,16 @@ final class FirstStart {
 
     private static Args set(byte[] key, EntryView entry) {
         byte[] value = entry.isInteger()
-                ? ascii(Long.toString(entry.integer()))
-                : bytes(entry.segment(), entry.valueOffset(), entry.valueLength());
+                ? word(Long.toString(entry.integer()))
+                : KeyPieces.bytes(entry.segment(), entry.valueOffset(), entry.valueLength());
         return entry.expireAtMillis() == 0
-                ? Args.of(ascii("SET"), key, value)
-                : Args.of(ascii("SET"), key, value, ascii("PXAT"), ascii(Long.toString(entry.expireAtMillis())));
+                ? Args.of(word("SET"), key, value)
+                : Args.of(word("SET"), key, value, word("PXAT"), word(Long.toString(entry.expireAtMillis())));
     }
 
     private static Args restore(byte[] key, EntryView entry) {
-        byte[] deadline = ascii(Long.toString(entry.expireAtMillis()));
-        return Args.of(ascii("RESTORE"), key, deadline, DumpPayload.dump(entry), ascii("ABSTTL"));
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+        byte[] deadline = word(Long.toString(entry.expireAtMillis()));
+        return Args.of(word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"));
     }
 
     /** Waits until {@code bytes} fit in the in-flight window. The failure of any earlier key aborts the import. */
@@ -276,12 +270,6 @@ final class FirstStart {
         }
     }
 
-    private static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
     private Replica groupOf(int slot) {
         for (Replica group : groups) {
             if (group.spec().slots().stream().anyMatch(range -> range.contains(slot))) {
@@ -289,12 +277,6 @@ final class FirstStart {
             }
         }
         throw new IllegalStateException("slot " + slot + " is in no group");
-    }
-
-    private static byte[] bytes(MemorySegment segment, long offset, int length) {
-        byte[] copy = new byte[length];
-        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, copy, 0, length);
-        return copy;
     }
 
     private static final class ImportLogger implements RedisData.Listener {

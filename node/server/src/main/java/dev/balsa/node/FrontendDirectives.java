@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Kind;
@@ -11,7 +12,6 @@ import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.frontend.FrontendSettings.DebugAccess;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,16 +54,16 @@ final class FrontendDirectives {
         });
         clientsMemory(frontend, settings::value);
         settings.onAnyChange(List.of("maxmemory-clients", "maxmemory"), values -> clientsMemory(frontend, values));
-        number(settings, "timeout", seconds -> frontend.timeoutSeconds((int) seconds));
-        number(settings, "client-subscriptions-max", count -> frontend.subscriptionsMax((int) count));
-        number(settings, "client-unanswered-max", requests -> frontend.unansweredMax((int) requests));
-        number(settings, "tracking-table-max-keys", frontend::trackedKeysMax);
-        number(settings, "route-timeout-millis", frontend::routeTimeoutMillis);
-        number(settings, "busy-wait-millis", frontend::busyWaitMillis);
-        number(settings, "client-query-buffer-limit",
+        Setters.number(settings, "timeout", seconds -> frontend.timeoutSeconds((int) seconds));
+        Setters.number(settings, "client-subscriptions-max", count -> frontend.subscriptionsMax((int) count));
+        Setters.number(settings, "client-unanswered-max", requests -> frontend.unansweredMax((int) requests));
+        Setters.number(settings, "tracking-table-max-keys", frontend::trackedKeysMax);
+        Setters.number(settings, "route-timeout-millis", frontend::routeTimeoutMillis);
+        Setters.number(settings, "busy-wait-millis", frontend::busyWaitMillis);
+        Setters.number(settings, "client-query-buffer-limit",
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withRequestMaxBytes(Math.min(bytes, REQUEST_BYTES_MAX))));
-        number(settings, "proto-max-bulk-len",
+        Setters.number(settings, "proto-max-bulk-len",
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withBulkMaxBytes((int) Math.min(bytes, BULK_BYTES_MAX))));
         if (config.given().contains("client-query-buffer-limit")) {
@@ -72,10 +72,7 @@ final class FrontendDirectives {
                     .withRequestMaxBytes(
                             Math.min(Long.parseLong(settings.value("client-query-buffer-limit")), REQUEST_BYTES_MAX)));
         }
-        settings.onChange("client-output-buffer-limit", value -> {
-            outputLimit(frontend, value);
-            return null;
-        });
+        Setters.text(settings, "client-output-buffer-limit", value -> outputLimit(frontend, value));
         return frontend;
     }
 
@@ -84,14 +81,6 @@ final class FrontendDirectives {
         frontend.clientsMaxBytes(BytesOrPercent.of(values.apply("maxmemory-clients"),
                 Long.parseLong(values.apply("maxmemory"))));
         return null;
-    }
-
-    /** Calls the setter now, and whenever CONFIG SET changes the directive. */
-    private static void number(Settings settings, String directive, LongConsumer setter) {
-        settings.onChange(directive, value -> {
-            setter.accept(Long.parseLong(value));
-            return null;
-        });
     }
 
     /** @param value the classes in sequence: {@code normal hard soft seconds slave … pubsub …} */

@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
@@ -44,14 +45,10 @@ final class GroupSettings implements GroupEnvironment {
         this.notifications = notifications;
         this.busyReplyMillis = settings.number("busy-reply-threshold");
         this.snapshotLogBytes = settings.number("snapshot-log-bytes");
-        settings.onChange("appendfsync", value -> {
-            syncEachBatch = value.equals("always");
-            return null;
-        });
-        settings.onChange("maxmemory", value -> {
-            maxMemoryBytes = Long.parseLong(value);
+        Setters.text(settings, "appendfsync", value -> syncEachBatch = value.equals("always"));
+        Setters.number(settings, "maxmemory", bytes -> {
+            maxMemoryBytes = bytes;
             groups.forEach(Replica::evictionChanged);
-            return null;
         });
         followShared(settings);
     }
@@ -59,24 +56,21 @@ final class GroupSettings implements GroupEnvironment {
     /** Tracks the eviction settings and the limits that a leader replicates. */
     private void followShared(Settings settings) {
         for (String name : EvictionSettings.DIRECTIVES) {
-            settings.onChange(name, value -> {
+            Setters.text(settings, name, value -> {
                 eviction = eviction.with(name, value);
                 groups.forEach(Replica::evictionChanged);
-                return null;
             });
         }
         for (String name : EncodingLimits.DIRECTIVES) {
-            settings.onChange(name, value -> {
+            Setters.text(settings, name, value -> {
                 encodingLimits = encodingLimits.with(name, Math.max(LIST_SIZE_LEAST, Kind.toInt(value)));
                 groups.forEach(Replica::shareSettings);
-                return null;
             });
         }
         for (String name : ScriptLimits.DIRECTIVES) {
-            settings.onChange(name, value -> {
-                scriptLimits = scriptLimits.with(name, Long.parseLong(value));
+            Setters.number(settings, name, limit -> {
+                scriptLimits = scriptLimits.with(name, limit);
                 groups.forEach(Replica::shareSettings);
-                return null;
             });
         }
     }

@@ -139,7 +139,6 @@ final class KeyspaceNotifications implements ApplyListener, KeyEventSink, Messag
         classes = spelled;
     }
 
-    /** Publishes a message from a script. */
     @Override
     public void publish(boolean shard, byte[] channel, byte[] message) {
         Channels to = channels;

@@ -110,9 +110,7 @@ final class LocalReplicas implements AutoCloseable {
         return map.nodes().stream().filter(node -> ids.test(node.id())).map(ClusterMap.Node::raftAddress).toList();
     }
 
-    /**
-     * @param initialMembers the initial members or, if this node is not listed, the members that already have the data
-     */
+    /** @param initialMembers if this node is not listed, the members that already have the data */
     private Replica open(ClusterMap.Group group, List<String> initialMembers) {
         String name = Replica.name(group.id());
         RaftConfig raftConfig = new RaftConfig(
@@ -194,8 +192,7 @@ final class LocalReplicas implements AutoCloseable {
         for (ClusterMap.Group group : map.groups()) {
             if (isMember(group) && groups.find(group.id()).isEmpty()) {
                 Replica known = bootstrapping.remove(group.id());
-                Replica opened = known != null ? known : open(group, addresses(map, id -> isOther(group, id)));
-                groups.add(opened);
+                groups.add(known != null ? known : open(group, addresses(map, id -> isOther(group, id))));
                 LOG.info("group {} is now serving on this node", group.id());
             }
         }

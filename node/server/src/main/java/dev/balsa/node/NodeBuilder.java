@@ -20,6 +20,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.ControllerLoop;
 import dev.balsa.node.controller.GroupController;
@@ -311,10 +312,7 @@ final class NodeBuilder {
     }
 
     private void startTasks(Replicas replicas, NodeView.Services services, ControllerLoop controllers) {
-        settings.onChange("save", value -> {
-            replicas.dump.saveAt(new SavePoints(value));
-            return null;
-        });
+        Setters.text(settings, "save", value -> replicas.dump.saveAt(new SavePoints(value)));
         every(TASK_MILLIS, "save points", () -> {
             if (Placement.hasAll(identity.map(), identity.nodeId())) {
                 replicas.dump.tick(System.currentTimeMillis());
@@ -342,10 +340,7 @@ final class NodeBuilder {
                 administration.backend());
         frontend.complete(made);
         notifications.serve(made, administration.backend());
-        settings.onChange("notify-keyspace-events", value -> {
-            notifications.publish(value, made.channels());
-            return null;
-        });
+        Setters.text(settings, "notify-keyspace-events", value -> notifications.publish(value, made.channels()));
         administration.start(loops.next());
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));

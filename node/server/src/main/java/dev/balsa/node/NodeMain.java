@@ -12,11 +12,7 @@ public final class NodeMain {
 
     private NodeMain() {}
 
-    /**
-     * Runs a node until it is stopped (SHUTDOWN, SIGTERM).
-     *
-     * @return the process's exit status
-     */
+    /** Runs a node until it is stopped (SHUTDOWN, SIGTERM), and returns the process's exit status. */
     public static int run(NodeConfig config) throws Exception {
         return run(config, () -> {}, _ -> {});
     }

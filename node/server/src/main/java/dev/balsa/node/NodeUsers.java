@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.SharedUsers;
@@ -36,22 +37,13 @@ final class NodeUsers {
 
     private NodeUsers() {}
 
-    /**
-     * Loads the users. Must be called before the ports open.
-     *
-     * @throws ConfigFile.ConfigException if the configured users are invalid
-     */
+    /** Must be called before the ports open. Invalid users cause a {@link ConfigFile.ConfigException}. */
     static void start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
             throws IOException {
         Users users = frontend.users();
-        settings.onChange("acl-pubsub-default", value -> {
-            users.newUsersHaveAllChannels(value.equals("allchannels"));
-            return null;
-        });
-        settings.onChange("acllog-max-len", value -> {
-            frontend.aclLog().lengthMax(Kind.toInt(value));
-            return null;
-        });
+        Setters.text(settings, "acl-pubsub-default",
+                value -> users.newUsersHaveAllChannels(value.equals("allchannels")));
+        Setters.text(settings, "acllog-max-len", value -> frontend.aclLog().lengthMax(Kind.toInt(value)));
         users.links().secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
         configure(config, frontend);
         if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {

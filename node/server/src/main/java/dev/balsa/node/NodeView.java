@@ -35,7 +35,6 @@ final class NodeView implements NodeState {
     private final NodeConfig config;
     private final Identity identity;
     private final ReplicaRegistry groups;
-    private final DumpFile dump;
     private final Supplier<Frontend> frontend;
     private final Consumer<Boolean> shutdown;
     private final long startMillis = System.currentTimeMillis();
@@ -53,7 +52,6 @@ final class NodeView implements NodeState {
         this.identity = identity;
         this.groups = groups;
         this.services = services;
-        this.dump = services.dump();
         this.frontend = frontend;
         this.shutdown = shutdown;
     }
@@ -98,7 +96,6 @@ final class NodeView implements NodeState {
         return groups.find(group).map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
     }
 
-    /** The identity of this node and of its cluster. */
     record Identity(String nodeId, LeaderTable leaders, ClusterVersion level, FirstSlots firstSlots) {
         ClusterMap map() {
             return leaders.map();
@@ -187,7 +184,8 @@ final class NodeView implements NodeState {
     @Override
     public CompletableFuture<Void> save() {
         String missing = Placement.missing(map(), nodeId());
-        return missing.isEmpty() ? dump.save() : CompletableFuture.failedFuture(new IllegalStateException(missing));
+        return missing.isEmpty() ? services.dump.save()
+                : CompletableFuture.failedFuture(new IllegalStateException(missing));
     }
 
     @Override
@@ -196,7 +194,7 @@ final class NodeView implements NodeState {
             return save();
         }
         return CompletableFuture.allOf(groups.stream().map(Replica::pauseWrites).toArray(CompletableFuture[]::new))
-                .thenCompose(_ -> dump.save())
+                .thenCompose(_ -> services.dump.save())
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
                         groups.forEach(Replica::resumeWrites);
@@ -206,12 +204,12 @@ final class NodeView implements NodeState {
 
     @Override
     public SavedState.View dump() {
-        return dump.view();
+        return services.dump.view();
     }
 
     @Override
     public long changesSinceDump() {
-        return dump.appliedWrites() - dump.view().writesAtLast();
+        return services.dump.appliedWrites() - services.dump.view().writesAtLast();
     }
 
     @Override

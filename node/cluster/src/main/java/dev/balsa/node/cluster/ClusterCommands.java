@@ -11,17 +11,7 @@ import org.jspecify.annotations.Nullable;
  * is a cluster port. A node that leads several groups is a master with several ranges; one that leads none is a
  * replica, see {@link Roles}. Immutable; each call reports the current state.
  */
-public final class ClusterCommands {
-    private final TopologyView view;
-
-    public ClusterCommands(TopologyView view) {
-        this.view = view;
-    }
-
-    public TopologyView view() {
-        return view;
-    }
-
+public record ClusterCommands(TopologyView view) {
     /**
      * CLUSTER SLOTS: the first slot, last slot, master and replicas of each range. A node is its address, port, ID and
      * an empty metadata map.
@@ -124,7 +114,6 @@ public final class ClusterCommands {
                 + slots;
     }
 
-    /** CLUSTER INFO. */
     public void info(RespWriter reply) {
         ClusterStats figures = ClusterStats.of(view);
         long term = 0;

@@ -158,12 +158,10 @@ public final class LeaderTable {
         return raftAddress == null ? null : byRaftAddress.get(raftAddress);
     }
 
-    /** Returns whether the node leads any group. */
     public boolean leadsAny(String nodeId) {
         return ledBy(nodeId) > 0;
     }
 
-    /** The number of groups that a node leads. */
     public int ledBy(String nodeId) {
         int led = 0;
         for (ClusterMap.Group group : map.groups()) {

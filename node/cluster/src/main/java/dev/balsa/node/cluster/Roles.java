@@ -67,7 +67,6 @@ final class Roles {
         return place < 0 || masters.isEmpty() ? null : masters.get(place % masters.size());
     }
 
-    /** The replicas of a master. */
     List<ClusterMap.Node> replicasOf(ClusterMap.Node master) {
         return replicas.stream().filter(node -> master.equals(masterOf(node))).toList();
     }

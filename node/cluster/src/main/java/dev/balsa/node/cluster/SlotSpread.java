@@ -11,7 +11,6 @@ import java.util.SortedMap;
 public final class SlotSpread {
     private SlotSpread() {}
 
-    /** A migration of slots from one group to another. */
     public record Move(int source, int target, BitSet slots) {}
 
     /** A group with its current and desired number of slots. */

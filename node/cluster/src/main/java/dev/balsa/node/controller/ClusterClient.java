@@ -29,7 +29,6 @@ public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler 
     /** The reason for a refusal by {@code mayMove}. */
     public static final String MAY_NOT_MOVE = "slots move only while appendfsync is 'always' and feed-max-bytes 0";
 
-    /** The timeout for a group's reply. */
     public static final long TIMEOUT_MILLIS = 20_000;
 
     @FunctionalInterface

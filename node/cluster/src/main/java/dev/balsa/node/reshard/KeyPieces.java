@@ -268,11 +268,17 @@ public final class KeyPieces {
         }
     }
 
-    private static byte[] word(String text) {
+    /** Encodes an ASCII argument. */
+    public static byte[] word(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static byte[] bytes(MemorySegment segment, long offset, int length) {
+    /** Copies the key of an entry to the heap. */
+    public static byte[] key(EntryView entry) {
+        return bytes(entry.segment(), entry.keyOffset(), entry.keyLength());
+    }
+
+    public static byte[] bytes(MemorySegment segment, long offset, int length) {
         byte[] copy = new byte[length];
         MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, copy, 0, length);
         return copy;

@@ -51,7 +51,6 @@ public final class SlotMigrationController implements Controller {
         }
     }
 
-    /** The migration state of a group. */
     private record Seen(boolean sends, SortedMap<Integer, Long> arriving, long progress, BitSet held) {
         static Seen of(SlotStates slots) {
             return new Seen(slots.outgoing() != null || !slots.requests().isEmpty(), slots.open(), slots.progress(),

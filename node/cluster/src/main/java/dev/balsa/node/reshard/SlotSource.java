@@ -24,10 +24,8 @@ public interface SlotSource {
 
     Leadership leadership();
 
-    /** The current cluster map. */
     ClusterMap map();
 
-    /** True if slots may be migrated now. */
     boolean mayMove();
 
     /** The rate and batch sizes. */
@@ -52,7 +50,6 @@ public interface SlotSource {
     /** Called when the target owns these slots. */
     void moved(Outgoing slots);
 
-    /** Waits for a reply, with the given timeout. */
     <T> T await(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException;
 
     /** Waits for a reply, with the default timeout for groups. */
@@ -63,6 +60,5 @@ public interface SlotSource {
     /** A monotonic clock. */
     long nanos();
 
-    /** Sleeps for the given time. */
     void rest(long nanos) throws InterruptedException;
 }

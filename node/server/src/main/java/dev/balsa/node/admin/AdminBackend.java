@@ -27,7 +27,6 @@ public final class AdminBackend implements Backend {
     private final Set<String> containers = new HashSet<>();
     private final CommandStats stats;
 
-    /** @param tables the handlers of all command families */
     public AdminBackend(Collection<List<AdminRow>> tables, CommandStats stats) {
         this.stats = stats;
         for (List<AdminRow> table : tables) {

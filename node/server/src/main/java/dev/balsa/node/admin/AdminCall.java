@@ -4,10 +4,12 @@ import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,11 @@ public final class AdminCall {
         return args.text(i).toLowerCase(Locale.ROOT);
     }
 
+    /** Returns the arguments from index {@code first} on, in lower case. */
+    List<String> words(int first) {
+        return IntStream.range(first, args.count()).mapToObj(this::word).toList();
+    }
+
     /** Like {@link #later}, but the handler records the command's duration itself. */
     void takesTime() {
         later = true;
@@ -74,10 +81,7 @@ public final class AdminCall {
         });
     }
 
-    /**
-     * Runs {@code work}, which may block, on its own thread and replies with its output. An exception becomes an error
-     * reply.
-     */
+    /** Runs blocking work on its own thread, and replies with its output or, after an exception, an error. */
     public void answerFrom(Blocking work) {
         later = true;
         RespWriter own = new RespWriter(256).protocol(request.protocol());

@@ -3,6 +3,7 @@ package dev.balsa.node.admin;
 import dev.balsa.node.cluster.ClusterCommands;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.server.CommandCommands;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.metrics.CommandStats;
 import dev.balsa.node.metrics.LatencyEvents;
 import dev.balsa.node.metrics.NodeMetrics;
@@ -74,38 +75,18 @@ public final class Administration implements AutoCloseable {
     }
 
     private void follow(Settings settings, SlowLog slowLog, SlowRequests slow, LatencyEvents events) {
-        settings.onChange("slowlog-log-slower-than", value -> {
-            slowLog.thresholdMicros(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("slowlog-max-len", value -> {
-            slowLog.lengthMax(Integer.parseInt(value));
-            return null;
-        });
-        settings.onChange("slow-request-millis", value -> {
-            slow.thresholdMillis(Long.parseLong(value));
-            return null;
-        });
+        Setters.number(settings, "slowlog-log-slower-than", slowLog::thresholdMicros);
+        Setters.text(settings, "slowlog-max-len", value -> slowLog.lengthMax(Integer.parseInt(value)));
+        Setters.number(settings, "slow-request-millis", slow::thresholdMillis);
         settings.onChange("metrics-prefixes", _ -> null); // Read at each scrape.
         if (!settings.value("trace-endpoint").isEmpty()) {
             slow.spans(new SpanExport(settings.value("trace-endpoint"), node.nodeId()));
         }
-        settings.onChange("latency-monitor-threshold", value -> {
-            events.thresholdMillis(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("latency-tracking", value -> {
-            stats.tracking(value.equals("yes"));
-            return null;
-        });
-        settings.onChange("latency-tracking-info-percentiles", value -> {
-            stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" ")));
-            return null;
-        });
-        settings.onChange("loglevel", value -> {
-            LogLevels.set(value);
-            return null;
-        });
+        Setters.number(settings, "latency-monitor-threshold", events::thresholdMillis);
+        Setters.text(settings, "latency-tracking", value -> stats.tracking(value.equals("yes")));
+        Setters.text(settings, "latency-tracking-info-percentiles",
+                value -> stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" "))));
+        Setters.text(settings, "loglevel", LogLevels::set);
     }
 
     /**
@@ -119,7 +100,6 @@ public final class Administration implements AutoCloseable {
         node.frontend().pause().onChange(expire::paused);
     }
 
-    /** Returns the backend that serves the commands. */
     public AdminBackend backend() {
         return backend;
     }

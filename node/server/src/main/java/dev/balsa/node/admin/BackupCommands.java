@@ -36,14 +36,10 @@ record BackupCommands(NodeState node) {
         ContinuousBackup.Stats now = node.backups();
         RespWriter reply = call.reply();
         reply.map(5);
-        reply.bulk("place");
-        reply.bulk(now.place());
-        reply.bulk("log-millis");
-        reply.integer(now.logMillis());
-        reply.bulk("copying");
-        reply.integer(now.copying() ? 1 : 0);
-        reply.bulk("trouble");
-        reply.bulk(now.trouble());
+        reply.entry("place", now.place());
+        reply.entry("log-millis", now.logMillis());
+        reply.entry("copying", now.copying() ? 1 : 0);
+        reply.entry("trouble", now.trouble());
         reply.bulk("backups");
         List<Backup> newest = now.backups().reversed().stream().limit(Math.max(0, count)).toList();
         reply.array(newest.size());

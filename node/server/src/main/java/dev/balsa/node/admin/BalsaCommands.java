@@ -86,33 +86,33 @@ record BalsaCommands(NodeState node, Settings settings) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
         reply.map(28);
-        text(reply, "id", node.nodeId());
-        text(reply, "version", Versions.BALSA);
-        number(reply, "level", node.level().number());
-        number(reply, "level-max", ClusterVersion.NEWEST);
-        number(reply, "behind", node.isBehind() ? 1 : 0);
-        number(reply, "first-groups", node.firstSlots().groups());
-        text(reply, "moving", String.join("\n", node.moves()));
-        text(reply, "balance", node.balance());
-        number(reply, "map-epoch", node.map().epoch());
-        number(reply, "groups-wished", node.desiredGroups());
-        text(reply, "wishes", node.policy().text());
-        text(reply, "zone", node.config().zone());
-        number(reply, "pid", ProcessHandle.current().pid());
-        number(reply, "uptime-millis", System.currentTimeMillis() - node.startMillis());
-        number(reply, "used-bytes", node.usedBytes());
-        number(reply, "room-bytes", freeBytes());
-        number(reply, "resident-bytes", ProcessStats.now().residentBytes());
-        number(reply, "clients", node.frontend().clients().count());
-        text(reply, "backup-trouble", node.backups().trouble());
-        number(reply, "background-failures", BackgroundFailures.count());
-        text(reply, "background-failure", BackgroundFailures.last());
-        text(reply, "durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
+        reply.entry("id", node.nodeId());
+        reply.entry("version", Versions.BALSA);
+        reply.entry("level", node.level().number());
+        reply.entry("level-max", ClusterVersion.NEWEST);
+        reply.entry("behind", node.isBehind() ? 1 : 0);
+        reply.entry("first-groups", node.firstSlots().groups());
+        reply.entry("moving", String.join("\n", node.moves()));
+        reply.entry("balance", node.balance());
+        reply.entry("map-epoch", node.map().epoch());
+        reply.entry("groups-wished", node.desiredGroups());
+        reply.entry("wishes", node.policy().text());
+        reply.entry("zone", node.config().zone());
+        reply.entry("pid", ProcessHandle.current().pid());
+        reply.entry("uptime-millis", System.currentTimeMillis() - node.startMillis());
+        reply.entry("used-bytes", node.usedBytes());
+        reply.entry("room-bytes", freeBytes());
+        reply.entry("resident-bytes", ProcessStats.now().residentBytes());
+        reply.entry("clients", node.frontend().clients().count());
+        reply.entry("backup-trouble", node.backups().trouble());
+        reply.entry("background-failures", BackgroundFailures.count());
+        reply.entry("background-failure", BackgroundFailures.last());
+        reply.entry("durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
         // Standard aliases. The tools read the released names, which older nodes also report.
-        number(reply, "cluster-version", node.level().number());
-        number(reply, "groups-desired", node.desiredGroups());
-        text(reply, "placement-policy", node.policy().text());
-        text(reply, "backup-error", node.backups().trouble());
+        reply.entry("cluster-version", node.level().number());
+        reply.entry("groups-desired", node.desiredGroups());
+        reply.entry("placement-policy", node.policy().text());
+        reply.entry("backup-error", node.backups().trouble());
         reply.bulk("nodes");
         nodes(reply);
         reply.bulk("groups");
@@ -122,7 +122,6 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
-    /** Returns the free memory for data. */
     private long freeBytes() {
         long limit = Long.parseLong(settings.value("maxmemory"));
         return Math.max(0, (limit == 0 ? ProcessStats.now().machineBytes() : limit) - node.usedBytes());
@@ -132,18 +131,18 @@ record BalsaCommands(NodeState node, Settings settings) {
         reply.array(node.map().nodes().size());
         for (ClusterMap.Node member : node.map().nodes()) {
             reply.map(5);
-            text(reply, "id", member.id());
-            text(reply, "host", member.host());
-            number(reply, "port", member.port());
-            number(reply, "cluster-port", member.clusterPort());
-            number(reply, "raft-port", member.raftPort());
+            reply.entry("id", member.id());
+            reply.entry("host", member.host());
+            reply.entry("port", member.port());
+            reply.entry("cluster-port", member.clusterPort());
+            reply.entry("raft-port", member.raftPort());
         }
     }
 
     private void group(RespWriter reply, GroupState group) {
         GroupStatus raft = group.raft();
         reply.map(7 + GROUP.size());
-        number(reply, "id", group.id());
+        reply.entry("id", group.id());
         for (Metric<GroupState> figure : GROUP) {
             reply.bulk(figure.name().status());
             if (figure.value(group) instanceof Number value) {
@@ -153,21 +152,21 @@ record BalsaCommands(NodeState node, Settings settings) {
             }
         }
         GroupLoad.Counters load = node.load(group.id());
-        number(reply, "work-nanos", load.workNanos());
-        number(reply, "loop", load.loop());
-        number(reply, "loop-nanos", load.loopNanos());
+        reply.entry("work-nanos", load.workNanos());
+        reply.entry("loop", load.loop());
+        reply.entry("loop-nanos", load.loopNanos());
         String problem = raft.problem();
-        text(reply, "problem", problem == null ? "" : problem);
-        text(reply, "members", String.join(",", node.members(group.id())));
+        reply.entry("problem", problem == null ? "" : problem);
+        reply.entry("members", String.join(",", node.members(group.id())));
         reply.bulk("followers");
         reply.array(raft.followers().size());
         for (GroupStatus.Follower follower : raft.followers()) {
             ClusterMap.Node member = node.leaders().nodeAt(follower.peer());
             reply.map(4);
-            text(reply, "id", member == null ? follower.peer() : member.id());
-            number(reply, "match-index", follower.matchIndex());
-            number(reply, "lag", follower.lag());
-            number(reply, "alive", follower.alive() ? 1 : 0);
+            reply.entry("id", member == null ? follower.peer() : member.id());
+            reply.entry("match-index", follower.matchIndex());
+            reply.entry("lag", follower.lag());
+            reply.entry("alive", follower.alive() ? 1 : 0);
         }
     }
 
@@ -194,21 +193,11 @@ record BalsaCommands(NodeState node, Settings settings) {
             reply.array(ids.size());
             for (int i = 0; i < ids.size(); i++) {
                 reply.map(3);
-                number(reply, "group", ids.get(i));
-                number(reply, "index", digests.get(i).join().index());
-                text(reply, "digest", digests.get(i).join().hex());
+                reply.entry("group", ids.get(i));
+                reply.entry("index", digests.get(i).join().index());
+                reply.entry("digest", digests.get(i).join().hex());
             }
         });
-    }
-
-    private static void text(RespWriter reply, String name, String value) {
-        reply.bulk(name);
-        reply.bulk(value);
-    }
-
-    private static void number(RespWriter reply, String name, long value) {
-        reply.bulk(name);
-        reply.integer(value);
     }
 
     private static void help(AdminCall call) {

@@ -17,18 +17,8 @@ import java.util.Map;
  * CLUSTER FAILOVER and FORGET, with which Redis' own tools change a cluster. They make the same changes as {@code
  * balsa cluster}, and refuse unsafe ones. Thread-safe.
  */
-public final class ClusterAdminCommands {
+public record ClusterAdminCommands(TopologyView view, MetadataStore metadata, NodeStatusClient nodes) {
     private static final int TRIES = 8;
-
-    private final TopologyView view;
-    private final MetadataStore metadata;
-    private final NodeStatusClient nodes;
-
-    public ClusterAdminCommands(TopologyView view, MetadataStore metadata, NodeStatusClient nodes) {
-        this.view = view;
-        this.metadata = metadata;
-        this.nodes = nodes;
-    }
 
     // CLUSTER FAILOVER [FORCE | TAKEOVER]
     public void failover(AdminCall call) {

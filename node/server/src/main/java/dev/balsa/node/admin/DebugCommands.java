@@ -1,7 +1,6 @@
 package dev.balsa.node.admin;
 
 import dev.balsa.node.metrics.CommandStats;
-import dev.balsa.node.metrics.GroupState;
 import dev.balsa.node.metrics.NodeState;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.Glob;
@@ -104,10 +103,8 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
 
     // DEBUG DIGEST: the XOR of the digests of all local replicas.
     private void digest(AdminCall call) {
-        List<CompletableFuture<NodeState.Digest>> digests = new ArrayList<>();
-        for (GroupState group : node.groups()) {
-            digests.add(node.digest(group.id()));
-        }
+        List<CompletableFuture<NodeState.Digest>> digests =
+                node.groups().stream().map(group -> node.digest(group.id())).toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(digests.toArray(CompletableFuture[]::new));
         call.answerWith(all, (reply, _) -> {
             byte[] joined = new byte[20];

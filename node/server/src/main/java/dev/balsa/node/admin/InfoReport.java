@@ -6,7 +6,6 @@ import dev.balsa.node.metrics.NodeTable;
 import dev.balsa.proxy.metrics.FrontendMetrics;
 import dev.balsa.proxy.metrics.InfoText;
 import dev.balsa.proxy.metrics.Metric;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,17 +14,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** INFO: renders the metric tables in Redis' sections. Immutable. */
-final class InfoReport {
+record InfoReport(Supplier<NodeSample> readings) {
     private static final Map<String, List<Metric<NodeSample>>> SECTIONS = InfoLayout.sections(Stream.concat(
             FrontendMetrics.ALL.stream().map(figure -> figure.from(NodeSample::frontend)), NodeTable.ALL.stream())
                     .toList());
     private static final Set<String> ONLY_WHEN_ASKED = Set.of("commandstats", "latencystats");
-
-    private final Supplier<NodeSample> readings;
-
-    InfoReport(Supplier<NodeSample> readings) {
-        this.readings = readings;
-    }
 
     List<AdminRow> table() {
         return List.of(new AdminRow("info", this::info));
@@ -33,11 +26,7 @@ final class InfoReport {
 
     // INFO [section ...]
     private void info(AdminCall call) {
-        Set<String> wanted = new LinkedHashSet<>();
-        for (int i = 1; i < call.args().count(); i++) {
-            wanted.add(call.word(i));
-        }
-        call.reply().verbatim("txt", text(wanted));
+        call.reply().verbatim("txt", text(Set.copyOf(call.words(1))));
     }
 
     /** @param wanted names of sections, or {@code default}, {@code all}, {@code everything}; empty = default */

@@ -20,12 +20,12 @@ record KeysCommand(NodeState node) {
 
     private static void write(RespWriter reply, KeyCounts counts, long count) {
         reply.map(8);
-        number(reply, "keys", counts.keys());
-        number(reply, "counted", counts.counted());
-        number(reply, "millis", counts.millis());
-        number(reply, "bytes", counts.bytes());
-        number(reply, "lasting", counts.lasting());
-        number(reply, "missing-bytes", counts.missingBytes());
+        reply.entry("keys", counts.keys());
+        reply.entry("counted", counts.counted());
+        reply.entry("millis", counts.millis());
+        reply.entry("bytes", counts.bytes());
+        reply.entry("lasting", counts.lasting());
+        reply.entry("missing-bytes", counts.missingBytes());
         reply.bulk("prefixes");
         List<KeyCounts.Prefix> prefixes = counts.prefixes().stream().limit(Math.max(0, count)).toList();
         reply.array(prefixes.size());
@@ -45,10 +45,5 @@ record KeysCommand(NodeState node) {
             reply.bulk(key.type());
             reply.integer(key.bytes());
         }
-    }
-
-    private static void number(RespWriter reply, String name, long value) {
-        reply.bulk(name);
-        reply.integer(value);
     }
 }

@@ -50,11 +50,7 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
 
     // LATENCY RESET [event ...]
     private void reset(AdminCall call) {
-        List<String> names = new ArrayList<>();
-        for (int i = 2; i < call.args().count(); i++) {
-            names.add(call.word(i));
-        }
-        call.reply().integer(events.reset(names));
+        call.reply().integer(events.reset(call.words(2)));
     }
 
     // LATENCY GRAPH event
@@ -128,8 +124,7 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
         if (call.args().count() == 2) {
             shown.putAll(all);
         }
-        for (int i = 2; i < call.args().count(); i++) {
-            String name = call.word(i);
+        for (String name : call.words(2)) {
             all.forEach((command, cell) -> {
                 if (command.equals(name) || command.startsWith(name + "|")) {
                     shown.put(command, cell);

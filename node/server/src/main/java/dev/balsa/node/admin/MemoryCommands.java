@@ -66,26 +66,21 @@ record MemoryCommands(Supplier<NodeSample> readings) {
         long keys = now.sum(GroupStats::keyCount);
         RespWriter reply = call.reply();
         reply.map(13);
-        metric(reply, "peak.allocated", now.peakBytes());
-        metric(reply, "total.allocated", used);
-        metric(reply, "startup.allocated", 0);
-        metric(reply, "replication.backlog", 0);
-        metric(reply, "overhead.total", 0);
-        metric(reply, "keys.count", keys);
-        metric(reply, "keys.bytes-per-key", keys == 0 ? 0 : used / keys);
-        metric(reply, "dataset.bytes", used);
+        reply.entry("peak.allocated", now.peakBytes());
+        reply.entry("total.allocated", used);
+        reply.entry("startup.allocated", 0);
+        reply.entry("replication.backlog", 0);
+        reply.entry("overhead.total", 0);
+        reply.entry("keys.count", keys);
+        reply.entry("keys.bytes-per-key", keys == 0 ? 0 : used / keys);
+        reply.entry("dataset.bytes", used);
         reply.bulk("dataset.percentage");
         reply.real("100");
         reply.bulk("peak.percentage");
         reply.real(now.peakBytes() == 0 ? "100" : Double.toString(now.peakPercent()));
-        metric(reply, "allocator.resident", now.process().residentBytes());
-        metric(reply, "jvm.heap.used", jvm.heapUsedBytes());
-        metric(reply, "jvm.heap.max", jvm.heapMaxBytes());
-    }
-
-    private static void metric(RespWriter reply, String name, long value) {
-        reply.bulk(name);
-        reply.integer(value);
+        reply.entry("allocator.resident", now.process().residentBytes());
+        reply.entry("jvm.heap.used", jvm.heapUsedBytes());
+        reply.entry("jvm.heap.max", jvm.heapMaxBytes());
     }
 
     // MEMORY PURGE

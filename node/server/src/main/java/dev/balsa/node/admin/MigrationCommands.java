@@ -12,10 +12,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * CLUSTER MIGRATION of Redis 8.4, and MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9.
@@ -47,15 +45,10 @@ public final class MigrationCommands {
     private AdminRow row(String name, Body body) {
         return new AdminRow("cluster|" + name, call -> {
             if (!call.lacksCluster(view)) {
-                List<String> words = words(call);
+                List<String> words = call.words(2);
                 call.answerFrom(reply -> body.run(words, reply));
             }
         });
-    }
-
-    private static List<String> words(AdminCall call) {
-        return IntStream.range(2, call.args().count()).mapToObj(i -> call.args().text(i).toLowerCase(Locale.ROOT))
-                .toList();
     }
 
     // CLUSTER MIGRATION IMPORT start end ... | CANCEL ID id | CANCEL ALL | STATUS [ID id | ALL]

@@ -45,7 +45,6 @@ final class MigrationTasks {
 
     enum State { RUNNING, DONE, CANCELLED }
 
-    /** A request to migrate slots to a node. */
     record MigrationRequest(BitSet slots, String node) {}
 
     /**
@@ -108,9 +107,7 @@ final class MigrationTasks {
         }
     }
 
-    /**
-     * Returns the group with the fewest slots that a node leads or is assigned to lead. Creates one if there is none.
-     */
+    /** Returns the group with the fewest slots that a node leads or is assigned to lead, or else a new one. */
     private ClusterMap.Group groupOf(String node) throws IOException, InterruptedException {
         PlacementPolicy policy = metadata.cached().groups().policy();
         Optional<ClusterMap.Group> led = cluster.leaders().map().groups().stream()

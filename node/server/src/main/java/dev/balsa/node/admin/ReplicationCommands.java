@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,21 +109,16 @@ record ReplicationCommands(NodeState node, Settings settings) {
         }
     }
 
-    /** Writes the reply for a count of replicas. */
-    private interface Answer {
-        void write(RespWriter reply, long replicas);
-    }
-
     /** A client that waits for replicas. Runs on the client's loop. */
     private final class Wait {
         private final AdminCall call;
         private final long wanted;
         private final long deadlineNanos;
         private final boolean forEver;
-        private final Answer answer;
+        private final ObjLongConsumer<RespWriter> answer;
         private final Map<Integer, Long> targets = new HashMap<>();
 
-        Wait(AdminCall call, long wanted, long timeoutMillis, Answer answer) {
+        Wait(AdminCall call, long wanted, long timeoutMillis, ObjLongConsumer<RespWriter> answer) {
             this.call = call;
             this.wanted = wanted;
             this.forEver = timeoutMillis == 0;
@@ -147,7 +143,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
             } else if (unblocked != null || replicas >= wanted || (!forEver && System.nanoTime() - deadlineNanos >= 0)
                     || call.request().loop().isShuttingDown()) {
                 RespWriter reply = new RespWriter(64).protocol(call.request().protocol());
-                answer.write(reply, replicas);
+                answer.accept(reply, replicas);
                 call.answer(reply);
             } else {
                 var _ = call.request().loop().schedule(this::poll, LOOK_MILLIS, TimeUnit.MILLISECONDS);

@@ -54,7 +54,6 @@ final class AofRun {
         return commands;
     }
 
-    /** Listener for the progress of the replay. */
     interface Progress {
         void moved(long offset, long commands);
     }

@@ -107,7 +107,6 @@ public record ContentDigest(long high, long low, long keys) {
         return (a * b) ^ Math.unsignedMultiplyHigh(a, b);
     }
 
-    /** Hashes one value. */
     private static final class Value {
         private final EntryView entry;
         private final boolean exact;

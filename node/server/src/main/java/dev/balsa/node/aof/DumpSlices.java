@@ -17,7 +17,6 @@ public final class DumpSlices {
 
     private DumpSlices() {}
 
-    /** Receives one slice of the keys. */
     @FunctionalInterface
     public interface SliceConsumer {
         /** @param view the keys of the slice, including expired ones, and all functions; the caller closes it */

@@ -1,18 +1,19 @@
 package dev.balsa.node.aof;
 
+import static dev.balsa.node.reshard.KeyPieces.word;
+
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -65,8 +66,7 @@ final class PassingView implements Snapshot {
 
     /** Copies a key into a keyspace. */
     static void hold(ReplicaState state, int database, EntryView entry) {
-        byte[] key = new byte[entry.keyLength()];
-        MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+        byte[] key = KeyPieces.key(entry);
         Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
                 DumpPayload.dump(entry), word("ABSTTL"));
         RespWriter reply = new RespWriter(64);
@@ -78,10 +78,6 @@ final class PassingView implements Snapshot {
             throw new UncheckedIOException(new IOException("cannot load a value into memory: "
                     + new String(reply.array(), 0, reply.length(), StandardCharsets.ISO_8859_1).strip()));
         }
-    }
-
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     @Override

@@ -39,19 +39,13 @@ public final class RedisData {
     /** Listener for warnings and progress while files are read. */
     public interface Listener {
         /** Discards everything, for a second pass over the same files. */
-        Listener NONE = new Listener() {
-            @Override
-            public void odd(String line) {}
-
-            @Override
-            public void moved(Path file, long bytes) {}
-        };
+        Listener NONE = _ -> {};
 
         /** Reports that data was repaired or skipped, as one readable line. */
         void odd(String line);
 
         /** Reports how many bytes of a file have been read. */
-        void moved(Path file, long bytes);
+        default void moved(Path file, long bytes) {}
 
         /** Reports an AUX field in the header of a dump. */
         default void field(String name, byte[] value) {}
@@ -169,7 +163,6 @@ public final class RedisData {
         return magic.startsWith("REDIS") || magic.equals("VALKEY");
     }
 
-    /** Returns whether these are append-only files. */
     public boolean isAppendOnly() {
         return appendOnly;
     }

@@ -113,7 +113,6 @@ public final class Staging implements AutoCloseable {
         return data.isAppendOnly();
     }
 
-    /** Returns the number of keys. */
     public long keys() {
         long keys = 0;
         for (int i = 0; i < view.databases(); i++) {

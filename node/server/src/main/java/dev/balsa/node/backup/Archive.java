@@ -14,18 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /** The backups in a store, and the change log that follows them. Thread-safe; other writers may share the store. */
-public final class Archive {
+public record Archive(Store store) {
     private static final int TAIL_BYTES = 1 << 16;
-
-    private final Store store;
-
-    public Archive(Store store) {
-        this.store = store;
-    }
-
-    Store store() {
-        return store;
-    }
 
     /** Returns all complete backups, oldest first. */
     public List<Backup> backups() throws IOException {
@@ -54,11 +44,7 @@ public final class Archive {
      */
     public record Catalog(List<Backup> backups, LogIndex log, List<UserVersion> users) {}
 
-    /**
-     * Lists the destination once.
-     *
-     * @throws UserError if it has no backup
-     */
+    /** Lists the destination once; throws a {@link UserError} if it has no backup. */
     public Catalog catalog() throws IOException {
         List<Store.Item> items = store.list("");
         List<Backup> found = backups(items);

@@ -1,5 +1,6 @@
 package dev.balsa.node.backup;
 
+import dev.balsa.node.config.Setters;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -58,10 +59,7 @@ public final class BackupScheduler implements AutoCloseable {
                 return problem;
             });
         }
-        settings.onChange("backup-standby", value -> {
-            standby = value.equals("yes");
-            return null;
-        });
+        Setters.text(settings, "backup-standby", value -> standby = value.equals("yes"));
     }
 
     private synchronized void want(String name, String value) {
@@ -125,7 +123,6 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    /** Returns the status of the backups. */
     public ContinuousBackup.Stats stats() {
         ContinuousBackup now = backup;
         String absent = vacant;

@@ -121,7 +121,6 @@ public final class ContinuousBackup {
                 : e instanceof UserError ? String.valueOf(e.getMessage()) : e.toString();
     }
 
-    /** Returns the current status. */
     public Stats stats() {
         String trouble = Stream.of(copyTrouble, logTrouble, pruneTrouble).filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));

@@ -22,16 +22,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** A store in a directory, which may be a network mount. Immutable. */
-final class FolderStore implements Store {
+record FolderStore(Path folder) implements Store {
     private static final String DRAFT = ".part";
     /** {@code log/STREAM/FILE} is the deepest name. */
     private static final int DEPTH_MAX = 3;
-
-    private final Path folder;
-
-    FolderStore(Path folder) {
-        this.folder = folder;
-    }
 
     @Override
     public void put(String name, Content content) throws IOException {

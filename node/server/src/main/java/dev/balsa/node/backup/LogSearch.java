@@ -18,7 +18,6 @@ public final class LogSearch {
     private Instant recoveryPoint = Instant.MIN;
     private int database;
 
-    /** Receives the commands of the log. */
     @FunctionalInterface
     public interface Visitor {
         /** @param before the last recovery point before the command */

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A node from which the backups of its whole cluster are read. Thread-safe. */
 public interface Origin {
-    /** Requests a full copy. */
     Copy copy() throws IOException;
 
     /** Streams the changes after an offset, or from the current position if the stream ID is empty or unknown. */

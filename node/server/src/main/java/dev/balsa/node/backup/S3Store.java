@@ -12,20 +12,8 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /** The objects of a bucket under one prefix. Thread-safe. */
-final class S3Store implements Store {
+record S3Store(S3Bucket bucket, String prefix, String place, int partBytes) implements Store {
     private static final Pattern PLACE = Pattern.compile("(?i)s3://([^/]+)/?(.*)");
-
-    private final S3Bucket bucket;
-    private final String prefix;
-    private final String place;
-    private final int partBytes;
-
-    S3Store(S3Bucket bucket, String prefix, String place, int partBytes) {
-        this.bucket = bucket;
-        this.prefix = prefix;
-        this.place = place;
-        this.partBytes = partBytes;
-    }
 
     /** @param place {@code s3://bucket/prefix} */
     static S3Store of(String place, Map<String, String> environment) {

@@ -20,7 +20,6 @@ public interface Store {
         return OWN.matcher(name).matches();
     }
 
-    /** Writes the content of a file. */
     @FunctionalInterface
     interface Content {
         void write(OutputStream into) throws IOException;

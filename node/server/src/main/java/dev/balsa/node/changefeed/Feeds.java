@@ -2,6 +2,7 @@ package dev.balsa.node.changefeed;
 
 import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.admin.AdminRow;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.internal.InternalCommand;
@@ -23,10 +24,9 @@ public final class Feeds {
         this.missing = missing;
         groups.forEach(this::add);
         groups.listen(new ReplicaRegistry.Listener(this::add, this::remove));
-        settings.onChange("feed-max-bytes", value -> {
-            bytesMax = Long.parseLong(value);
+        Setters.number(settings, "feed-max-bytes", bytes -> {
+            bytesMax = bytes;
             this.groups.forEach(group -> group.keep(bytesMax));
-            return null;
         });
     }
 

@@ -5,7 +5,6 @@ import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,8 +58,7 @@ final class DirectoryLock implements AutoCloseable {
 
     private static boolean lock(FileChannel channel, Path file) {
         try {
-            FileLock lock = channel.tryLock();
-            return lock != null;
+            return channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {
             // This process already holds the lock.
             return false;

@@ -39,7 +39,6 @@ final class JvmFlags {
         return flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
     }
 
-    /** Returns the flags for server processes. */
     static List<String> server() {
         try (InputStream in = JvmFlags.class.getResourceAsStream("server.flags")) {
             if (in == null) {

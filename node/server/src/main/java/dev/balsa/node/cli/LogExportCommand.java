@@ -4,7 +4,6 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.export.LogExport;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -92,25 +91,23 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
     }
 
     private void report(LogExport.Result result) {
-        PrintWriter print = spec.commandLine().getOut();
-        print.println(out + ": " + result.bytes() + " bytes");
-        print.println("  " + (result.snapshotIndex() == 0
+        say(out + ": " + result.bytes() + " bytes");
+        say("  " + (result.snapshotIndex() == 0
                 ? "no snapshot"
                 : "snapshot up to index " + result.snapshotIndex()));
-        print.println("  " + result.entries() + " log entries up to index " + result.lastIndex() + ": "
+        say("  " + result.entries() + " log entries up to index " + result.lastIndex() + ": "
                 + result.commands() + " commands, " + result.expired() + " of them DELs of expired keys");
         if (result.damagedSnapshot() != null) {
-            print.println("  a newer snapshot is corrupt and was not needed: " + result.damagedSnapshot());
+            say("  a newer snapshot is corrupt and was not needed: " + result.damagedSnapshot());
         }
         if (result.members() > 1) {
-            print.println("  the group has " + result.members()
+            say("  the group has " + result.members()
                     + " members: the last entries may not be committed (see --help)");
         }
-        print.println("To load it into an empty redis-server:");
-        print.println("  mkdir restored && cp " + out + " restored/appendonly.aof");
-        print.println("  redis-check-aof restored/appendonly.aof");
-        print.println("  redis-server --dir restored --appendonly yes"
+        say("To load it into an empty redis-server:");
+        say("  mkdir restored && cp " + out + " restored/appendonly.aof");
+        say("  redis-check-aof restored/appendonly.aof");
+        say("  redis-server --dir restored --appendonly yes"
                 + (result.databases() > REDIS_DATABASES ? " --databases " + result.databases() : ""));
-        print.flush();
     }
 }

@@ -103,7 +103,6 @@ final class NodeProcess {
         }
     }
 
-    /** Returns whether the node has been removed from the cluster. */
     boolean isRemoved() {
         try {
             ClusterMap map = StartMap.kept(directory);
@@ -142,7 +141,6 @@ final class NodeProcess {
         }
     }
 
-    /** Returns the number of times the node has been started. */
     synchronized int starts() {
         return starts;
     }

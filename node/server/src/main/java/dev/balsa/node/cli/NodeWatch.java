@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /** Polls the status of one node and reports it to the {@link UpBoard}. Each instance has its own thread. */
-final class NodeWatch implements Runnable {
+record NodeWatch(int number, NodeConfig config, UpBoard board) implements Runnable {
     private static final int TIMEOUT_MILLIS = 1_000;
     /**
      * The polling intervals during startup or an outage, and in normal operation. A process exit is detected
@@ -18,42 +18,27 @@ final class NodeWatch implements Runnable {
 
     private static final long CALM_PERIOD_MILLIS = 1_000;
 
-    private final int number;
-    private final NodeConfig config;
-    private final UpBoard board;
-
-    NodeWatch(int number, NodeConfig config, UpBoard board) {
-        this.number = number;
-        this.config = config;
-        this.board = board;
-    }
-
     @Override
     public void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try (RespClient client = RespClient.open("127.0.0.1:" + config.clusterPort(), ConnectOptions.link(config),
-                    TIMEOUT_MILLIS)) {
-                while (!Thread.currentThread().isInterrupted()) {
-                    board.onReport(number, ClusterReport.status(client));
-                    TimeUnit.MILLISECONDS.sleep(board.calm() ? CALM_PERIOD_MILLIS : PERIOD_MILLIS);
-                }
-            } catch (IOException | RuntimeException e) {
-                board.down(number);
-                if (!pause()) {
-                    return;
-                }
-            } catch (InterruptedException e) {
-                return;
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                watch();
             }
+        } catch (InterruptedException e) {
+            // An interrupt is the normal way to stop.
         }
     }
 
-    private static boolean pause() {
-        try {
+    private void watch() throws InterruptedException {
+        try (RespClient client = RespClient.open("127.0.0.1:" + config.clusterPort(), ConnectOptions.link(config),
+                TIMEOUT_MILLIS)) {
+            while (!Thread.currentThread().isInterrupted()) {
+                board.onReport(number, ClusterReport.status(client));
+                TimeUnit.MILLISECONDS.sleep(board.calm() ? CALM_PERIOD_MILLIS : PERIOD_MILLIS);
+            }
+        } catch (IOException | RuntimeException e) {
+            board.down(number);
             TimeUnit.MILLISECONDS.sleep(PERIOD_MILLIS);
-            return true;
-        } catch (InterruptedException e) {
-            return false;
         }
     }
 }

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * and directives, which picocli does not parse anyway. Stateless.
  */
 final class QuickStart {
-    /** A server command. */
     @FunctionalInterface
     interface Serving {
         /** Returns the exit status after the server has stopped. */

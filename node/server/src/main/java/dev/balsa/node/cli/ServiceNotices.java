@@ -31,7 +31,6 @@ final class ServiceNotices {
         this.address = address;
     }
 
-    /** The server to run. */
     interface Service {
         /** @param serving called when clients can be served */
         int run(Runnable serving) throws Exception;

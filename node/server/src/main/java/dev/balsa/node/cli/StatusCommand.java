@@ -43,8 +43,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             Map.entry("failure", "background-failure"));
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Option(names = "--json", description = "Print JSON instead of tables.")
     private boolean json;
@@ -57,9 +56,9 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ConnectOptions access = cluster.access();
         Screen screen = new Screen(spec.commandLine().getOut());
-        ClusterReport report = cluster.again(access, List.of());
+        ClusterReport report = cluster.again(access);
         if (seconds > 0) {
-            screen.watch(seconds, 0, () -> shown(cluster.again(access, List.of()), screen));
+            screen.watch(seconds, 0, () -> shown(cluster.again(access), screen));
         } else {
             screen.print(shown(report, screen));
         }

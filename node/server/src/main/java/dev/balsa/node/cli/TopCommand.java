@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
         })
 final class TopCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Option(names = "--every", defaultValue = "2", paramLabel = "SECONDS",
             description = "Refresh interval in seconds (default: ${DEFAULT-VALUE}).")

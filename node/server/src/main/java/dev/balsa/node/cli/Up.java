@@ -150,7 +150,6 @@ final class Up implements AutoCloseable {
         return values;
     }
 
-    /** Waits until {@link #stop}. */
     void awaitStop() throws InterruptedException {
         stop.await();
     }

@@ -33,8 +33,7 @@ final class UpBoard {
 
     /** Prints one line with the time. */
     synchronized void say(String line) {
-        out.println(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + "  " + line);
-        out.flush();
+        plain(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + "  " + line);
     }
 
     /** Prints one line without the time. */

@@ -187,7 +187,7 @@ final class UpFiles implements AutoCloseable {
     }
 
     private void checkFits(int found) throws IOException {
-        NodeConfig first = config(1, List.of());
+        NodeConfig first = load(1);
         if (options.tls() && !first.tlsCluster()) {
             throw new UserError(options.directory() + " contains a cluster without TLS. Configure TLS in its node.conf"
                     + " files, or create a new cluster with a different --dir.");
@@ -223,7 +223,7 @@ final class UpFiles implements AutoCloseable {
         for (int file = options.nodes(); file >= 1; file--) {
             Map<String, String> changes = new HashMap<>();
             int i = 0;
-            for (ClusterMap.Node before : config(file, List.of()).members()) {
+            for (ClusterMap.Node before : load(file).members()) {
                 i++;
                 changes.put(line(before.id(), before.port(), before.clusterPort(), before.raftPort()),
                         line(before.id(), options.plainPort(i), options.clusterPort(i), options.raftPort(i, outgoing)));
@@ -237,22 +237,19 @@ final class UpFiles implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the current number of groups: from the nodes' newest saved map if there is one, otherwise from the
-     * configuration.
-     */
+    /** Returns the number of groups in the nodes' newest saved map or, without one, in the configuration. */
     private int groups() throws IOException {
         ClusterMap newest = ClusterMap.EMPTY;
         for (int i = 1; Files.exists(config(i)); i++) {
             ClusterMap kept = StartMap.kept(options.nodeDirectory(i));
             newest = kept != null && kept.epoch() > newest.epoch() ? kept : newest;
         }
-        return newest.groups().isEmpty() ? config(1, List.of()).groups() : newest.groups().size();
+        return newest.groups().isEmpty() ? load(1).groups() : newest.groups().size();
     }
 
     /** Returns whether the existing cluster matches the options, apart from the number of nodes. */
     private boolean fits() throws IOException {
-        NodeConfig first = config(1, List.of());
+        NodeConfig first = load(1);
         return !first.members().isEmpty() && groups() == options.groups()
                 && port(first) == options.port() && (!options.tls() || first.tlsCluster());
     }
@@ -264,7 +261,7 @@ final class UpFiles implements AutoCloseable {
     private void grow(int found) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(config(found)));
         lines.removeIf(line -> line.startsWith("cluster-node ") || line.startsWith("node-id "));
-        List<String> members = new ArrayList<>(config(found, List.of()).members().stream()
+        List<String> members = new ArrayList<>(load(found).members().stream()
                 .map(node -> line(node.id(), node.port(), node.clusterPort(), node.raftPort())).toList());
         List<String> ids = new ArrayList<>();
         PortRange outgoing = PortRange.outgoing();
@@ -290,12 +287,8 @@ final class UpFiles implements AutoCloseable {
         return first.members().isEmpty() ? 0 : first.members().getFirst().port() - 1;
     }
 
-    private static NodeConfig config(Path file, List<String> arguments) {
-        return NodeConfig.load(file, arguments);
-    }
-
-    private NodeConfig config(int i, List<String> arguments) {
-        return config(config(i), arguments);
+    private NodeConfig load(int i) {
+        return NodeConfig.load(config(i), List.of());
     }
 
     /** {@code node.conf} of node {@code i}. */
@@ -305,11 +298,7 @@ final class UpFiles implements AutoCloseable {
 
     /** Returns the configurations of the nodes, in order. */
     List<NodeConfig> configs() {
-        List<NodeConfig> configs = new ArrayList<>();
-        for (int i = 1; i <= options.nodes(); i++) {
-            configs.add(config(i, List.of()));
-        }
-        return configs;
+        return IntStream.rangeClosed(1, options.nodes()).mapToObj(this::load).toList();
     }
 
     @Override

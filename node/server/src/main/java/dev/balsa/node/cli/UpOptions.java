@@ -60,7 +60,6 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         return directory.resolve("node" + i);
     }
 
-    /** Rejects values that are out of range. */
     void check() {
         if (nodes != AS_BOOTSTRAPPED && (nodes < 1 || nodes >= NamedMembers.CLUSTER_DISTANCE)) {
             throw new UserError("--nodes must be from 1 to " + (NamedMembers.CLUSTER_DISTANCE - 1) + ", not " + nodes);

@@ -44,11 +44,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         }
     }
 
-    /**
-     * A group as its leader sees it.
-     *
-     * @param leader null if no node reports being the leader
-     */
+    /** A group as its leader sees it. The leader is null if no node reports being one. */
     public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
 
     public static ClusterReport ask(String address, ConnectOptions access) {
@@ -171,13 +167,9 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     public String json() {
         List<Map<String, Object>> nodes = new ArrayList<>();
         for (Answer answer : answers) {
-            Map<String, Object> node = new LinkedHashMap<>();
-            node.put("id", answer.node().id());
-            node.put("host", answer.node().host());
-            node.put("port", answer.node().port());
-            node.put("cluster-port", answer.node().clusterPort());
-            node.put("raft-port", answer.node().raftPort());
-            node.put("state", answer.report() == null ? "down" : "up");
+            Map<String, Object> node = Json.object("id", answer.node().id(), "host", answer.node().host(),
+                    "port", answer.node().port(), "cluster-port", answer.node().clusterPort(),
+                    "raft-port", answer.node().raftPort(), "state", answer.report() == null ? "down" : "up");
             if (answer.report() == null) {
                 node.put("problem", answer.problem());
             } else {
@@ -200,11 +192,6 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
             }
             groups.add(group);
         }
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("healthy", healthy());
-        all.put("epoch", map.epoch());
-        all.put("nodes", nodes);
-        all.put("groups", groups);
-        return Json.indented(all);
+        return Json.indented(Json.object("healthy", healthy(), "epoch", map.epoch(), "nodes", nodes, "groups", groups));
     }
 }

@@ -66,4 +66,14 @@ public final class GroupLeader {
         }
         throw new NoAnswer(last);
     }
+
+    /** Waits before a retry, for callers that report an interrupt as a {@link UserError}. */
+    public static void pause() {
+        try {
+            Thread.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UserError("interrupted");
+        }
+    }
 }

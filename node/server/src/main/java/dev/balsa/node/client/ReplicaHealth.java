@@ -26,18 +26,15 @@ public final class ReplicaHealth {
             if (lead.leader() == null) {
                 return group + " has no leader";
             }
+            List<String> others = members.stream().filter(member -> !member.equals(node.id())).toList();
             List<String> faults = new ArrayList<>();
-            int left = 0;
-            for (String member : members) {
+            for (String member : others) {
                 String fault = fault(report, lead, member);
-                if (!member.equals(node.id())) {
-                    left += fault == null ? 1 : 0;
-                    if (fault != null) {
-                        faults.add(fault);
-                    }
+                if (fault != null) {
+                    faults.add(fault);
                 }
             }
-            if (left <= members.size() / 2) {
+            if (others.size() - faults.size() <= members.size() / 2) {
                 return group + " would lose its quorum: "
                         + (faults.isEmpty() ? "it has only " + members.size() + " members" : String.join(", ", faults));
             }

@@ -53,7 +53,6 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    /** Returns the local address of the connection. */
     public String localAddress() {
         return socket.getLocalAddress().getHostAddress();
     }
@@ -66,11 +65,7 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    /**
-     * Sends a request and returns its reply.
-     *
-     * @throws UserError with the text of an error reply
-     */
+    /** @throws UserError with the text of an error reply */
     public RespReply ask(String... words) throws IOException {
         return ask(words(words));
     }
@@ -84,11 +79,7 @@ public final class RespClient implements AutoCloseable {
         return arguments;
     }
 
-    /**
-     * Sends a request and returns its reply.
-     *
-     * @throws UserError with the text of an error reply
-     */
+    /** @throws UserError with the text of an error reply */
     public RespReply ask(byte[]... arguments) throws IOException {
         send(arguments);
         RespReply reply = receive();

@@ -12,12 +12,11 @@ public final class Durability {
 
     /** Logs the warning at startup and whenever CONFIG SET weakens durability. */
     public static void logWarnings(NodeConfig config, Settings settings) {
-        settings.onChange("appendfsync", value -> {
+        Setters.text(settings, "appendfsync", value -> {
             String warning = warning(config, value);
             if (!warning.isEmpty()) {
                 LOG.warn("{}", warning);
             }
-            return null;
         });
     }
 

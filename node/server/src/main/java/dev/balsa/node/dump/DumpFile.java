@@ -79,7 +79,6 @@ public final class DumpFile {
         return saved.view();
     }
 
-    /** Sets the save points for automatic dumps. */
     public void saveAt(SavePoints changed) {
         points = changed;
     }

@@ -51,7 +51,6 @@ public abstract class EffectOutput {
         }
     }
 
-    /** Writes several commands. */
     interface Commands {
         void write() throws IOException;
     }

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * slow log. Thread-safe. Recording costs one lookup and two atomic additions, and does not allocate.
  */
 public final class CommandStats {
-    /** The statistics of one command. */
     public static final class Cell {
         final String name;
         public final LatencyBuckets latencies = new LatencyBuckets();

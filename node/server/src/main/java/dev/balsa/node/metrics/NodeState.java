@@ -29,7 +29,6 @@ public interface NodeState extends TopologyView {
     /** The start time of the process, in milliseconds since the Unix epoch. */
     long startMillis();
 
-    /** The frontend that serves the node's clients. */
     Frontend frontend();
 
     /** The bytes used by the keys, values and tables of all local groups; may be slightly stale. */

@@ -105,7 +105,6 @@ public final class SlowRequests implements CommandObserver {
         thresholdNanos = millis == 0 ? Long.MAX_VALUE : millis * 1_000_000;
     }
 
-    /** Returns the statistics of all commands. */
     public CommandStats stats() {
         return stats;
     }

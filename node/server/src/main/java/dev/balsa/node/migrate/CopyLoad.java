@@ -1,5 +1,7 @@
 package dev.balsa.node.migrate;
 
+import static dev.balsa.node.reshard.KeyPieces.word;
+
 import dev.balsa.node.aof.DumpSlices;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.engine.EntryView;
@@ -10,8 +12,6 @@ import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,8 +109,7 @@ final class CopyLoad implements AutoCloseable {
     }
 
     private void take(int database, EntryView entry, Spread spread) throws IOException {
-        byte[] key = new byte[entry.keyLength()];
-        MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+        byte[] key = KeyPieces.key(entry);
         byte[] deadline = word(Long.toString(entry.expireAtMillis()));
         if (KeyPieces.isSmall(entry)) {
             add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"),
@@ -134,16 +133,11 @@ final class CopyLoad implements AutoCloseable {
         }
     }
 
-    private static byte[] word(String text) {
-        return MigrationTarget.word(text);
-    }
-
     @Override
     public void close() throws IOException {
         Files.deleteIfExists(file);
     }
 
-    /** Listener for the AUX fields and warnings of the copy. */
     private final class CopyListener implements RedisData.Listener {
         @Override
         public void field(String name, byte[] value) {
@@ -159,8 +153,5 @@ final class CopyLoad implements AutoCloseable {
             }
             out.accept("copy       " + line);
         }
-
-        @Override
-        public void moved(Path of, long bytes) {}
     }
 }

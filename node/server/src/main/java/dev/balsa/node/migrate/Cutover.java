@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Completes a migration: pauses the source's writers, waits until the target has applied the last write, fences the
  * source, and enables writes on the target. A failure before the last step changes nothing. Used by one thread.
  */
-public final class Cutover {
+public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out) {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 5_000;
     private static final int LOOK_MILLIS = 2;
@@ -28,18 +28,6 @@ public final class Cutover {
     /** With a lag of 0, Redis ignores the fence. */
     private static final String LAG = "min-replicas-max-lag";
     private static final String PROBE = "balsa-migrate-probe-";
-
-    private final SourceAddress source;
-    private final ConnectOptions access;
-    private final MigrationTarget target;
-    private final Consumer<String> out;
-
-    public Cutover(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out) {
-        this.source = source;
-        this.access = access;
-        this.target = target;
-        this.out = out;
-    }
 
     /**
      * One master of the source.

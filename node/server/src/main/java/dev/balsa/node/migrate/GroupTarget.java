@@ -3,6 +3,7 @@ package dev.balsa.node.migrate;
 import static dev.balsa.node.migrate.MigrationTarget.word;
 
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.GroupLeader;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
@@ -12,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -26,7 +26,6 @@ final class GroupTarget implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final int IN_FLIGHT_MAX = 8;
-    private static final int PAUSE_MILLIS = 300;
     private static final Set<String> PASSING =
             Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY", "NOMASTERLINK");
     private final String address;
@@ -56,9 +55,7 @@ final class GroupTarget implements AutoCloseable {
         return follow("WHERE");
     }
 
-    /**
-     * Returns the position in the selected stream. A group that follows only other streams counts as a partial copy.
-     */
+    /** Returns the position in the selected stream. Following only other streams counts as a partial copy. */
     MigrationTarget.Position where() throws IOException {
         List<MigrationTarget.Position> all = streams();
         return all.stream()
@@ -157,14 +154,7 @@ final class GroupTarget implements AutoCloseable {
     }
 
     private RespReply ask(byte[]... words) throws IOException {
-        awaitApplied();
-        RespReply[] reply = new RespReply[1];
-        until(() -> {
-            RespClient open = client();
-            open.send(words);
-            reply[0] = good(open.receive());
-        });
-        return Objects.requireNonNull(reply[0]);
+        return all(List.<byte[][]>of(words)).getFirst();
     }
 
     /** An idempotent operation. */
@@ -187,7 +177,7 @@ final class GroupTarget implements AutoCloseable {
                 if (System.nanoTime() - since > TIMEOUT_NANOS) {
                     throw new UserError(address + ": " + e.getMessage());
                 }
-                pause();
+                GroupLeader.pause();
             }
         }
     }
@@ -206,15 +196,6 @@ final class GroupTarget implements AutoCloseable {
             throw new UserError(address + " replied: " + line);
         }
         throw new IOException(line);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UserError("interrupted");
-        }
     }
 
     private RespClient client() throws IOException {

@@ -52,11 +52,7 @@ final class KeyScan {
         }
     }
 
-    /**
-     * Sends a command for each key, and returns the replies.
-     *
-     * @throws UserError if a reply is an error
-     */
+    /** Sends a command for each key, and returns the replies. An error reply causes a {@link UserError}. */
     static List<RespReply> each(SourceAddress source, RespClient client, String command, List<byte[]> keys)
             throws IOException {
         client.send(keys.stream().map(key -> new byte[][] {MigrationTarget.word(command), key}).toList());

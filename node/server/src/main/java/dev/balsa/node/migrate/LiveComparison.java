@@ -30,30 +30,19 @@ import java.util.stream.Collectors;
  *     group 1   ----------------------- copy at Z            and is compared with the source's slots at that offset
  */
 
-/** Compares a running Redis with the cluster that follows it, value by value, without pausing either. Single use. */
-public final class LiveComparison {
+/**
+ * Compares a running Redis with the cluster that follows it, value by value, without pausing either. Single use.
+ *
+ * @param directory an empty directory with free space for both copies
+ */
+public record LiveComparison(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
+        Consumer<String> out) {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int LOOK_MILLIS = 100;
     private static final int BUFFER_BYTES = 256 << 10;
     /** The time for an approximate comparison: nothing expires, and only the presence of a TTL is compared. */
     private static final long ROUGH = 0;
     private static final String PLACES = "balsa-sources";
-
-    private final SourceAddress source;
-    private final ConnectOptions access;
-    private final MigrationTarget target;
-    private final Path directory;
-    private final Consumer<String> out;
-
-    /** @param directory an empty directory with free space for both copies */
-    public LiveComparison(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
-            Consumer<String> out) {
-        this.source = source;
-        this.access = access;
-        this.target = target;
-        this.directory = directory;
-        this.out = out;
-    }
 
     /**
      * The data and the stream of one master.
@@ -244,8 +233,5 @@ public final class LiveComparison {
         public void odd(String line) {
             out.accept("  " + line);
         }
-
-        @Override
-        public void moved(Path file, long bytes) {}
     }
 }

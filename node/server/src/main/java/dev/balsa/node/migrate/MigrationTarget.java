@@ -65,7 +65,6 @@ public final class MigrationTarget implements AutoCloseable {
      */
     public record Position(String id, long offset, int database) {}
 
-    /** One group of the target. */
     record Group(int id, BitSet slots, GroupTarget target) {}
 
     /** Thrown when the target no longer follows this stream, which ends the migration process. */
@@ -110,7 +109,6 @@ public final class MigrationTarget implements AutoCloseable {
         return groups().getFirst().target();
     }
 
-    /** A request to one group. */
     private interface Question<T> {
         T ask(GroupTarget group) throws IOException;
     }
@@ -229,7 +227,6 @@ public final class MigrationTarget implements AutoCloseable {
         return !ClusterVersions.below(ClusterReport.ask(address, access), level).isEmpty();
     }
 
-    /** Returns a section of INFO. */
     String info(String section) throws IOException {
         return ((RespReply.Bulk) ask("INFO", section)).text();
     }

@@ -1,5 +1,7 @@
 package dev.balsa.node.migrate;
 
+import static dev.balsa.node.reshard.KeyPieces.word;
+
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.value.Xxh3;
@@ -7,7 +9,6 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -181,9 +182,5 @@ public final class ScanCopy {
 
     private static long hash(String database, byte[] bytes) {
         return Xxh3.hash(MemorySegment.ofArray(bytes), 0, bytes.length) + database.hashCode() * 0x9E3779B185EBCA87L;
-    }
-
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

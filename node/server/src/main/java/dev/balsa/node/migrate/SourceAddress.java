@@ -68,21 +68,13 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
         return new UserError("the source " + this + " replied: " + error + remedy);
     }
 
-    /**
-     * Returns the reply to a request.
-     *
-     * @throws UserError if it is an error
-     */
+    /** @throws UserError if the reply is an error */
     RespReply ask(RespClient client, String... words) throws IOException {
         client.send(RespClient.words(words));
         return receive(client);
     }
 
-    /**
-     * Returns the next reply.
-     *
-     * @throws UserError if it is an error
-     */
+    /** @throws UserError if the reply is an error */
     RespReply receive(RespClient client) throws IOException {
         RespReply reply = client.receive();
         if (reply instanceof RespReply.Error(String line)) {
@@ -91,7 +83,6 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
         return reply;
     }
 
-    /** Returns {@code host:port}. */
     @Override
     public String toString() {
         return host + ":" + port;

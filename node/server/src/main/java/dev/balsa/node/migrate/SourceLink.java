@@ -133,7 +133,6 @@ public final class SourceLink implements AutoCloseable {
         return new Answer(true, words[1], Long.parseLong(words[2]));
     }
 
-    /** Writes the initial full copy to a file. */
     void copy(Path file, LongConsumer progress) throws IOException {
         try (OutputStream into = Files.newOutputStream(file)) {
             copy(into, progress);
@@ -186,11 +185,10 @@ public final class SourceLink implements AutoCloseable {
             }
             int filled = kept + read;
             int last = Math.max(0, filled - MARK_BYTES);
+            into.write(buffer, 0, last);
             if (filled >= MARK_BYTES && Arrays.equals(buffer, last, filled, mark, 0, mark.length)) {
-                into.write(buffer, 0, last);
                 return;
             }
-            into.write(buffer, 0, last);
             done += last;
             progress.accept(done);
             System.arraycopy(buffer, last, buffer, 0, filled - last);

@@ -1,7 +1,6 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.proto.slot.Slots;
-import java.util.BitSet;
 
 /**
  * One master of the source. Immutable.
@@ -39,7 +38,6 @@ record SourceMaster(SourceAddress address, String slots) {
 
     /** All masters of a cluster have the same functions, so only the owner of slot 0 supplies them. */
     boolean suppliesFunctions() {
-        BitSet own = slots.isEmpty() ? new BitSet() : Slots.parse(slots);
-        return slots.isEmpty() || own.get(0);
+        return slots.isEmpty() || Slots.parse(slots).get(0);
     }
 }

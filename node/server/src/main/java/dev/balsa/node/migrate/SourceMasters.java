@@ -88,10 +88,7 @@ final class SourceMasters implements AutoCloseable {
         return masters(ranges);
     }
 
-    /**
-     * Returns whether the source replicates absolute expiry times. Before version 7 they are relative, and so
-     * imprecise.
-     */
+    /** Before version 7, the source replicates relative expiry times, which are imprecise. */
     boolean sendsAbsoluteTimes() {
         return !server.matches("redis [1-6][.].*");
     }

@@ -87,7 +87,6 @@ public final class Spool implements AutoCloseable {
         notifyAll();
     }
 
-    /** Returns the current end offset. */
     public synchronized long end() {
         return end;
     }

@@ -5,6 +5,7 @@ import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.backup.Origin;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.config.Setters;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;
@@ -78,30 +79,14 @@ public final class PsyncServer {
         cuts = new ConsistentCuts(stream, effects, hold, others);
         groups.listen(new ReplicaRegistry.Listener(this::groupAdded, this::groupRemoved));
         place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
-        settings.onChange("repl-backlog-size", value -> {
-            stream.keep(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("repl-backlog-ttl", value -> {
-            keptNanos = TimeUnit.SECONDS.toNanos(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("repl-dialect", value -> {
-            dialect = value;
-            return null;
-        });
-        settings.onChange("repl-timeout", value -> {
-            timeoutNanos = TimeUnit.SECONDS.toNanos(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("repl-ping-replica-period", value -> {
-            pingSeconds = Long.parseLong(value);
-            return null;
-        });
-        settings.onChange("client-output-buffer-limit", value -> {
+        Setters.number(settings, "repl-backlog-size", stream::keep);
+        Setters.number(settings, "repl-backlog-ttl", seconds -> keptNanos = TimeUnit.SECONDS.toNanos(seconds));
+        Setters.text(settings, "repl-dialect", value -> dialect = value);
+        Setters.number(settings, "repl-timeout", seconds -> timeoutNanos = TimeUnit.SECONDS.toNanos(seconds));
+        Setters.number(settings, "repl-ping-replica-period", seconds -> pingSeconds = seconds);
+        Setters.text(settings, "client-output-buffer-limit", value -> {
             limit = replicaLimit(value);
             stream.followers().forEach(follower -> follower.limit(limit));
-            return null;
         });
     }
 
@@ -125,7 +110,6 @@ public final class PsyncServer {
         return all.stream().map(StreamReader::state).filter(state -> !state.isEmpty()).toList();
     }
 
-    /** Adds a new group to the stream. */
     private void groupAdded(Replica group) {
         synchronized (cuts) {
             synchronized (this) {

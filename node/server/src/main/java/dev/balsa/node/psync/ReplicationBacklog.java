@@ -69,7 +69,6 @@ final class ReplicationBacklog {
         ringBytes = Math.min(bytes, HEAP_BYTES_MAX);
     }
 
-    /** Returns the current readers. */
     List<StreamReader> followers() {
         return followers;
     }

@@ -6,7 +6,6 @@ import dev.balsa.node.cli.remote.Balance;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,14 +40,13 @@ final class BalanceCommand extends Subcommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
         if (!dryRun) {
-            boolean news = new Balance(() -> cluster.again(access, List.of()), access).set(switch (mode) {
+            boolean news = new Balance(() -> cluster.again(access), access).set(switch (mode) {
                 case on -> PlacementPolicy.Balance.ON;
                 case off -> PlacementPolicy.Balance.OFF;
                 case now -> PlacementPolicy.Balance.NOW;
@@ -59,7 +57,7 @@ final class BalanceCommand extends Subcommand implements Callable<Integer> {
                 case now -> "rebalancing leaders";
             });
         }
-        say("balance: " + Balance.next(cluster.again(access, List.of())));
+        say("balance: " + Balance.next(cluster.again(access)));
         return 0;
     }
 }

@@ -8,7 +8,6 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -60,22 +59,19 @@ public final class ClusterCommand extends Subcommand implements Runnable {
             throws IOException, InterruptedException {
         BitSet desired = parse(slots);
         SlotRequests orders = slotRequests(cluster);
-        PrintWriter out = spec.commandLine().getOut();
         if (dryRun) {
             List<String> plan = orders.plan(desired, target);
             (plan.isEmpty() ? List.of("nothing to do: group " + target + " already owns these slots")
-                    : plan).forEach(out::println);
-            out.flush();
+                    : plan).forEach(this::say);
             return 0;
         }
         ConnectOptions access = cluster.access();
         new GroupCount(() -> cluster.report(access), access).requireCalm();
         int count = orders.give(desired, target);
-        out.println(count == 0 ? "nothing to do: group " + target + " already owns these slots"
+        say(count == 0 ? "nothing to do: group " + target + " already owns these slots"
                 : count + " slots are moving to group " + target + "; 'balsa cluster cancel' stops the migration");
-        out.flush();
         if (count > 0 && timeout > 0) {
-            awaitMoved(orders, timeout, out);
+            awaitMoved(orders, timeout);
         }
         return 0;
     }
@@ -103,7 +99,7 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         orders.cancel();
         say("no more slots will move; repeat the original command to resume");
         if (timeout > 0) {
-            awaitMoved(orders, timeout, spec.commandLine().getOut());
+            awaitMoved(orders, timeout);
         }
         return 0;
     }
@@ -121,13 +117,10 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         return new SlotRequests(() -> cluster.report(access), access);
     }
 
-    private static void awaitMoved(SlotRequests orders, int timeout, PrintWriter out)
-            throws IOException, InterruptedException {
+    private void awaitMoved(SlotRequests orders, int timeout) throws IOException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
-        boolean moved = orders.await(until, left -> {
-            out.println(left == 0 ? "all slots have moved; updating the cluster map" : left + " slots remaining");
-            out.flush();
-        });
+        boolean moved = orders.await(until,
+                left -> say(left == 0 ? "all slots have moved; updating the cluster map" : left + " slots remaining"));
         if (!moved) {
             throw new UserError("timeout after " + timeout + " s; the migration continues in the background");
         }

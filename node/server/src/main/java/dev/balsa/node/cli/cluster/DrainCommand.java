@@ -47,14 +47,13 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
-        LeaderPreference leading = new LeaderPreference(() -> cluster.again(access, List.of()), access);
-        ClusterReport report = cluster.again(access, List.of());
+        LeaderPreference leading = new LeaderPreference(() -> cluster.again(access), access);
+        ClusterReport report = cluster.again(access);
         ClusterMap.Node node = report.node(name);
         String who = report.map().name(node.id());
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);

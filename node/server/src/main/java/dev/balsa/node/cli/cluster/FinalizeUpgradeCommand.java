@@ -40,8 +40,7 @@ final class FinalizeUpgradeCommand extends Subcommand implements Callable<Intege
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException {

@@ -43,13 +43,12 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
-        GroupCount groups = new GroupCount(() -> cluster.again(access, List.of()), access);
+        GroupCount groups = new GroupCount(() -> cluster.again(access), access);
         if (dryRun) {
             List<String> plan = groups.plan(count);
             (plan.isEmpty() ? List.of("nothing to do") : plan).forEach(this::say);

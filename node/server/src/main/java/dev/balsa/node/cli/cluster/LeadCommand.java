@@ -8,7 +8,6 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +49,7 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -59,13 +57,13 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
             throw new UserError("specify either a node or --undo: balsa cluster lead GROUP NODE");
         }
         ConnectOptions access = cluster.access();
-        LeaderPreference leading = new LeaderPreference(() -> cluster.again(access, List.of()), access);
+        LeaderPreference leading = new LeaderPreference(() -> cluster.again(access), access);
         if (name == null) {
             say(!leading.leadByChoice(group, dryRun) ? "nothing to do: no preferred leader is set for group " + group
                     : "the cluster " + (dryRun ? "would choose" : "chooses") + " the leader of group " + group);
             return 0;
         }
-        ClusterReport report = cluster.again(access, List.of());
+        ClusterReport report = cluster.again(access);
         ClusterMap.Node node = report.node(name);
         String who = report.map().name(node.id());
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);

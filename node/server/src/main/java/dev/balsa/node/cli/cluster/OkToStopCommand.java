@@ -5,7 +5,6 @@ import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.StopCheck;
 import dev.balsa.node.client.ConnectOptions;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,8 +35,7 @@ final class OkToStopCommand extends Subcommand implements Callable<Integer> {
     private String node;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Option(names = "--wait", paramLabel = "SECONDS",
             description = "Retry for up to this many seconds while the answer is no.")
@@ -49,9 +47,7 @@ final class OkToStopCommand extends Subcommand implements Callable<Integer> {
         StopCheck question = new StopCheck(() -> cluster.report(who), who,
                 spec.commandLine().getErr()::println);
         String objection = question.ask(node, timeout);
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(objection == null ? "yes" : "no: " + objection);
-        out.flush();
+        say(objection == null ? "yes" : "no: " + objection);
         spec.commandLine().getErr().flush();
         return objection == null ? 0 : 1;
     }

@@ -15,8 +15,6 @@ import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -53,8 +51,7 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
     private String name;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Option(names = "--wait", paramLabel = "SECONDS",
             description = "Wait up to this many seconds until the node can be removed safely and has left all groups.")
@@ -78,24 +75,21 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
         if (objection != null) {
             throw new UserError(report.map().name(node.id()) + " cannot be removed now: " + objection);
         }
-        PrintWriter out = spec.commandLine().getOut();
         String what = report.map().name(node.id()) + " (" + node.clusterAddress() + ")";
         PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         Map<String, String> zones = ReplicaCount.zones(report);
         if (dryRun) {
-            out.println(what + " can be removed; " + (report.map().nodes().size() - 1) + " would remain");
-            out.println(Copying.estimate(
+            say(what + " can be removed; " + (report.map().nodes().size() - 1) + " would remain");
+            say(Copying.estimate(
                     Copying.ofReplicas(report, Placement.left(report.map(), node.id(), spread, zones).groups())));
-            out.flush();
             return 0;
         }
         ClusterMap map = new MetadataClient(() -> cluster.report(access), access)
                 .apply(new MapChange.RemoveNode(node.id(), spread, zones));
-        out.println(what + " was removed from the map, which now has " + map.nodes().size()
+        say(what + " was removed from the map, which now has " + map.nodes().size()
                 + " nodes. To add it again, start it with an empty directory and 'join'");
-        out.flush();
         if (timeout > 0) {
-            awaitGone(() -> cluster.again(access, List.of()), node, until, timeout, this::say);
+            awaitGone(() -> cluster.again(access), node, until, timeout, this::say);
         }
         return 0;
     }

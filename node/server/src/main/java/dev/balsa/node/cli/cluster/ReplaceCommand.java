@@ -57,14 +57,13 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
-        ClusterReport report = cluster.again(access, List.of());
+        ClusterReport report = cluster.again(access);
         ClusterMap.Node leaving = report.node(old);
         Optional<ClusterMap.Node> coming = coming(report);
         if (coming.isEmpty() && !dryRun && timeout > 0) {
@@ -72,11 +71,11 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         }
         while (coming.isEmpty() && !dryRun && System.nanoTime() - until < 0) {
             Thread.sleep(LOOK_MILLIS);
-            report = cluster.again(access, List.of());
+            report = cluster.again(access);
             coming = coming(report);
         }
         ClusterMap.Node next = coming.orElseThrow(() -> new UserError(successor + " is not in the cluster, or is not"
-                + " responding. Start it with 'balsa node --join " + join(cluster.again(access, List.of()), leaving)
+                + " responding. Start it with 'balsa node --join " + join(cluster.again(access), leaving)
                 + "', and repeat this command; nothing has changed"));
         String names = report.map().name(leaving.id()) + " (" + leaving.clusterAddress() + ") ";
         String place = report.map().name(next.id()) + " (" + next.clusterAddress() + ")";
@@ -85,8 +84,8 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         }
         // Wait for elections: a node that has just died may have been a leader.
         boolean _ = Polling.until(until,
-                () -> cluster.again(access, List.of()).leads().stream().allMatch(lead -> lead.leader() != null));
-        requireCopies(cluster.again(access, List.of()), leaving);
+                () -> cluster.again(access).leads().stream().allMatch(lead -> lead.leader() != null));
+        requireCopies(cluster.again(access), leaving);
         if (dryRun) {
             say(names + "would leave when " + place + " has all data; " + (report.map().nodes().size() - 1)
                     + " nodes would remain");
@@ -94,12 +93,12 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
                     Copying.ofReplicas(report, Placement.replaced(report.map(), leaving.id(), next.id()).groups())));
             return 0;
         }
-        var _ = new MetadataClient(() -> cluster.again(access, List.of()), access)
+        var _ = new MetadataClient(() -> cluster.again(access), access)
                 .apply(new MapChange.ReplaceNode(leaving.id(), next.id()));
         say(names + "leaves when " + place + " has all data. To add it again, start it with an empty directory and"
                 + " 'join'");
         if (timeout > 0) {
-            RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, timeout, this::say);
+            RemoveNodeCommand.awaitGone(() -> cluster.again(access), leaving, until, timeout, this::say);
             say("the old node has left");
         }
         return 0;

@@ -50,8 +50,7 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -62,7 +61,7 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
         ReplicaCount replicas = new ReplicaCount(questions -> cluster.again(access, questions), access);
         PlacementPolicy.Spread desired = count.equals("all") ? PlacementPolicy.Spread.ALL
                 : new PlacementPolicy.Spread(Integer.parseInt(count),
-                whole == null ? "" : cluster.again(access, List.of()).node(whole).id());
+                whole == null ? "" : cluster.again(access).node(whole).id());
         if (dryRun) {
             List<String> plan = replicas.plan(desired);
             (plan.isEmpty() ? List.of("nothing to do") : plan).forEach(this::say);

@@ -11,10 +11,9 @@ final class BackupDestination {
     @SuppressWarnings("NullAway.Init")
     private String place;
 
-    @Option(names = "--key-file", defaultValue = "", paramLabel = "FILE",
+    @Option(names = "--key-file", paramLabel = "FILE",
             description = "File with the key that encrypts the backups (default: no encryption).")
-    @SuppressWarnings("NullAway.Init")
-    private String keyFile;
+    private String keyFile = "";
 
     Archive archive() {
         return new Archive(Stores.at(place, keyFile));

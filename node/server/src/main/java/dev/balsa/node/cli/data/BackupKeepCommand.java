@@ -3,9 +3,7 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.backup.Archive;
 import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -20,12 +18,10 @@ import picocli.CommandLine.Option;
                 + " between.")
 final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupDestination place;
+    private final BackupDestination place = new BackupDestination();
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupOrigin origin;
+    private final BackupOrigin origin = new BackupOrigin();
 
     @Option(names = "--every", defaultValue = "6h", paramLabel = "DURATION", converter = Length.class,
             description = "Interval between full backups, for example 30m, 12h or 7d (default: ${DEFAULT-VALUE}).")
@@ -46,9 +42,7 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         quiet();
-        if (!Files.isDirectory(spool) || !Files.isWritable(spool)) {
-            throw new UserError(spool + " is not a writable directory: choose a different one with --spool");
-        }
+        Scratch.requireWritable(spool);
         Archive archive = place.archive();
         new ContinuousBackup(origin.origin(), archive, new ContinuousBackup.Plan(every, keep, true, spool), this::say)
                 .run();

@@ -15,8 +15,7 @@ import picocli.CommandLine.Mixin;
         description = "List the backups, and the time range that each one covers for point-in-time recovery.")
 final class BackupListCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupDestination place;
+    private final BackupDestination place = new BackupDestination();
 
     @Override
     public Integer call() throws IOException {

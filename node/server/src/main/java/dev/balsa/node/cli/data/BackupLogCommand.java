@@ -32,12 +32,10 @@ import picocli.CommandLine.Option;
         })
 final class BackupLogCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupDestination place;
+    private final BackupDestination place = new BackupDestination();
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private KeyPatterns keys;
+    private final KeyPatterns keys = new KeyPatterns();
 
     @Option(names = "--command", split = ",", paramLabel = "NAME",
             description = "Show only changes made by these commands (comma-separated).")

@@ -19,12 +19,10 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupDestination place;
+    private final BackupDestination place = new BackupDestination();
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupOrigin origin;
+    private final BackupOrigin origin = new BackupOrigin();
 
     @Option(names = {"--retention", "--keep"}, paramLabel = "DURATION", converter = Length.class,
             description = "After the backup, delete older backups and changes that are not needed to restore to any"

@@ -17,8 +17,7 @@ final class BackupOrigin {
     private String address;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AccessOptions access;
+    private final AccessOptions access = new AccessOptions();
 
     Origin origin() {
         ConnectOptions who = access.access();

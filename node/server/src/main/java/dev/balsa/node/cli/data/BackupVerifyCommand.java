@@ -18,13 +18,11 @@ import picocli.CommandLine.Parameters;
         description = "Verify a backup by reading it as a restore would. The exit status is 1 if anything is missing.")
 final class BackupVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupDestination place;
+    private final BackupDestination place = new BackupDestination();
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", defaultValue = "",
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID",
             description = "Id of the backup to verify (default: the newest recovery point).")
-    @SuppressWarnings("NullAway.Init")
-    private String id;
+    private String id = "";
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
             description = "Directory for temporary files; needs as much space as the data set (default:"

@@ -47,8 +47,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
     private static final String WAIT_MILLIS = "200";
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AnyNode cluster;
+    private final AnyNode cluster = new AnyNode();
 
     @Option(names = "--match", defaultValue = "*", paramLabel = "PATTERN",
             description = "Print only changes whose key matches this pattern, as in KEYS.")

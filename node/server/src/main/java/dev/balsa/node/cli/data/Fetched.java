@@ -47,15 +47,7 @@ final class Fetched implements AutoCloseable {
     Staging load() throws IOException {
         result.problems().forEach(this::report);
         RedisData data = RedisData.at(scratch.directory());
-        return Staging.whole(result.times() == null ? data : data.replayedAt(result.times()), new RedisData.Listener() {
-            @Override
-            public void odd(String line) {
-                report(line);
-            }
-
-            @Override
-            public void moved(Path file, long bytes) {}
-        });
+        return Staging.whole(result.times() == null ? data : data.replayedAt(result.times()), this::report);
     }
 
     private void report(String problem) {

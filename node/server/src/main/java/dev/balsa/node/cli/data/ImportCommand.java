@@ -45,8 +45,7 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
     private String address;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AccessOptions access;
+    private final AccessOptions access = new AccessOptions();
 
     @Option(names = "--replace",
             description = "Overwrite the value and TTL of existing keys that have the same name as an imported key."
@@ -74,19 +73,9 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
 
     private Staging read(PrintWriter out) {
         try {
-            return Staging.load(RedisData.at(file), new WarningPrinter(out));
+            return Staging.load(RedisData.at(file), line -> out.println("  " + line));
         } catch (IOException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }
-    }
-
-    private record WarningPrinter(PrintWriter out) implements RedisData.Listener {
-        @Override
-        public void odd(String line) {
-            out.println("  " + line);
-        }
-
-        @Override
-        public void moved(Path file, long bytes) {}
     }
 }

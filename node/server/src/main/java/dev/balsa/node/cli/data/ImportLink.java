@@ -1,6 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.GroupLeader;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class ImportLink implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
-    private static final int PAUSE_MILLIS = 300;
     private static final Set<String> PASSING = Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY");
 
     /** A unit of work that is retried as a whole. */
@@ -45,11 +45,7 @@ final class ImportLink implements AutoCloseable {
         run((on, _) -> on.ask("SELECT", Integer.toString(index)));
     }
 
-    /**
-     * Runs a task, and retries it until it succeeds.
-     *
-     * @throws IOException if the retries time out
-     */
+    /** Retries a task until it succeeds; throws its last failure if the retries time out. */
     <T> T run(Task<T> task) throws IOException {
         long since = System.nanoTime();
         boolean repeated = false;
@@ -66,7 +62,7 @@ final class ImportLink implements AutoCloseable {
                     out.flush();
                 }
                 repeated = true;
-                pause();
+                GroupLeader.pause();
             }
         }
     }
@@ -102,15 +98,6 @@ final class ImportLink implements AutoCloseable {
             }
         }
         return open;
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UserError("interrupted");
-        }
     }
 
     @Override

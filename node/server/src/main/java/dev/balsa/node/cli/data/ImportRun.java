@@ -1,5 +1,7 @@
 package dev.balsa.node.cli.data;
 
+import static dev.balsa.node.reshard.KeyPieces.word;
+
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.EntryView;
@@ -8,9 +10,6 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -74,7 +73,6 @@ final class ImportRun {
                 + (existed > 0 ? ", " + existed + " already existed" : ""));
     }
 
-    /** Describes the progress so far. */
     String progress() {
         return (restored + existed) + " of " + total + " keys are done";
     }
@@ -100,8 +98,7 @@ final class ImportRun {
                 link.select(index);
                 database = index;
             }
-            byte[] key = new byte[entry.keyLength()];
-            MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+            byte[] key = KeyPieces.key(entry);
             long deadline = entry.expireAtMillis();
             byte[] later = word(Long.toString(deadline == 0 ? 0 : deadline + manner.laterMillis));
             if (KeyPieces.isSmall(entry)) {
@@ -133,9 +130,8 @@ final class ImportRun {
     }
 
     private void sendTogether() throws IOException {
-        boolean[] brought = link.run(this::restore);
-        for (boolean one : brought) {
-            count(one);
+        for (boolean brought : link.run(this::restore)) {
+            count(brought);
         }
         together.clear();
         togetherBytes = 0;
@@ -170,9 +166,5 @@ final class ImportRun {
     private static boolean isSame(RespClient client, Small small) throws IOException {
         client.send(word("DUMP"), small.key);
         return client.receive() instanceof RespReply.Bulk(byte[] bytes) && Arrays.equals(bytes, small.payload);
-    }
-
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

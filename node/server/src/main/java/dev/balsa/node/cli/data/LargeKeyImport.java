@@ -1,5 +1,7 @@
 package dev.balsa.node.cli.data;
 
+import static dev.balsa.node.reshard.KeyPieces.word;
+
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.reshard.KeyPieces;
@@ -170,9 +172,5 @@ final class LargeKeyImport {
         System.arraycopy(head, 0, name, 0, head.length);
         System.arraycopy(key, 0, name, head.length, key.length);
         return name;
-    }
-
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

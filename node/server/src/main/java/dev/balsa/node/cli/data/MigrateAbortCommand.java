@@ -13,8 +13,7 @@ import picocli.CommandLine.Mixin;
                 + " writes. The source is not changed.")
 final class MigrateAbortCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private MigrateOptions options;
+    private final MigrateOptions options = new MigrateOptions();
 
     @Override
     public Integer call() throws IOException {

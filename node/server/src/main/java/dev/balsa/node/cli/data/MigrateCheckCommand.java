@@ -15,8 +15,7 @@ import picocli.CommandLine.Option;
                 + " permissions, the type of every key and one value of each type.")
 final class MigrateCheckCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private MigrateOptions options;
+    private final MigrateOptions options = new MigrateOptions();
 
     @Option(names = "--by", defaultValue = "psync", paramLabel = "METHOD",
             description = "Migration method to check: psync (default) or scan.")

@@ -30,8 +30,7 @@ import picocli.CommandLine.Option;
         })
 public final class MigrateCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private MigrateOptions options;
+    private final MigrateOptions options = new MigrateOptions();
 
     @Option(names = "--replace",
             description = "Delete all existing keys of the target cluster before copying. Without this option, a target"

@@ -4,7 +4,6 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.migrate.Cutover;
 import dev.balsa.node.migrate.MigrationTarget;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,16 +14,13 @@ import picocli.CommandLine.Mixin;
                 + " the cluster writable. The source rejects writes afterwards. 'balsa migrate' must be running.")
 final class MigrateFinishCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private MigrateOptions options;
+    private final MigrateOptions options = new MigrateOptions();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
         try (MigrationTarget target = options.target()) {
-            new Cutover(options.source(), options.sourceAccess(), target, out::println).run();
+            new Cutover(options.source(), options.sourceAccess(), target, this::say).run();
         }
-        out.flush();
         return 0;
     }
 }

@@ -23,28 +23,24 @@ final class MigrateOptions {
     @SuppressWarnings("NullAway.Init")
     private String target;
 
-    @Option(names = "--source-cacert", defaultValue = "", paramLabel = "FILE",
+    @Option(names = "--source-cacert", paramLabel = "FILE",
             description = "CA certificate for verifying the source (default: Java's trust store).")
-    @SuppressWarnings("NullAway.Init")
-    private String sourceCa;
+    private String sourceCa = "";
 
-    @Option(names = "--source-cert", defaultValue = "", paramLabel = "FILE",
+    @Option(names = "--source-cert", paramLabel = "FILE",
             description = "Client certificate to present to the source.")
-    @SuppressWarnings("NullAway.Init")
-    private String sourceCert;
+    private String sourceCert = "";
 
-    @Option(names = "--source-key", defaultValue = "", paramLabel = "FILE",
+    @Option(names = "--source-key", paramLabel = "FILE",
             description = "Private key for --source-cert.")
-    @SuppressWarnings("NullAway.Init")
-    private String sourceKey;
+    private String sourceKey = "";
 
     @Option(names = "--source-any-name",
             description = "Do not verify the host name in the source's certificate. Requires --source-cacert.")
     private boolean anyName;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AccessOptions access;
+    private final AccessOptions access = new AccessOptions();
 
     SourceAddress source() {
         if (source == null) {

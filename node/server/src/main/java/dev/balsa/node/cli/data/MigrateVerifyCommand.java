@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
                 + " 'balsa migrate' must be running. The exit status is 1 if they differ.")
 final class MigrateVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private MigrateOptions options;
+    private final MigrateOptions options = new MigrateOptions();
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
             description = "Directory for temporary files; needs space for two copies of the data set (default:"

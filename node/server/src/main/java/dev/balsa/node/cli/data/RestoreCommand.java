@@ -46,27 +46,23 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     private static final int TIMEOUT_MILLIS = 10_000;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private BackupDestination place;
+    private final BackupDestination place = new BackupDestination();
 
     @Option(names = "--at", paramLabel = "TIME", converter = InstantConverter.class,
             description = "Restore to the last recovery point at or before this time (UTC unless it has an offset).")
     private @Nullable Instant at;
 
-    @Option(names = "--before", paramLabel = "COMMAND", defaultValue = "",
+    @Option(names = "--before", paramLabel = "COMMAND",
             description = "Restore to just before the last command that starts with these words, for example FLUSHALL"
                     + " or \"DEL users\".")
-    @SuppressWarnings("NullAway.Init")
-    private String before;
+    private String before = "";
 
-    @Option(names = "--id", paramLabel = "ID", defaultValue = "",
+    @Option(names = "--id", paramLabel = "ID",
             description = "Restore the full backup with this id, without later changes.")
-    @SuppressWarnings("NullAway.Init")
-    private String id;
+    private String id = "";
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private KeyPatterns keys;
+    private final KeyPatterns keys = new KeyPatterns();
 
     @Option(names = "--users",
             description = "With --into: also create the backup's users, and overwrite the rules and passwords of"
@@ -89,8 +85,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     private @Nullable String address;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AccessOptions access;
+    private final AccessOptions access = new AccessOptions();
 
     @Option(names = "--missing-only", description = "With --into: restore only keys that do not exist in the cluster.")
     private boolean missingOnly;

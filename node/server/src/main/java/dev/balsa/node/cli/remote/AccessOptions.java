@@ -12,10 +12,9 @@ import picocli.CommandLine.Option;
 
 /** The authentication and TLS options of the tools, named as in redis-cli. */
 public final class AccessOptions {
-    @Option(names = "--user", defaultValue = "", paramLabel = "NAME",
+    @Option(names = "--user", paramLabel = "NAME",
             description = "ACL user to authenticate as (default: the default user).")
-    @SuppressWarnings("NullAway.Init")
-    private String user;
+    private String user = "";
 
     @Option(names = {"-a", "--pass", "--password"}, defaultValue = "${env:REDISCLI_AUTH:-${env:BALSA_PASSWORD:-}}",
             paramLabel = "PASSWORD", description = "Password of the user (default: the environment variable"
@@ -26,23 +25,19 @@ public final class AccessOptions {
     @Option(names = "--tls", description = "Connect with TLS. Every port that the command contacts must accept TLS.")
     private boolean tls;
 
-    @Option(names = "--cert", defaultValue = "", paramLabel = "FILE", description = "Client certificate for TLS.")
-    @SuppressWarnings("NullAway.Init")
-    private String certFile;
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate for TLS.")
+    private String certFile = "";
 
-    @Option(names = "--key", defaultValue = "", paramLabel = "FILE", description = "Private key for --cert.")
-    @SuppressWarnings("NullAway.Init")
-    private String keyFile;
+    @Option(names = "--key", paramLabel = "FILE", description = "Private key for --cert.")
+    private String keyFile = "";
 
-    @Option(names = "--cacert", defaultValue = "", paramLabel = "FILE",
+    @Option(names = "--cacert", paramLabel = "FILE",
             description = "CA certificate for verifying the servers (default: Java's trust store).")
-    @SuppressWarnings("NullAway.Init")
-    private String caFile;
+    private String caFile = "";
 
-    @Option(names = "--cacertdir", defaultValue = "", paramLabel = "DIR",
+    @Option(names = "--cacertdir", paramLabel = "DIR",
             description = "Directory of CA certificates for verifying the servers.")
-    @SuppressWarnings("NullAway.Init")
-    private String caDirectory;
+    private String caDirectory = "";
 
     @Option(names = "--insecure", description = "Do not verify the server's certificate.")
     private boolean insecure;

@@ -17,8 +17,7 @@ public final class AnyNode {
     private String address;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init")
-    private AccessOptions access;
+    private final AccessOptions access = new AccessOptions();
 
     private @Nullable ClusterReport last;
 
@@ -35,10 +34,11 @@ public final class AnyNode {
         return ClusterReport.ask(address, who);
     }
 
-    /**
-     * Like {@link #report(ConnectOptions)}, for polling: if the given node is unreachable, falls back to the nodes of
-     * the last report.
-     */
+    /** Like {@link #report}, for polling: if the given node is unreachable, the nodes of the last report answer. */
+    public ClusterReport again(ConnectOptions who) {
+        return again(who, List.of());
+    }
+
     public ClusterReport again(ConnectOptions who, List<List<String>> questions) {
         ClusterReport before = last;
         try {

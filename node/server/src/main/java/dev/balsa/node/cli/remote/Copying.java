@@ -13,7 +13,6 @@ public final class Copying {
 
     private Copying() {}
 
-    /** Formats the estimate as a sentence. */
     public static String estimate(long bytes) {
         return String.format(Locale.ROOT, "about %s would be copied, in %.0f s or more", StatusTable.size(bytes),
                 Math.ceil((double) bytes / BYTES_PER_SECOND));

@@ -120,10 +120,6 @@ public final class GroupCount {
                 .mapToInt(answer -> (int) answer.report().number(DESIRED)).findFirst().orElse(0);
     }
 
-    private static List<Integer> ids(ClusterMap map) {
-        return map.groups().stream().map(ClusterMap.Group::id).toList();
-    }
-
     private static String many(int groups) {
         return groups == 1 ? "one group" : groups + " groups";
     }
@@ -134,7 +130,7 @@ public final class GroupCount {
     public List<String> plan(int count) throws IOException, InterruptedException {
         requirePossible(count);
         ClusterReport report = able();
-        List<Integer> there = ids(report.map());
+        List<Integer> there = report.map().groups().stream().map(ClusterMap.Group::id).toList();
         List<String> lines = new ArrayList<>();
         if (there.size() < count) {
             lines.add(many(count - there.size()) + " would be added");

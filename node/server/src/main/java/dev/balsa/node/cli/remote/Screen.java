@@ -36,16 +36,11 @@ public final class Screen {
         this.terminal = terminal;
     }
 
-    /** Returns the maximum line width. */
     public int columns() {
         return columns;
     }
 
-    /**
-     * Shows the text repeatedly.
-     *
-     * @param times the number of screens, or 0 for no limit
-     */
+    /** Shows the text {@code times} times, or without limit for 0. */
     public void watch(int seconds, int times, Supplier<String> text) throws InterruptedException {
         for (int i = 0; times == 0 || i < times; i++) {
             if (i > 0) {

@@ -20,18 +20,11 @@ import java.util.function.Supplier;
 /**
  * Requests slot migrations. Each group exports those of the slots that it owns, also across a change of leader.
  * Used by one thread.
+ *
+ * @param reports supplies a fresh report, to find the current leaders
  */
-public final class SlotRequests {
+public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions access) {
     private static final int LOOK_MILLIS = 500;
-
-    private final Supplier<ClusterReport> reports;
-    private final ConnectOptions access;
-
-    /** @param reports supplies a fresh report, to find the current leaders */
-    public SlotRequests(Supplier<ClusterReport> reports, ConnectOptions access) {
-        this.reports = reports;
-        this.access = access;
-    }
 
     /** Returns all groups except the target. */
     private static List<ClusterMap.Group> sources(ClusterMap map, int target) {

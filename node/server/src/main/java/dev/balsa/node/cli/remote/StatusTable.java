@@ -95,12 +95,7 @@ public final class StatusTable {
 
     /** {@code node 2}, or the id if the map does not have it. */
     static String name(ClusterReport report, String id) {
-        for (int i = 0; i < report.map().nodes().size(); i++) {
-            if (report.map().nodes().get(i).id().equals(id)) {
-                return "node " + (i + 1);
-            }
-        }
-        return id;
+        return report.map().node(id) == null ? id : report.map().name(id);
     }
 
     static String size(long bytes) {

@@ -2,6 +2,7 @@ package dev.balsa.node.cli.remote;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A text table with a header row. If it is too wide, the least important columns are dropped. */
 final class TextTable {
@@ -33,10 +34,7 @@ final class TextTable {
 
     /** Renders the table, with a line feed after each line. */
     String in(int width) {
-        List<Integer> shown = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            shown.add(i);
-        }
+        List<Integer> shown = new ArrayList<>(IntStream.range(0, columns.size()).boxed().toList());
         while (width(shown) > width) {
             int least = -1;
             for (int i : shown) {

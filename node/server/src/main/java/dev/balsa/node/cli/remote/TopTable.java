@@ -86,9 +86,7 @@ public final class TopTable {
         text.append('\n');
     }
 
-    /**
-     * Returns a metric by time, combined over all nodes. Omits the newest point, which not all nodes have reported yet.
-     */
+    /** Returns a metric by time over all nodes, without the newest point, which some have not reported yet. */
     private Map<Long, Long> past(String figure, LongBinaryOperator together) {
         TreeMap<Long, Long> sums = new TreeMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
