@@ -17,24 +17,32 @@ import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.S3Server;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Stream;
-import java.util.zip.Deflater;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +53,7 @@ class PackageTest {
     private static final long TAR_BYTES_MAX = 70_000_000;
     /** Referenced only by unused code: the circuit breakers of commons-lang3, and the LDAP store of Bouncy Castle. */
     private static final Set<String> UNUSED_MODULES = Set.of("java.desktop", "java.sql");
+    private static final Pattern PACKAGE_IN_DESCRIPTOR = Pattern.compile("L([a-z][\\w/]*)/[\\w$]+[;<]");
     private static final Map<String, String> NO_VARIABLES = Map.of();
 
     @TempDir
@@ -66,37 +75,41 @@ class PackageTest {
     }
 
     @Test
-    void the_runtime_has_every_module_that_the_jars_reference() throws Exception {
-        Tool.Result jdeps = Tool.run("", List.of(System.getProperty("java.home") + "/bin/jdeps",
-                "-J-XX:TieredStopAtLevel=1", "--ignore-missing-deps", "--list-deps", mergedClasses().toString()));
-        assertThat(jdeps.status()).as(jdeps.output()).isZero();
-        List<String> needed = jdeps.output().lines().map(line -> line.strip().replaceFirst("/.*", ""))
+    void the_runtime_has_every_module_that_the_jars_reference() throws IOException {
+        Set<String> packages = referencedPackages();
+        List<String> needed = ModuleFinder.ofSystem().findAll().stream().map(ModuleReference::descriptor)
+                .filter(module -> !Collections.disjoint(module.packages(), packages)).map(ModuleDescriptor::name)
                 .filter(module -> !UNUSED_MODULES.contains(module)).toList();
         String modules = Files.readAllLines(installed.home().resolve("runtime/release")).stream()
                 .filter(line -> line.startsWith("MODULES=")).findFirst().orElseThrow();
         assertThat(needed).contains("java.base").isSubsetOf(modules.split("[\" ]"));
     }
 
-    /** One jar without module descriptors, because jdeps insists on the optional modules that they name. */
-    private Path mergedClasses() throws IOException {
-        Path merged = directory.resolve("all.jar");
-        Set<String> seen = new HashSet<>();
-        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(merged));
-                Stream<Path> files = Files.list(installed.home().resolve("lib"))) {
-            out.setLevel(Deflater.NO_COMPRESSION);
-            for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).toList()) {
-                try (ZipFile in = new ZipFile(jar.toFile())) {
-                    for (ZipEntry entry : in.stream().toList()) {
-                        String name = entry.getName();
-                        if (name.endsWith(".class") && !name.endsWith("module-info.class") && seen.add(name)) {
-                            out.putNextEntry(new ZipEntry(name));
-                            in.getInputStream(entry).transferTo(out);
-                        }
+    /** Scans the constant pools of the packaged classes, which takes seconds where jdeps takes minutes. */
+    private static Set<String> referencedPackages() throws IOException {
+        Set<String> packages = new HashSet<>();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(installed.home().resolve("lib"), "*.jar")) {
+            for (Path jar : jars) {
+                try (ZipFile zip = new ZipFile(jar.toFile())) {
+                    for (ZipEntry file : zip.stream().filter(each -> each.getName().endsWith(".class")).toList()) {
+                        ClassModel model = ClassFile.of().parse(zip.getInputStream(file).readAllBytes());
+                        model.constantPool().forEach(entry -> addPackages(entry, packages));
                     }
                 }
             }
         }
-        return merged;
+        return packages;
+    }
+
+    private static void addPackages(PoolEntry entry, Set<String> packages) {
+        String descriptors = switch (entry) {
+            case ClassEntry type -> "L" + type.asInternalName() + ";";
+            // Member descriptors and signatures are plain strings in the pool.
+            case Utf8Entry text -> text.stringValue();
+            default -> "";
+        };
+        PACKAGE_IN_DESCRIPTOR.matcher(descriptors).results()
+                .forEach(match -> packages.add(match.group(1).replace('/', '.')));
     }
 
     @Test
