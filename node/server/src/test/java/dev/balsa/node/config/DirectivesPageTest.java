@@ -22,7 +22,7 @@ class DirectivesPageTest {
             List<Directive> rows = section.rows().stream().filter(row -> !isIgnored(row)).toList();
             if (!rows.isEmpty()) {
                 page.heading(section.title()).table("Directive", "Default", "Change", "Description");
-                rows.forEach(row -> page.row(names(row), initial(row), change(row), row.note()));
+                rows.forEach(row -> page.row(names(row), initial(row), change(row), description(row)));
             }
         }
         page.heading("Directives without effect").table("Directives", "Reason");
@@ -45,6 +45,11 @@ class DirectivesPageTest {
     private static String names(Directive row) {
         return "`" + row.name() + "`"
                 + (row.releasedName().equals(row.name()) ? "" : " (alias `" + row.releasedName() + "`)");
+    }
+
+    private static String description(Directive row) {
+        return row.kind() instanceof Kind.Choice(List<String> choices)
+                ? row.note() + " Values: `" + String.join("`, `", choices) + "`." : row.note();
     }
 
     private static String initial(Directive row) {
