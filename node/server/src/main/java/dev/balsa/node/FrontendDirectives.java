@@ -1,7 +1,6 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Kind;
@@ -54,16 +53,16 @@ final class FrontendDirectives {
         });
         clientsMemory(frontend, settings::value);
         settings.onAnyChange(List.of("maxmemory-clients", "maxmemory"), values -> clientsMemory(frontend, values));
-        Setters.number(settings, "timeout", seconds -> frontend.timeoutSeconds((int) seconds));
-        Setters.number(settings, "client-subscriptions-max", count -> frontend.subscriptionsMax((int) count));
-        Setters.number(settings, "client-unanswered-max", requests -> frontend.unansweredMax((int) requests));
-        Setters.number(settings, "tracking-table-max-keys", frontend::trackedKeysMax);
-        Setters.number(settings, "route-timeout-millis", frontend::routeTimeoutMillis);
-        Setters.number(settings, "busy-wait-millis", frontend::busyWaitMillis);
-        Setters.number(settings, "client-query-buffer-limit",
+        settings.followNumber("timeout", seconds -> frontend.timeoutSeconds((int) seconds));
+        settings.followNumber("client-subscriptions-max", count -> frontend.subscriptionsMax((int) count));
+        settings.followNumber("client-unanswered-max", requests -> frontend.unansweredMax((int) requests));
+        settings.followNumber("tracking-table-max-keys", frontend::trackedKeysMax);
+        settings.followNumber("route-timeout-millis", frontend::routeTimeoutMillis);
+        settings.followNumber("busy-wait-millis", frontend::busyWaitMillis);
+        settings.followNumber("client-query-buffer-limit",
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withRequestMaxBytes(Math.min(bytes, REQUEST_BYTES_MAX))));
-        Setters.number(settings, "proto-max-bulk-len",
+        settings.followNumber("proto-max-bulk-len",
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withBulkMaxBytes((int) Math.min(bytes, BULK_BYTES_MAX))));
         if (config.given().contains("client-query-buffer-limit")) {
@@ -72,7 +71,7 @@ final class FrontendDirectives {
                     .withRequestMaxBytes(
                             Math.min(Long.parseLong(settings.value("client-query-buffer-limit")), REQUEST_BYTES_MAX)));
         }
-        Setters.text(settings, "client-output-buffer-limit", value -> outputLimit(frontend, value));
+        settings.follow("client-output-buffer-limit", value -> outputLimit(frontend, value));
         return frontend;
     }
 

@@ -1,7 +1,6 @@
 package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.ClusterVersion;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
@@ -45,8 +44,8 @@ final class GroupSettings implements GroupEnvironment {
         this.notifications = notifications;
         this.busyReplyMillis = settings.number("busy-reply-threshold");
         this.snapshotLogBytes = settings.number("snapshot-log-bytes");
-        Setters.text(settings, "appendfsync", value -> syncEachBatch = value.equals("always"));
-        Setters.number(settings, "maxmemory", bytes -> {
+        settings.follow("appendfsync", value -> syncEachBatch = value.equals("always"));
+        settings.followNumber("maxmemory", bytes -> {
             maxMemoryBytes = bytes;
             groups.forEach(Replica::evictionChanged);
         });
@@ -56,19 +55,19 @@ final class GroupSettings implements GroupEnvironment {
     /** Tracks the eviction settings and the limits that a leader replicates. */
     private void followShared(Settings settings) {
         for (String name : EvictionSettings.DIRECTIVES) {
-            Setters.text(settings, name, value -> {
+            settings.follow(name, value -> {
                 eviction = eviction.with(name, value);
                 groups.forEach(Replica::evictionChanged);
             });
         }
         for (String name : EncodingLimits.DIRECTIVES) {
-            Setters.text(settings, name, value -> {
+            settings.follow(name, value -> {
                 encodingLimits = encodingLimits.with(name, Math.max(LIST_SIZE_LEAST, Kind.toInt(value)));
                 groups.forEach(Replica::shareSettings);
             });
         }
         for (String name : ScriptLimits.DIRECTIVES) {
-            Setters.number(settings, name, limit -> {
+            settings.followNumber(name, limit -> {
                 scriptLimits = scriptLimits.with(name, limit);
                 groups.forEach(Replica::shareSettings);
             });

@@ -20,7 +20,6 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.ControllerLoop;
 import dev.balsa.node.controller.GroupController;
@@ -312,7 +311,7 @@ final class NodeBuilder {
     }
 
     private void startTasks(Replicas replicas, NodeView.Services services, ControllerLoop controllers) {
-        Setters.text(settings, "save", value -> replicas.dump.saveAt(new SavePoints(value)));
+        settings.follow("save", value -> replicas.dump.saveAt(new SavePoints(value)));
         every(TASK_MILLIS, "save points", () -> {
             if (Placement.hasAll(identity.map(), identity.nodeId())) {
                 replicas.dump.tick(System.currentTimeMillis());
@@ -340,7 +339,7 @@ final class NodeBuilder {
                 administration.backend());
         frontend.complete(made);
         notifications.serve(made, administration.backend());
-        Setters.text(settings, "notify-keyspace-events", value -> notifications.publish(value, made.channels()));
+        settings.follow("notify-keyspace-events", value -> notifications.publish(value, made.channels()));
         administration.start(loops.next());
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));

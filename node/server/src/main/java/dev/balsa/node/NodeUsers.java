@@ -1,7 +1,6 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.SharedUsers;
@@ -41,9 +40,9 @@ final class NodeUsers {
     static void start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
             throws IOException {
         Users users = frontend.users();
-        Setters.text(settings, "acl-pubsub-default",
+        settings.follow("acl-pubsub-default",
                 value -> users.newUsersHaveAllChannels(value.equals("allchannels")));
-        Setters.text(settings, "acllog-max-len", value -> frontend.aclLog().lengthMax(Kind.toInt(value)));
+        settings.follow("acllog-max-len", value -> frontend.aclLog().lengthMax(Kind.toInt(value)));
         users.links().secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
         configure(config, frontend);
         if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {
@@ -112,7 +111,7 @@ final class NodeUsers {
             }
         }
         if (!config.aclFile().isEmpty()) {
-            Users read = UserFile.read(Path.of(config.aclFile()), frontend.commandIndex(),
+            Users read = UserFile.read(Path.of(config.aclFile()), frontend.commands(),
                     frontend.users().newUsersHaveAllChannels());
             for (String line : UserFile.lines(read.definition())) {
                 List<String> words = List.of(line.split(" ", -1));

@@ -169,11 +169,6 @@ public final class Frontend {
         return view;
     }
 
-    /** The current command table. */
-    public CommandIndex commandIndex() {
-        return commands;
-    }
-
     /** The number of script flushes by clients of this process. */
     int scriptFlushes() {
         return scriptFlushes.get();

@@ -43,7 +43,7 @@ final class MetricsAccess {
     }
 
     private static @Nullable Answer refusal(Frontend frontend, User user) {
-        CommandEntry info = frontend.commandIndex().find("info");
+        CommandEntry info = frontend.commands().find("info");
         return info != null && user.check(info, INFO) == null ? null
                 : Answer.of(403, "user " + user.name() + " may not run INFO: ACL SETUSER " + user.name() + " +info");
     }

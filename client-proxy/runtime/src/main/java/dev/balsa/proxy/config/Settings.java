@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -93,10 +94,14 @@ public final class Settings {
         });
     }
 
+    public void followNumber(String name, LongConsumer listener) {
+        follow(name, value -> listener.accept(Long.parseLong(value)));
+    }
+
     /** Returns a supplier of the current value of a dynamic numeric setting. */
     public LongSupplier number(String name) {
         AtomicLong number = new AtomicLong();
-        follow(name, value -> number.set(Long.parseLong(value)));
+        followNumber(name, number::set);
         return number::get;
     }
 

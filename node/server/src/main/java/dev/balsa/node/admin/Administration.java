@@ -3,7 +3,6 @@ package dev.balsa.node.admin;
 import dev.balsa.node.cluster.ClusterCommands;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.server.CommandCommands;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.metrics.CommandStats;
 import dev.balsa.node.metrics.LatencyEvents;
 import dev.balsa.node.metrics.NodeMetrics;
@@ -75,18 +74,18 @@ public final class Administration implements AutoCloseable {
     }
 
     private void follow(Settings settings, SlowLog slowLog, SlowRequests slow, LatencyEvents events) {
-        Setters.number(settings, "slowlog-log-slower-than", slowLog::thresholdMicros);
-        Setters.text(settings, "slowlog-max-len", value -> slowLog.lengthMax(Integer.parseInt(value)));
-        Setters.number(settings, "slow-request-millis", slow::thresholdMillis);
+        settings.followNumber("slowlog-log-slower-than", slowLog::thresholdMicros);
+        settings.follow("slowlog-max-len", value -> slowLog.lengthMax(Integer.parseInt(value)));
+        settings.followNumber("slow-request-millis", slow::thresholdMillis);
         settings.onChange("metrics-prefixes", _ -> null); // Read at each scrape.
         if (!settings.value("trace-endpoint").isEmpty()) {
             slow.spans(new SpanExport(settings.value("trace-endpoint"), node.nodeId()));
         }
-        Setters.number(settings, "latency-monitor-threshold", events::thresholdMillis);
-        Setters.text(settings, "latency-tracking", value -> stats.tracking(value.equals("yes")));
-        Setters.text(settings, "latency-tracking-info-percentiles",
+        settings.followNumber("latency-monitor-threshold", events::thresholdMillis);
+        settings.follow("latency-tracking", value -> stats.tracking(value.equals("yes")));
+        settings.follow("latency-tracking-info-percentiles",
                 value -> stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" "))));
-        Setters.text(settings, "loglevel", LogLevels::set);
+        settings.follow("loglevel", LogLevels::set);
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.config.Setters;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -59,7 +58,7 @@ public final class BackupScheduler implements AutoCloseable {
                 return problem;
             });
         }
-        Setters.text(settings, "backup-standby", value -> standby = value.equals("yes"));
+        settings.follow("backup-standby", value -> standby = value.equals("yes"));
     }
 
     private synchronized void want(String name, String value) {

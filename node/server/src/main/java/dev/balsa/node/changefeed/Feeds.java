@@ -2,7 +2,6 @@ package dev.balsa.node.changefeed;
 
 import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.admin.AdminRow;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.internal.InternalCommand;
@@ -24,7 +23,7 @@ public final class Feeds {
         this.missing = missing;
         groups.forEach(this::add);
         groups.listen(new ReplicaRegistry.Listener(this::add, this::remove));
-        Setters.number(settings, "feed-max-bytes", bytes -> {
+        settings.followNumber("feed-max-bytes", bytes -> {
             bytesMax = bytes;
             this.groups.forEach(group -> group.keep(bytesMax));
         });

@@ -12,7 +12,7 @@ public final class Durability {
 
     /** Logs the warning at startup and whenever CONFIG SET weakens durability. */
     public static void logWarnings(NodeConfig config, Settings settings) {
-        Setters.text(settings, "appendfsync", value -> {
+        settings.follow("appendfsync", value -> {
             String warning = warning(config, value);
             if (!warning.isEmpty()) {
                 LOG.warn("{}", warning);

@@ -5,7 +5,6 @@ import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.backup.Origin;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.config.Setters;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;
@@ -79,12 +78,12 @@ public final class PsyncServer {
         cuts = new ConsistentCuts(stream, effects, hold, others);
         groups.listen(new ReplicaRegistry.Listener(this::groupAdded, this::groupRemoved));
         place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
-        Setters.number(settings, "repl-backlog-size", stream::keep);
-        Setters.number(settings, "repl-backlog-ttl", seconds -> keptNanos = TimeUnit.SECONDS.toNanos(seconds));
-        Setters.text(settings, "repl-dialect", value -> dialect = value);
-        Setters.number(settings, "repl-timeout", seconds -> timeoutNanos = TimeUnit.SECONDS.toNanos(seconds));
-        Setters.number(settings, "repl-ping-replica-period", seconds -> pingSeconds = seconds);
-        Setters.text(settings, "client-output-buffer-limit", value -> {
+        settings.followNumber("repl-backlog-size", stream::keep);
+        settings.followNumber("repl-backlog-ttl", seconds -> keptNanos = TimeUnit.SECONDS.toNanos(seconds));
+        settings.follow("repl-dialect", value -> dialect = value);
+        settings.followNumber("repl-timeout", seconds -> timeoutNanos = TimeUnit.SECONDS.toNanos(seconds));
+        settings.followNumber("repl-ping-replica-period", seconds -> pingSeconds = seconds);
+        settings.follow("client-output-buffer-limit", value -> {
             limit = replicaLimit(value);
             stream.followers().forEach(follower -> follower.limit(limit));
         });
