@@ -86,7 +86,6 @@
     <surefire.machine/>
     <!-- The number of JVMs that share a module's tests. The chaos tier always uses one. -->
     <surefire.forks>2</surefire.forks>
-    <!-- The launcher runs Maven on JDK 25 and compiles in that process, which saves one JVM start for each module. -->
     <javac.fork>true</javac.fork>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
@@ -293,6 +292,12 @@
   </build>
 
   <profiles>
+    <!-- Maven on the project's JDK compiles in its own process, where all modules share one warm compiler. -->
+    <profile>
+      <id>compile-in-process</id>
+      <activation><jdk>[25,26)</jdk></activation>
+      <properties><javac.fork>false</javac.fork></properties>
+    </profile>
     <profile>
       <id>integration</id>
       <properties><unit.skip>true</unit.skip></properties>
@@ -395,7 +400,9 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidParam:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <!-- The checks from ForOverride to DoNotMock are costly and concern libraries that Balsa does not use. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidParam:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ForOverride:OFF -Xep:TruthIncompatibleType:OFF -Xep:Immutable:OFF -Xep:FutureTransformAsync:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:InlineMeInliner:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:JodaToSelf:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaDateTimeConstants:OFF -Xep:FloggerArgumentToString:OFF -Xep:RestrictedApi:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:DirectInvocationOnMock:OFF -Xep:CompileTimeConstant:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:LenientFormatStringValidation:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:DoNotMock:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <!-- For a forked compiler. .mvn/jvm.config opens the same packages in Maven's process. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
