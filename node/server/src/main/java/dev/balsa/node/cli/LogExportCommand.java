@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
         description = "Export a group's latest snapshot and the log after it as a Redis append-only file (AOF).",
         footer = {
             "",
-            "The file consists of an RDB preamble, if there is a snapshot, followed by commands. Redis 4 and",
-            "later read this format. To load it:",
+            "The file consists of an RDB preamble, if there is a snapshot, followed by commands. The preamble",
+            "needs Redis 7.0, or a later release if the data uses its features. To load the file:",
             "  mkdir restored && mv appendonly.aof restored/",
             "  redis-check-aof restored/appendonly.aof",
             "  redis-server --dir restored --appendonly yes",

@@ -69,11 +69,10 @@ public final class Directives {
                     "Network I/O implementation; auto selects epoll on Linux."));
 
     private static final List<Directive> CLIENTS = List.of(
-            live("requirepass", new Text(), "", "Password of the default user. It applies until the first ACL SETUSER;"
-                    + " after that, the cluster stores the users."),
-            // The initial users. After the first ACL SETUSER, the cluster stores them.
+            live("requirepass", new Text(), "", "Password of the default user. It applies until the first ACL SETUSER,"
+                    + " DELUSER or LOAD; after that, the cluster stores the users."),
             start("user", new UserRules(), "", "Name and ACL rules of a user, one line per user. They apply until the"
-                    + " first ACL SETUSER; after that, the cluster stores the users."),
+                    + " first ACL SETUSER, DELUSER or LOAD; after that, the cluster stores the users."),
             start("aclfile", new Text(), "",
                     "ACL file with user definitions, which ACL LOAD reads and ACL SAVE writes."),
             live("acllog-max-len", MANY, "128", "Maximum number of entries in ACL LOG."),
