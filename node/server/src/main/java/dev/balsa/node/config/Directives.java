@@ -213,7 +213,8 @@ public final class Directives {
                             + " empty, requirepass is used."),
             start("raft-port", PORT, "0", "Port for Raft replication; 0 means port + 10000."),
             start("raft-bind", new Text(), "",
-                    "Address on which raft-port listens; if empty, the host in this node's cluster-node line."),
+                    "Address on which raft-port listens; if empty, the host in this node's cluster-node line. With"
+                            + " cluster-members, the default follows bind."),
             start("tls-replication", new Choice(TlsDirectives.LINKS), "no",
                     "Use TLS for Raft replication. The value optional accepts both TLS and plaintext, for a rolling"
                             + " change."),
