@@ -84,15 +84,15 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of free disk space"
-          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Expand the volume (storage.size).
+          summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }} bytes of free disk space"
+          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk; with Helm, raise the chart value storage.size.
       - alert: BalsaDiskFills
         expr: predict_linear(balsa_disk_free_bytes[1h], 4 * 3600) < balsa_disk_reserve_bytes
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is predicted to run out of disk space within four hours"
-          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Expand the volume (storage.size).
+          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk; with Helm, raise the chart value storage.size.
       - alert: BalsaMemoryFull
         expr: redis_memory_used_bytes > 0.9 * redis_memory_max_bytes and redis_memory_max_bytes > 0
         for: 5m
@@ -119,7 +119,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "p99 request latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
-          description: "`BALSA SLOW` and the console's Slow log page show where the time is spent."
+          description: "`BALSA SLOW` and the console's Slow view show where the time is spent."
       - alert: BalsaLongPauses
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_gc_pause_seconds_bucket[15m]))) > 0.25
         for: 5m

@@ -16,13 +16,13 @@ public final class ConnectionDirectives {
     /** The directives for client connections and for the HTTP port (probes, metrics and the console). */
     public static final List<Directive> ALL = List.of(
             live("protected-mode", new Flag(), "yes",
-                    "Reject remote clients while the default user has no password. Defaults to no if bind names a"
-                            + " non-loopback address."),
+                    "Reject remote clients while the default user has no password. If the configuration has a bind"
+                            + " line with * or another non-loopback address, the default changes to no."),
             live("tcp-keepalive", new Whole(0, Integer.MAX_VALUE), "300",
                     "Idle time in seconds before TCP keepalive probes are sent to a client; 0 disables them."),
             live("write-recovery-timeout-millis", new Whole(0, 3_600_000), "10000",
-                    "Maximum time in milliseconds that an in-flight write waits, after its leader fails, for the new"
-                            + " leader to report its outcome or execute it. The client's connection is then closed; 0"
+                    "Timeout in milliseconds for finding out whether an in-flight write was applied before its leader"
+                            + " failed. If the timeout expires, the client's connection is closed; 0"
                             + " closes it immediately.").formerly("resume-writes-millis"),
             live("cross-group-commands", new Flag(), "yes",
                     "Allow commands, transactions and scripts whose keys belong to several groups. With no, they fail"

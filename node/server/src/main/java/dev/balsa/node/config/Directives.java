@@ -87,9 +87,11 @@ public final class Directives {
             live("timeout", new Whole(0, Integer.MAX_VALUE), "0",
                     "Idle time in seconds after which a client is disconnected; 0 disables the timeout."),
             live("proto-max-bulk-len", new Bytes(MIB, Long.MAX_VALUE), "536870912",
-                    "Maximum size of one command argument in bytes; capped at 2gb."),
+                    "Maximum size of one command argument in bytes; capped at 2gb. The heap size can impose a lower"
+                            + " limit: see command-max-bytes."),
             live("client-query-buffer-limit", new Bytes(MIB, Long.MAX_VALUE), "1073741824",
-                    "Maximum size of one command in bytes; capped at 4gb."),
+                    "Maximum size of one command in bytes; capped at 4gb. The heap size can impose a lower limit: see"
+                            + " command-max-bytes."),
             live("client-output-buffer-limit", new OutputLimits(),
                     "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60",
                     "Limits on unread replies, for each client class: class, hard limit in bytes, soft limit in bytes,"
@@ -151,11 +153,11 @@ public final class Directives {
     /** The leader's values apply to all replicas. */
     private static final List<Directive> SCRIPTS = List.of(
             live("script-instructions-max", new Whole(1000, Long.MAX_VALUE), "2000000000",
-                    "Maximum number of Lua instructions before a script is aborted. The default corresponds to between"
-                            + " a second and over a minute."),
+                    "Maximum number of Lua instructions before a script is aborted. A typical endless loop reaches"
+                            + " the default within twenty seconds."),
             live("script-memory-max-bytes", new Bytes(MIB, GIB), Long.toString(64 * MIB),
-                    "Memory in bytes that a script may allocate unconditionally; it gets more only while most of the"
-                            + " heap is free. Also the maximum size of a reply within a script."),
+                    "Memory limit of a script in bytes. A script may exceed it while most of the heap is free. The"
+                            + " reply of a command that the script calls may never exceed it."),
             live("script-cache-max-scripts", new Whole(1, 1_000_000), "500",
                     "Maximum number of cached scripts that were run with EVAL but not loaded with SCRIPT LOAD."),
             live("busy-reply-threshold", new Whole(0, Long.MAX_VALUE), "5000",
@@ -200,7 +202,7 @@ public final class Directives {
             live("backup-log", new Flag(), "yes",
                     "Archive every change between full backups, for point-in-time recovery to any second."),
             live("backup-standby", new Flag(), "yes",
-                    "Buffer the last minute of changes on every node, so that a new leader continues backup-log"
+                    "Buffer the last minute of changes on every node, so that a new leader continues the change log"
                             + " without a new full backup. Costs a tenth of the write throughput."),
             live("backup-key-file", new Text(), "",
                     "File with the key that encrypts backups; if empty, backups are not encrypted."));
@@ -222,8 +224,8 @@ public final class Directives {
                     "An initial member of the cluster: id, host, port, cluster-port and raft-port. One line per"
                             + " member, the same on all nodes."),
             start("cluster-members", new Words(), "",
-                    "Host names of all initial members of the cluster, the same on all nodes. An alternative to"
-                            + " cluster-node."),
+                    "Host names of the initial members of the cluster; an alternative to cluster-node. The initial"
+                            + " members need identical lists. A node that joins later adds its own name to its list."),
             start("node-name", new Text(), "", "Name of this node in cluster-members; if empty, the host name."),
             start("join", new Words(), "",
                     "Addresses (host:port) of one or more nodes of an existing cluster that this node joins."),
@@ -249,8 +251,8 @@ public final class Directives {
                     "Maximum random delay in milliseconds that is added to the election timeout, to avoid split"
                             + " votes."),
             live("spread-leaders-after-millis", new Whole(0, 86_400_000), "10000",
-                    "Time in milliseconds after which a leader transfers leadership to its group's preferred node; 0"
-                            + " disables this."),
+                    "Minimum time in milliseconds that a node leads a group before Balsa may transfer the leadership to"
+                            + " spread the leaders evenly over the nodes; 0 disables these transfers."),
             start("batch-max-bytes", new Bytes(1024, 256 * MIB), Long.toString(MIB),
                     "Maximum size in bytes of a batch of commands in one Raft log entry."),
             start("batch-max-commands", new Whole(1, 65_536), "4096",

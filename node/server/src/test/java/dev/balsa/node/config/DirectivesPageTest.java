@@ -20,12 +20,21 @@ class DirectivesPageTest {
         GeneratedPage page = new GeneratedPage();
         for (Directives.Section section : Directives.SECTIONS) {
             List<Directive> rows = section.rows().stream().filter(row -> !isIgnored(row)).toList();
-            if (!rows.isEmpty()) {
+            if (section.rows().equals(RedisDirectives.ONE_MEANING)) {
+                page.heading(section.title()).block("Any other value stops the server at startup.")
+                        .table("Directive", "Accepted value", "Reason for refusing other values");
+                rows.forEach(row -> page.row(names(row), initial(row), row.note()));
+            } else if (section.rows().equals(RedisDirectives.ALWAYS)) {
+                page.heading(section.title()).block("Other values are accepted and have no effect.")
+                        .table("Directive", "Effective value", "Reason");
+                rows.forEach(row -> page.row(names(row), initial(row), row.note()));
+            } else if (!rows.isEmpty()) {
                 page.heading(section.title()).table("Directive", "Default", "Change", "Description");
                 rows.forEach(row -> page.row(names(row), initial(row), change(row), description(row)));
             }
         }
-        page.heading("Directives without effect").table("Directives", "Reason");
+        page.heading("Directives without effect").block("These directives are accepted with a warning.")
+                .table("Directives", "Reason");
         Map<String, String> byReason = Directives.all().stream().filter(DirectivesPageTest::isIgnored)
                 .collect(Collectors.groupingBy(Directive::note, LinkedHashMap::new,
                         Collectors.mapping(DirectivesPageTest::names, Collectors.joining(", "))));

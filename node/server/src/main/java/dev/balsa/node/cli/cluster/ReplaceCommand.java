@@ -29,8 +29,9 @@ import picocli.CommandLine.Parameters;
                 + " new one has all data.",
         footer = {
             "",
-            "Start the new node with 'balsa node --join HOST:PORT', before this command or while it waits. To undo",
-            "the replacement, start the old node with an empty directory and 'join', and replace again.",
+            "Start the new node with 'balsa node --join HOST:PORT', before this command or while it waits.",
+            "To reverse a finished replacement, empty the data directory of OLD, start OLD with --join, and run",
+            "'balsa cluster replace NEW OLD'.",
             "",
             "Examples:",
             "  balsa cluster replace db3 db4 --wait 600 --addr db1:6379",
