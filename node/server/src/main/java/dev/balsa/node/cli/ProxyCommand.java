@@ -18,12 +18,14 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The directive seeds lists the cluster ports of the nodes to contact first, for example",
-            "'seeds 10.0.0.1:6380 10.0.0.2:6380'. masterauth is the secret for connecting to the nodes;",
-            "requirepass is the password for clients.",
+            "'seeds 10.0.0.1:6479 10.0.0.2:6479'. masterauth is the cluster-secret of the nodes.",
+            "",
+            "Clients log in with the users and passwords of the cluster. If the proxy has its own requirepass, that",
+            "replaces the default user's password on this proxy, until the cluster's first ACL SETUSER.",
             "",
             "Examples:",
             "  balsa proxy /etc/balsa/proxy.conf",
-            "  balsa proxy proxy.conf --port 7000 --bind 0.0.0.0 --requirepass secret"
+            "  balsa proxy proxy.conf --port 7000 --bind 0.0.0.0"
         })
 final class ProxyCommand extends Subcommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE",

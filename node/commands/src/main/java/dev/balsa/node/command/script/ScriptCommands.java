@@ -34,7 +34,7 @@ public final class ScriptCommands {
     static final String KEYS_ONLY_READ =
             "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS";
     private static final String OVER_GROUPS =
-            " Keys in other groups must be declared, and their values must fit in cross-group-max-bytes.";
+            " Keys in other groups must be declared, and their values must fit the cross-group size limit.";
     static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
     public static final List<Command> TABLE = table(
