@@ -2,7 +2,7 @@
 # For other deployments, list the nodes' http-port. If passwords are set, add a user with permission to run INFO.
 global:
   scrape_interval: 15s
-rule_files: [alerts.yaml]
+rule_files: [../helm/balsa/files/alerts.yaml]
 scrape_configs:
   - job_name: balsa
     # basic_auth: {username: prometheus, password_file: password}

@@ -14,7 +14,7 @@ class AlertsPageTest {
     void the_page_has_every_alert() throws IOException {
         Map<String, List<Map<String, List<Map<String, Object>>>>> file = new Yaml().load(
                 Files.readString(GeneratedPage.root().resolve("deploy/helm/balsa/files/alerts.yaml")));
-        GeneratedPage page = new GeneratedPage().table("Alert", "Severity", "Fires after", "Condition", "Remedy");
+        GeneratedPage page = new GeneratedPage().table("Alert", "Severity", "Fires after", "Message", "Remedy");
         for (Map<String, Object> rule : file.get("groups").getFirst().get("rules")) {
             page.row("`" + rule.get("alert") + "`", text(rule, "labels", "severity"),
                     String.valueOf(rule.getOrDefault("for", "0s")), text(rule, "annotations", "summary"),
@@ -23,9 +23,9 @@ class AlertsPageTest {
         page.check("alerts.md", AlertsPageTest.class);
     }
 
-    /** Returns a label or annotation, with placeholders in italics. */
+    /** Returns a label or annotation, with placeholders in angle brackets. */
     private static String text(Map<String, Object> rule, String section, String name) {
         return String.valueOf(((Map<?, ?>) rule.get(section)).get(name))
-                .replaceAll("\\{\\{ \\$(?:labels\\.)?(\\w+)[^}]*}}", "*$1*");
+                .replaceAll("\\{\\{ \\$(?:labels\\.)?(\\w+)[^}]*}}", "<$1>");
     }
 }

@@ -1,1 +1,0 @@
-../helm/balsa/files/alerts.yaml
