@@ -13,6 +13,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
@@ -33,8 +34,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Simulates a hundred nodes and a thousand three-member groups in virtual time, to measure how the production classes
  * spread topology changes and at what cost. The groups do not run: a replica knows its leader and slots immediately. A
- * message takes one millisecond, and a node sends one gigabit per second. Prints the numbers in docs/performance.md.
+ * message takes one millisecond, and a node sends one gigabit per second.
+ * Prints the numbers in docs/design/controllers.md.
  */
+@Integration
 class HundredNodesTest {
     private static final int NODES = 100;
     private static final int GROUPS = 1_000;
