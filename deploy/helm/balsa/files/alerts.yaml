@@ -85,14 +85,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }} bytes of free disk space"
-          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk; with Helm, raise the chart value storage.size.
+          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk (Helm value storage.size).
       - alert: BalsaDiskFills
         expr: predict_linear(balsa_disk_free_bytes[1h], 4 * 3600) < balsa_disk_reserve_bytes
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is predicted to run out of disk space within four hours"
-          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk; with Helm, raise the chart value storage.size.
+          description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk (Helm value storage.size).
       - alert: BalsaMemoryFull
         expr: redis_memory_used_bytes > 0.9 * redis_memory_max_bytes and redis_memory_max_bytes > 0
         for: 5m
