@@ -78,9 +78,6 @@ class DirectivesPageTest {
     }
 
     private static String change(Directive row) {
-        if (row.kind() instanceof Kind.Only || row.effect() == Effect.ALWAYS) {
-            return "fixed";
-        }
         return row.effect() == Effect.AT_ONCE ? "dynamic" : "restart";
     }
 }
