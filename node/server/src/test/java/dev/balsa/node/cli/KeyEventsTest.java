@@ -7,6 +7,7 @@ import dev.balsa.node.client.RespClient;
 import dev.balsa.proxy.config.UserError;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,6 +52,16 @@ class KeyEventsTest {
         "LRANGE l 0 -1", "SMEMBERS s", "SINTER s s2", "HGET h M", "HGETALL h", "ZRANGE z 0 -1", "ZSCORE z M", "TTL K",
         "TYPE K", "XLEN x", "FLUSHDB"};
 
+    /** The commands on field TTLs, and those that prepare their keys. {@code T}: a TTL that is 0 or long. */
+    private static final String[] FIELD_COMMANDS = {
+        "HSET h M V M V", "HDEL h M", "DEL h", "HEXPIRE h T FIELDS 2 M M", "HEXPIRE h T NX FIELDS 1 M",
+        "HPEXPIRE h T XX FIELDS 2 M M", "HEXPIREAT h T FIELDS 1 M", "HPEXPIREAT h 4000000000000 GT FIELDS 1 M",
+        "HPEXPIREAT h 4000000000000 LT FIELDS 1 M", "HPERSIST h FIELDS 2 M M", "HGETDEL h FIELDS 2 M M",
+        "HGETEX h FIELDS 1 M", "HGETEX h EX T FIELDS 2 M M", "HGETEX h PXAT T FIELDS 1 M",
+        "HGETEX h PERSIST FIELDS 2 M M", "HSETEX h FIELDS 1 M V", "HSETEX h KEEPTTL FIELDS 1 M V",
+        "HSETEX h EX T FIELDS 2 M V M V", "HSETEX h FNX EX T FIELDS 1 M V", "HSETEX h FXX PX T FIELDS 1 M V",
+        "HTTL h FIELDS 1 M", "HPTTL h FIELDS 1 M", "HEXPIRETIME h FIELDS 1 M", "HPEXPIRETIME h FIELDS 1 M"};
+
     @TempDir
     private Path root;
 
@@ -62,12 +73,19 @@ class KeyEventsTest {
     @Test
     void random_commands_announce_what_redis_announces() throws Exception {
         long seed = Seed.of(KeyEventsTest.class);
-        withBoth((ours, theirs) -> compare(new Random(seed), ours, theirs));
+        withBoth(Reference.REDIS_7_2, (ours, theirs) -> compare(COMMANDS, STEPS, new Random(seed), ours, theirs));
+    }
+
+    @Test
+    void commands_on_field_ttls_announce_what_redis_8_8_announces() throws Exception {
+        long seed = Seed.of(KeyEventsTest.class);
+        withBoth(Reference.REDIS_8_8,
+                (ours, theirs) -> compare(FIELD_COMMANDS, STEPS / 15, new Random(seed), ours, theirs));
     }
 
     @Test
     void a_consumer_that_is_made_by_reading_or_claiming_is_announced() throws Exception {
-        withBoth((ours, theirs) -> {
+        withBoth(Reference.REDIS_7_2, (ours, theirs) -> {
             for (String command : List.of("XADD x 1-1 f v", "XGROUP CREATE x g 0")) {
                 assertThat(ours.events(command.split(" "), 0)).isEqualTo(theirs.events(command.split(" "), 0));
             }
@@ -83,18 +101,19 @@ class KeyEventsTest {
         });
     }
 
-    private void withBoth(Comparison comparison) throws Exception {
-        try (RedisServer redis = RedisServer.start(root)) {
+    private void withBoth(Reference reference, Comparison comparison) throws Exception {
+        try (RedisServer redis = RedisServer.start(reference, root)) {
             LocalNode node = LocalNode.start(root);
             comparison.run(new Pair(node.port()), new Pair(redis.port()));
             node.stop();
         }
     }
 
-    private static void compare(Random random, Pair ours, Pair theirs) throws Exception {
+    private static void compare(String[] commands, int steps, Random random, Pair ours, Pair theirs)
+            throws Exception {
         Map<String, String> different = new TreeMap<>();
-        for (int step = 0; step < STEPS; step++) {
-            String template = COMMANDS[random.nextInt(COMMANDS.length)];
+        for (int step = 0; step < steps; step++) {
+            String template = commands[random.nextInt(commands.length)];
             String command = fill(template, random);
             String[] words = command.split(" ", -1);
             List<String> expected = theirs.events(words, step);
@@ -112,6 +131,7 @@ class KeyEventsTest {
             words.append(words.isEmpty() ? "" : " ").append(switch (word) {
                 case "K" -> KEYS[random.nextInt(KEYS.length)];
                 case "V" -> "" + random.nextInt(5);
+                case "T" -> random.nextInt(3) == 0 ? "0" : "100000000";
                 case "M" -> "m" + random.nextInt(4);
                 case "[M" -> "[m" + random.nextInt(4);
                 default -> word;

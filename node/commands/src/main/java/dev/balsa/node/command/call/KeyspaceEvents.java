@@ -23,7 +23,7 @@ public final class KeyspaceEvents {
     public static final char STRING = '$';
     public static final char LIST = 'l';
     public static final char SET = 's';
-    static final char HASH = 'h';
+    public static final char HASH = 'h';
     public static final char SORTED_SET = 'z';
     public static final char STREAM = 't';
     private static final char NEW = 'n';

@@ -17,6 +17,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.ExpireTime.Unit;
 import dev.balsa.node.command.call.Export;
+import dev.balsa.node.command.call.KeyspaceEvents;
 import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Hashes;
 import dev.balsa.node.engine.ValueType;
@@ -29,25 +30,28 @@ import org.jspecify.annotations.Nullable;
  * 8.0). The methods are in the order of the table.
  */
 public final class HashExpireCommands {
+    /** The rule of the commands whose events depend on the outcome, and which therefore record them as they run. */
+    private static final KeyspaceEvents.Rule BY_OUTCOME = _ -> {};
+
     public static final List<Command> TABLE = table(
             write("hexpire", -6, call -> expire(call, Unit.SECONDS, "hexpire"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key seconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of hash fields in seconds."),
             write("hpexpire", -6, call -> expire(call, Unit.MILLIS, "hpexpire"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key milliseconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of hash fields in milliseconds."),
             write("hexpireat", -6, call -> expire(call, Unit.SECONDS_AT, "hexpireat"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key unix-time-seconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields",
                             "Sets the expiry time of hash fields as a Unix timestamp in seconds."),
             write("hpexpireat", -6, call -> expire(call, Unit.MILLIS_AT, "hpexpireat"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields",
@@ -77,15 +81,15 @@ public final class HashExpireCommands {
                     .export(Export.FIELDS).key("RW ACCESS DELETE", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("8.0.0", "O(N), N = fields", "Returns the values of hash fields and deletes the fields."),
-            write("hgetex", -5, HashExpireCommands::hgetEx, FAST).of("hash").event("hexpire")
+            write("hgetex", -5, HashExpireCommands::hgetEx, FAST).of("hash").events(BY_OUTCOME)
                     .export(Export.FIELDS).key("RW ACCESS UPDATE", 1)
                     .syntax("key [expiration=(EX seconds:integer | PX milliseconds:integer | EXAT "
                             + "unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | PERSIST)] "
                             + "FIELDS fields=(numfields:integer field...)")
                     .doc("8.0.0", "O(N), N = fields",
                             "Returns the values of hash fields and optionally changes their expiry time."),
-            write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST).of("hash").event("hset")
-                    .export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST).of("hash")
+                    .events(HashExpireCommands::announceSet).export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key [key-condition=(NX | XX)^9.1.0] [condition=(FNX | FXX)] [expiration=(EX "
                             + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
                             + "unix-time-milliseconds:unix-time | KEEPTTL)] FIELDS fields=(numfields:integer "
@@ -124,8 +128,14 @@ public final class HashExpireCommands {
             return;
         }
         call.reply().array(fields.end() - (long) fields.first());
+        boolean changed = false;
         for (int i = fields.first(); i < fields.end(); i++) {
-            call.reply().integer(expire(call, hashes, i, fields.conditionAt(), deadline));
+            int outcome = expire(call, hashes, i, fields.conditionAt(), deadline);
+            changed |= outcome == CHANGED || outcome == DELETED;
+            call.reply().integer(outcome);
+        }
+        if (changed) {
+            announceExpiry(call, deadline);
         }
     }
 
@@ -232,15 +242,21 @@ public final class HashExpireCommands {
         }
         Args args = call.args();
         call.reply().array(options.end() - (long) options.firstField());
+        boolean changed = false;
         for (int i = options.firstField(); i < options.end(); i++) {
             if (!repliesValue(call, hashes, i)) {
                 continue;
             }
             if (options.deadlineMillis() != 0) {
                 setExpiry(call, hashes, i, options.deadlineMillis());
+                changed = true;
             } else if (options.persist() && hashes.expireAt() != 0) {
                 hashes.setExpiry(args.array(), args.offset(i), args.length(i), 0);
+                changed = true;
             }
+        }
+        if (changed) {
+            announceExpiry(call, options.deadlineMillis());
         }
     }
 
@@ -281,10 +297,28 @@ public final class HashExpireCommands {
                 setExpiry(call, hashes, i, options.deadlineMillis());
             }
         }
+        if (options.deadlineMillis() != 0) {
+            announceExpiry(call, options.deadlineMillis());
+        }
         call.reply().integer(1);
     }
 
+    /** Emits the events of HSETEX that precede those of its expiry time. */
+    private static void announceSet(KeyspaceEvents events) {
+        events.changes().forEach(events::announceNew);
+        events.eachAlso(KeyspaceEvents.HASH, "hset");
+    }
+
     // -- shared helpers -------------------------------------------------------------------------------------------
+
+    /** Records the events for fields whose expiry time was set, or removed if {@code deadline} is 0. */
+    private static void announceExpiry(Call call, long deadline) {
+        boolean deleted = deadline != 0 && call.isPast(deadline);
+        call.also(KeyspaceEvents.HASH, deleted ? "hdel" : deadline == 0 ? "hpersist" : "hexpire", 1);
+        if (deleted && call.peek(1) == MISSING) {
+            call.also(KeyspaceEvents.GENERIC, "del", 1);
+        }
+    }
 
     /** Changes the field in an argument and writes its element of the reply. */
     @FunctionalInterface
