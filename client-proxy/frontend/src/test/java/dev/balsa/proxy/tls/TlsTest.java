@@ -6,10 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.tls.TlsConfig.Identity;
+import dev.balsa.proxy.transport.IoTransport;
 import dev.balsa.testkit.Integration;
-import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -23,6 +31,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
@@ -33,6 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS ports, with clients that use the JDK's TLS. */
 @Timeout(120)
@@ -111,16 +124,75 @@ class TlsTest {
         return ((X509Certificate) certificates[0]).getSerialNumber();
     }
 
+    /** Writes the key {@code name}.key and its certificate, which {@code issuer} signs. */
+    private void issue(String name, String algorithm, String issuer) throws Exception {
+        TlsConfigTest.openssl(Stream.concat(Stream.of("genpkey", "-out", file(name + ".key"), "-algorithm"),
+                Stream.of(algorithm.split(" ", -1))).toList());
+        List<String> request = new ArrayList<>(List.of("req", "-x509", "-key", file(name + ".key"), "-out",
+                file(name + ".crt"), "-subj", "/CN=" + name, "-days", "2"));
+        if (!issuer.equals(name)) {
+            request.addAll(List.of("-CA", file(issuer + ".crt"), "-CAkey", file(issuer + ".key")));
+        }
+        TlsConfigTest.openssl(request);
+    }
+
+    private TlsConfig config(String identity, String trusted, String protocol, boolean jdkOnly) {
+        return new TlsConfig(new Identity(file(identity + ".crt"), file(identity + ".key"), ""), Identity.NONE,
+                file(trusted + ".crt"), "", ClientAuth.REQUIRE, List.of(protocol), List.of(), jdkOnly, handshakeMillis,
+                0);
+    }
+
+    /** Completes a handshake as one process of the cluster does with another. */
+    private static void link(TlsConfig config, int port) throws Exception {
+        EventLoopGroup loops = RespServer.newLoops(1);
+        try (Tls peer = new Tls()) {
+            peer.use(config, true);
+            CompletableFuture<String> reply = new CompletableFuture<>();
+            Channel channel = new Bootstrap().group(loops).channel(IoTransport.of(loops).connected())
+                    .handler(new SimpleChannelInboundHandler<ByteBuf>() {
+                        @Override
+                        protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                            reply.complete(bytes.toString(StandardCharsets.US_ASCII));
+                        }
+
+                        @Override
+                        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                            reply.completeExceptionally(cause);
+                        }
+                    }).connect(InetAddress.getLoopbackAddress(), port).sync().channel();
+            channel.pipeline().addFirst(peer.connect(channel));
+            var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(RawClient.frame("PING")));
+            assertThat(reply.get(20, TimeUnit.SECONDS)).isEqualTo("+PONG\r\n");
+        } finally {
+            loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        }
+    }
+
     @Integration
-    @Test
-    void a_certificate_of_ed25519_serves_clients_that_have_one_too() throws Exception {
-        String key = TlsConfigTest.openssl(List.of("genpkey", "-algorithm", "ed25519"));
-        Files.writeString(files.resolve("ed.key"), key);
-        Files.writeString(files.resolve("ed.crt"), TlsConfigTest.openssl(
-                List.of("req", "-x509", "-new", "-key", file("ed.key"), "-subj", "/CN=ed", "-days", "2")));
-        tls.use(TlsConfig.of(file("ed.crt"), file("ed.key"), file("ed.crt")), true);
+    @ParameterizedTest
+    @ValueSource(strings = {"ed25519", "EC -pkeyopt ec_paramgen_curve:P-521", "RSA-PSS"})
+    void uncommon_keys_serve_for_servers_clients_and_links(String algorithm) throws Exception {
+        issue("root", "EC -pkeyopt ec_paramgen_curve:P-256", "root");
+        issue("rare", algorithm, "root");
+        issue("self", algorithm, "self");
+        issue("common", "EC -pkeyopt ec_paramgen_curve:P-256", "self");
+        tls.use(config(ClientAuth.REQUIRE), true);
         int port = cluster.listen(Mode.PLAIN, tls);
-        assertThat(connect(port, "ed", "ed.crt").call("PING")).isEqualTo("+PONG");
+
+        for (String protocol : TlsConfig.PROTOCOLS) {
+            // The key of the process selects the provider.
+            tls.use(config("rare", "root", protocol, false), true);
+            assertThat(connect(port, "rare", "root.crt").call("PING")).isEqualTo("+PONG");
+            link(config("rare", "root", protocol, false), port);
+
+            // The key of the CA does.
+            tls.use(config("common", "self", protocol, false), true);
+            assertThat(connect(port, "self", "self.crt").call("PING")).isEqualTo("+PONG");
+
+            // Only the directive does.
+            tls.use(config("root", "root", protocol, true), true);
+            assertThat(connect(port, "rare", "root.crt").call("PING")).isEqualTo("+PONG");
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
  * @param authClients whether clients must present a certificate
  * @param protocols such as {@code TLSv1.3}; never empty
  * @param ciphers standard suite names; empty for the library's defaults
+ * @param jdkOnly whether the JDK's TLS is used even if BoringSSL supports all configured certificates
  * @param handshakeTimeoutMillis a client that has not finished its handshake in this time is disconnected
  * @param filesCheckMillis the interval at which the files are checked for changes; 0 for never
  */
@@ -28,13 +29,14 @@ public record TlsConfig(
         ClientAuth authClients,
         List<String> protocols,
         List<String> ciphers,
+        boolean jdkOnly,
         int handshakeTimeoutMillis,
         int filesCheckMillis) {
     /** Every directive that {@link #of} reads. */
     public static final List<String> DIRECTIVES = List.of(
             "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file", "tls-client-key-file",
             "tls-client-key-file-pass", "tls-ca-cert-file", "tls-ca-cert-dir", "tls-auth-clients", "tls-protocols",
-            "tls-ciphers", "tls-handshake-timeout-millis", "tls-files-check-millis");
+            "tls-ciphers", "tls-provider", "tls-handshake-timeout-millis", "tls-files-check-millis");
     /** The protocols selected by {@code tls-protocols ""}. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
     /** The default of {@code tls-handshake-timeout-millis}. */
@@ -62,10 +64,10 @@ public record TlsConfig(
         }
     }
 
-    /** Uses the library's default ciphers. */
+    /** Uses the default library and its default ciphers. */
     public TlsConfig(Identity server, Identity client, String caFile, String caDirectory, ClientAuth authClients,
             List<String> protocols, int handshakeTimeoutMillis, int filesCheckMillis) {
-        this(server, client, caFile, caDirectory, authClients, protocols, List.of(), handshakeTimeoutMillis,
+        this(server, client, caFile, caDirectory, authClients, protocols, List.of(), false, handshakeTimeoutMillis,
                 filesCheckMillis);
     }
 
@@ -95,6 +97,7 @@ public record TlsConfig(
                 },
                 protocols(values.apply("tls-protocols")),
                 TlsCiphers.of(values.apply("tls-ciphers")),
+                values.apply("tls-provider").equals("jdk"),
                 Integer.parseInt(values.apply("tls-handshake-timeout-millis")),
                 Integer.parseInt(values.apply("tls-files-check-millis")));
     }

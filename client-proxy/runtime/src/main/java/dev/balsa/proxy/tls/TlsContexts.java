@@ -14,9 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,19 +42,24 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
     private static final int SESSIONS_MAX = 20_480;
     private static final int SESSION_SECONDS = 300;
     private static final SslProvider PROVIDER = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
-    private static final String ED25519 = "EdDSA";
+    private static final String EDDSA = "EdDSA";
 
     private record Loaded(List<X509Certificate> chain, PrivateKey key) {}
 
     /** The identities of this process and its trusted CAs, which determine the TLS provider. */
-    private record Material(Loaded server, Loaded client, List<X509Certificate> authorities) {
-        /** BoringSSL is faster, but Netty's build of it lacks Ed25519, so every handshake would fail. */
+    private record Material(Loaded server, Loaded client, List<X509Certificate> authorities, boolean jdkOnly) {
+        /** BoringSSL is preferred because it is faster. The key of a CA suggests the keys of the peers. */
         SslProvider provider() {
-            boolean ed25519 = Stream.concat(Stream.of(server.chain.getFirst(), client.chain.getFirst()),
-                            authorities.stream())
-                    .anyMatch(certificate -> certificate.getPublicKey().getAlgorithm().equals(ED25519));
-            return ed25519 ? SslProvider.JDK : PROVIDER;
+            boolean common = Stream.of(server.chain, client.chain, authorities).flatMap(List::stream)
+                    .map(X509Certificate::getPublicKey).allMatch(TlsContexts::suitsBoringSsl);
+            return common && !jdkOnly ? PROVIDER : SslProvider.JDK;
         }
+    }
+
+    /** Netty's build of BoringSSL accepts no handshake signatures by other keys, and has no option to enable them. */
+    private static boolean suitsBoringSsl(PublicKey key) {
+        return key instanceof ECPublicKey ec ? ec.getParams().getOrder().bitLength() <= 384
+                : key.getAlgorithm().equals("RSA");
     }
 
     /**
@@ -73,8 +81,8 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
         }
         Loaded server = identity(config.server());
         List<X509Certificate> authorities = authorities(config);
-        Material material =
-                new Material(server, authorities.isEmpty() ? server : identity(config.outgoing()), authorities);
+        Material material = new Material(server, authorities.isEmpty() ? server : identity(config.outgoing()),
+                authorities, config.jdkOnly());
         Map<Tls.Port, SslContext> accepting = new TreeMap<>();
         for (Tls.Port port : Tls.Port.values()) {
             accepting.put(port, accepting(config, material, port));
@@ -164,10 +172,13 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
 
     /** Signs with the key and verifies with the certificate, because neither library checks that they match. */
     private static boolean belongs(PrivateKey key, X509Certificate certificate) throws IOException {
+        if (key instanceof RSAKey rsa) {
+            // An RSA-PSS key may restrict the parameters of its signatures, so the moduli are compared instead.
+            return certificate.getPublicKey() instanceof RSAKey other && rsa.getModulus().equals(other.getModulus());
+        }
         String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
-            case ED25519 -> ED25519;
+            case EDDSA -> EDDSA;
             default -> "";
         };
         if (algorithm.isEmpty()) {

@@ -48,6 +48,9 @@ public final class TlsDirectives {
             live("tls-ciphers", new Text(), "",
                     "TLSv1.2 cipher suites, by their OpenSSL names. An empty value or a keyword for a group of suites"
                             + " selects the TLS library's defaults."),
+            live("tls-provider", new Choice(List.of("auto", "jdk")), "auto",
+                    "TLS implementation. With auto, the faster BoringSSL is used unless a configured certificate has a"
+                            + " P-521, RSA-PSS or EdDSA key. Set jdk if only the peers have such keys."),
             none("tls-ciphersuites", new Text(), "", "all TLSv1.3 cipher suites are secure"),
             none("tls-prefer-server-ciphers", new Flag(), "no", "the TLS library's default cipher order is used"),
             none("tls-session-caching", new Flag(), "yes", "TLS session resumption is always enabled"),

@@ -126,6 +126,7 @@ class TlsConfigTest {
                 List.of("genrsa", "2048"),
                 List.of("ecparam", "-genkey", "-name", "prime256v1"),
                 List.of("ecparam", "-genkey", "-noout", "-name", "secp384r1"),
+                List.of("genpkey", "-algorithm", "RSA-PSS"),
                 List.of("genpkey", "-algorithm", "ed25519"))) {
             Files.writeString(files.resolve("own.key"), openssl(key));
             Files.writeString(files.resolve("own.crt"), openssl(List.of("req", "-x509", "-new", "-key", file("own.key"),
