@@ -19,6 +19,7 @@ public final class RespDecoder {
     public static final int ERROR = -1;
 
     /** The initial capacity for the arguments of an unfinished request; it grows by doubling. */
+    private static final String TOO_BIG = "too big request";
     private static final int PENDING_FIRST = 16;
     /** A copy buffer larger than this is not kept. */
     private static final int COPY_KEPT_BYTES = 16 << 10;
@@ -88,6 +89,11 @@ public final class RespDecoder {
         return error;
     }
 
+    /** Returns whether the error is that a request exceeds {@link RespLimits#requestMaxBytes}. */
+    public boolean isTooBig() {
+        return error.endsWith(TOO_BIG);
+    }
+
     /** Discards an unfinished request or an error. */
     public void reset() {
         error = "";
@@ -107,7 +113,7 @@ public final class RespDecoder {
         unfinished = true;
         int length = array[from] == '*' ? multibulk(array, from, to, args) : inline(array, from, to, args);
         if (length == 0 && to - from > limits.requestMaxBytes()) {
-            length = refuse("too big request");
+            length = refuse(TOO_BIG);
         }
         if (length > 0) {
             unfinished = false;
@@ -182,7 +188,7 @@ public final class RespDecoder {
             at = end + 2;
             bulkLength = (int) announced;
             if ((long) at + bulkLength + 2 > limits.requestMaxBytes()) {
-                return refuse("too big request");
+                return refuse(TOO_BIG);
             }
         }
         int arrived = to - from - at;

@@ -8,7 +8,7 @@ import dev.balsa.proxy.pubsub.ChannelKind;
 final class ClientInfo {
     private ClientInfo() {}
 
-    /** Returns the line, with the fields of Redis 7.2 and a trailing line feed. */
+    /** Returns the line, with the fields of Redis 7.4 and a trailing line feed. */
     static String of(Connection client) {
         Session session = client.session();
         long now = System.nanoTime();
@@ -25,6 +25,7 @@ final class ClientInfo {
                 + " psub=" + client.execution().subscriptions().count(ChannelKind.PATTERN)
                 + " ssub=" + client.execution().subscriptions().count(ChannelKind.SHARD)
                 + " multi=" + (isInTransaction(client) ? client.execution().queue().count() : -1)
+                + " watch=" + client.watchedKeys()
                 + " qbuf=" + client.input().size()
                 + " qbuf-free=" + Math.max(0, client.input().capacity() - client.input().size())
                 + " argv-mem=0 multi-mem=" + client.execution().transactions().queuedBytes()

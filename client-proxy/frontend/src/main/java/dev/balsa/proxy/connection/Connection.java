@@ -500,6 +500,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return answers.waitingFor();
     }
 
+    @Override
+    public int watchedKeys() {
+        return execution().transactions().watchedKeys();
+    }
+
     /** Restarts the idle timer after a reply. */
     void active() {
         lastActiveNanos = loop.turnNanos();

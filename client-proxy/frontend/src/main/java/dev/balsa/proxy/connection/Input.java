@@ -126,6 +126,7 @@ final class Input {
                 return mayArrive((long) to - at + decoder.needed()) ? at : to;
             }
             if (length == RespDecoder.ERROR) {
+                loop.stats().requestsTooBig += decoder.isTooBig() ? 1 : 0;
                 refuse(decoder.error());
                 return to;
             }

@@ -36,6 +36,9 @@ public interface Client {
     /** The command in which the client is blocked, or null. Any thread. */
     @Nullable Waiting waiting();
 
+    /** The number of keys that the client watches. Any thread may call this but may see a stale value. */
+    int watchedKeys();
+
     /** Its line in CLIENT LIST. Any thread. */
     String info();
 

@@ -97,6 +97,11 @@ public final class FrontendStats {
         return sum(stats -> stats.protocolErrors);
     }
 
+    /** Connections closed because a request exceeded {@code client-query-buffer-limit}. */
+    public long queryLimitDisconnections() {
+        return sum(stats -> stats.requestsTooBig);
+    }
+
     /** Connections closed because of output limits. */
     public long outputLimitDisconnections() {
         return sum(stats -> stats.connectionsCut);

@@ -11,6 +11,7 @@ public final class LoopStats {
     public long netInputBytes;
     public long netOutputBytes;
     public long protocolErrors;
+    public long requestsTooBig;
     public long connectionsCut;
     long connectionsEvicted;
     private final LatencyBuckets times = new LatencyBuckets();
@@ -54,6 +55,7 @@ public final class LoopStats {
         netInputBytes = 0;
         netOutputBytes = 0;
         protocolErrors = 0;
+        requestsTooBig = 0;
         connectionsCut = 0;
         connectionsEvicted = 0;
         times.clear();

@@ -6,6 +6,7 @@ import static dev.balsa.proxy.metrics.Metric.gauge;
 import static dev.balsa.proxy.metrics.Metric.histogram;
 
 import dev.balsa.proto.acl.Denial;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.FrontendStats.CommandStat;
 import dev.balsa.proxy.pubsub.ChannelKind;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The client and command metrics that nodes and proxies share. The Prometheus names are those of redis_exporter, so
@@ -48,6 +50,10 @@ public final class FrontendMetrics {
                     .gauge("redis_blocked_clients", "Number of clients waiting in a blocking command."),
             info("Clients", "tracking_clients").number(frontend -> frontend.invalidations().clients())
                     .gauge("redis_tracking_clients", "Number of clients with client-side caching (CLIENT TRACKING)."),
+            info("Clients", "pubsub_clients").number(frontend -> count(frontend, client -> client.session().listens()))
+                    .gauge("redis_pubsub_clients", "Number of clients with a Pub/Sub subscription."),
+            info("Clients", "watching_clients").number(frontend -> count(frontend, client -> client.watchedKeys() > 0))
+                    .gauge("redis_watching_clients", "Number of clients that watch keys (WATCH)."),
             info("Clients", "total_blocking_keys").number(frontend -> frontend.clients().blockingKeys(false))
                     .gauge("redis_total_blocking_keys", "Number of keys on which clients are blocked."),
             info("Clients", "total_blocking_keys_on_nokey").number(frontend -> frontend.clients().blockingKeys(true))
@@ -72,9 +78,14 @@ public final class FrontendMetrics {
             info("Stats", "evicted_clients").number(frontend -> frontend.stats().evictedClients())
                     .counter("redis_evicted_clients_total",
                             "Number of clients disconnected because of maxmemory-clients."),
-            counter("redis_client_output_buffer_limit_disconnections_total",
-                    "Number of clients disconnected for exceeding an output buffer limit.",
-                    frontend -> frontend.stats().outputLimitDisconnections()),
+            info("Stats", "client_query_buffer_limit_disconnections")
+                    .number(frontend -> frontend.stats().queryLimitDisconnections())
+                    .counter("redis_client_query_buffer_limit_disconnections_total",
+                            "Number of clients disconnected for exceeding client-query-buffer-limit."),
+            info("Stats", "client_output_buffer_limit_disconnections")
+                    .number(frontend -> frontend.stats().outputLimitDisconnections())
+                    .counter("redis_client_output_buffer_limit_disconnections_total",
+                            "Number of clients disconnected for exceeding an output buffer limit."),
             info("Stats", "total_commands_processed").number(frontend -> frontend.stats().commandsProcessed())
                     .counter("redis_commands_processed_total", "Number of commands processed."),
             info("Stats", "total_net_input_bytes").number(frontend -> frontend.stats().netInputBytes())
@@ -107,6 +118,10 @@ public final class FrontendMetrics {
 
     private static InfoName<Frontend> info(String section, String field) {
         return new InfoName<>(section, field);
+    }
+
+    private static int count(Frontend frontend, Predicate<Client> matches) {
+        return frontend.clients().select(matches).size();
     }
 
     private static Metric<Frontend> denied(String what, Denial.Reason reason, String help) {

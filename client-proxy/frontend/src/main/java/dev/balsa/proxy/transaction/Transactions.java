@@ -106,6 +106,10 @@ public final class Transactions implements ReplySink {
         return queuedBytes;
     }
 
+    public int watchedKeys() {
+        return watched.size();
+    }
+
     /** Returns whether {@link #execute} handles the command: it belongs to a transaction, or must get a BUSY error. */
     public boolean intercepts(CommandEntry entry) {
         if (canReceiveBusy(entry)) {

@@ -52,6 +52,10 @@ final class WatchedKeys {
         return false;
     }
 
+    int size() {
+        return marks.size();
+    }
+
     boolean isEmpty() {
         return marks.isEmpty();
     }

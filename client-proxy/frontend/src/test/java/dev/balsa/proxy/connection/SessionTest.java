@@ -176,7 +176,8 @@ class SessionTest {
     void client_list_has_the_fields_of_redis_in_their_order() throws IOException {
         assertThat(client.call("CLIENT LIST")).containsPattern(
                 "id=1 addr=127.0.0.1:\\d+ laddr=127.0.0.1:\\d+ fd=-?\\d+ name="
-                + " age=\\d+ idle=\\d+ flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=\\d+ qbuf-free=\\d+ argv-mem=\\d+"
+                + " age=\\d+ idle=\\d+ flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 watch=0"
+                + " qbuf=\\d+ qbuf-free=\\d+ argv-mem=\\d+"
                 + " multi-mem=0 rbs=\\d+ rbp=\\d+ obl=\\d+ oll=\\d+ omem=\\d+ tot-mem=\\d+ events=r cmd=client\\|list"
                 + " user=default redir=-1 resp=2 lib-name= lib-ver=");
         says("CLIENT LIST TYPE pubsub", "$0 ");

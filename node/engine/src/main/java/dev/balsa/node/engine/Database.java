@@ -58,6 +58,11 @@ public final class Database extends KeyPlaces {
         return expiry == null ? 0 : expiry.size() - expiry.ofFieldsOnly();
     }
 
+    /** An estimate of the mean expiry time of the keys that have their own TTL; 0 if there are none. */
+    public long meanExpiryMillis() {
+        return expiry == null || sizeWithExpiry() == 0 ? 0 : expiry.meanMillis();
+    }
+
     /** Number of hashes with at least one field TTL. */
     public long sizeWithFieldExpiry() {
         return expiry == null ? 0 : expiry.ofFields();

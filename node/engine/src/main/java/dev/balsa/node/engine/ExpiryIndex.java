@@ -38,6 +38,7 @@ final class ExpiryIndex {
     private static final int SENTINELS = DUE + 1;
 
     private static final int RANDOM_STEPS = 1024;
+    private static final int SAMPLES = 32;
     private static final byte FIELDS = 1;
     private static final byte ONLY_FIELDS = 2;
 
@@ -108,6 +109,26 @@ final class ExpiryIndex {
             }
         }
         return 0;
+    }
+
+    /**
+     * Estimates the mean expiry time of the keys that have their own, from evenly spread samples. If the samples find
+     * none of them, the result is the lower bound {@link #nextMillis}.
+     */
+    long meanMillis() {
+        double sum = 0;
+        int found = 0;
+        for (int i = 0; i < SAMPLES; i++) {
+            // Multiples of the golden ratio do not resonate with periodic patterns of TTLs.
+            int ref = random(Math.unsignedMultiplyHigh(i * 0x9E3779B97F4A7C15L, entries - SENTINELS));
+            if (ref != 0) {
+                long at = Slabs.offset(ref);
+                long own = blobs.hasFieldExpiry(at) ? blobs.ownExpiry(at) : blobs.expireAt(at);
+                sum += (double) own;
+                found += own == 0 ? 0 : 1;
+            }
+        }
+        return found == 0 ? nextMillis() : Math.round(sum / found);
     }
 
     long usedBytes() {

@@ -82,6 +82,18 @@ final class FieldExpiry {
         return next[0];
     }
 
+    /** The number of fields, expired or not. */
+    long count(long at, LargeValues.View large) {
+        if (Blobs.isLarge(blobs.flags(at))) {
+            return ((LargeHash) large.get(blobs.largeId(at))).size();
+        }
+        long count = 0;
+        for (long p = pack(at); p < end(at); p = packs.next(p, 3)) {
+            count++;
+        }
+        return count;
+    }
+
     /** The expiry time of a field of a packed hash. */
     long expireAt(long field) {
         return packs.integer(packs.next(field, 2));

@@ -227,7 +227,8 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (!keyspace.slots().hides(slot)) {
             long own = blobs.hasFieldExpiry(at(ref)) ? blobs.ownExpiry(at(ref)) : blobs.expireAt(at(ref));
             if (own == 0 || own > keyspace.logMillis()) {
-                keyspace.listener().lastFieldsExpired(index, blobs.key(at(ref)));
+                keyspace.listener().lastFieldsExpired(index, blobs.key(at(ref)),
+                        keyspace.fields().count(at(ref), keyspace.large()::get));
             } else {
                 keyspace.listener().expired(index, blobs.key(at(ref)));
             }

@@ -382,6 +382,11 @@ public final class Keyspace implements AutoCloseable {
         return slabs.heldBytes();
     }
 
+    /** The part of {@link #heldBytes} that no blob uses. */
+    public long fragmentationBytes() {
+        return slabs.heldBytes() - slabs.usedBytes();
+    }
+
     /** Bytes of address space outside all pages. Writes are rejected before this is less than one entry may add. */
     public long freeBytes() {
         return slabs.freeBytes();

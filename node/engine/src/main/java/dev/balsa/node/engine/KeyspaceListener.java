@@ -13,7 +13,7 @@ public interface KeyspaceListener {
     default void fieldsExpired(int database, byte[] key, List<byte[]> fields) {}
 
     /** All fields of a hash expired, and the key was removed with them. */
-    default void lastFieldsExpired(int database, byte[] key) {
+    default void lastFieldsExpired(int database, byte[] key, long fields) {
         expired(database, key);
     }
 

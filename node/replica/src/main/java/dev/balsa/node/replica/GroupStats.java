@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param keys the key counts, by database
  * @param leavingBytes the part of usedBytes that is garbage and will be freed
+ * @param fragmentationBytes the unused space in the pages that hold data
  * @param heapBytes the size of the group's tables, as charged to the {@link HeapShare}
  * @param appliedWrites logged commands that have changed data since the process started
  * @param freedLater objects that UNLINK and FLUSHALL ASYNC have queued for lazy freeing
@@ -22,15 +23,18 @@ public record GroupStats(
         List<Keys> keys,
         long usedBytes,
         long leavingBytes,
+        long fragmentationBytes,
         long heapBytes,
         long logMillis,
         long appliedWrites,
         long expiredKeys,
+        long expiredFields,
         long evictedKeys,
         long freedLater,
         long hits,
         long misses,
         long failures,
+        long watchedKeys,
         Scripts scripts,
         int slotsVersion) {
     /**
@@ -38,9 +42,10 @@ public record GroupStats(
      *
      * @param withExpiry keys with an expiry time
      * @param withFieldExpiry hashes with expiring fields
+     * @param meanExpiryMillis an estimate of the mean expiry time of the keys that have one
      */
-    public record Keys(long count, long withExpiry, long withFieldExpiry) {
-        private static final Keys NONE = new Keys(0, 0, 0);
+    public record Keys(long count, long withExpiry, long withFieldExpiry, long meanExpiryMillis) {
+        private static final Keys NONE = new Keys(0, 0, 0, 0);
     }
 
     public Keys keys(int database) {
@@ -67,21 +72,25 @@ public record GroupStats(
         List<Keys> keys = new ArrayList<>(state.keyspace().databases());
         for (int i = 0; i < state.keyspace().databases(); i++) {
             Database database = state.keyspace().database(i);
-            keys.add(new Keys(database.size(), database.sizeWithExpiry(), database.sizeWithFieldExpiry()));
+            keys.add(new Keys(database.size(), database.sizeWithExpiry(), database.sizeWithFieldExpiry(),
+                    database.meanExpiryMillis()));
         }
         return new GroupStats(
                 keys,
                 state.usedBytes(),
                 state.keyspace().leavingBytes(),
+                state.keyspace().fragmentationBytes(),
                 HeapShare.neededBy(state.keyspace()),
                 runner.logMillis(),
                 runner.appliedWrites(),
                 runner.removals().expiredKeys(),
+                runner.removals().expiredFields(),
                 runner.removals().evictedKeys(),
                 runner.removals().freedLater(),
                 runner.hits(),
                 runner.misses(),
                 runner.removals().failures(),
+                state.marks().size(),
                 new Scripts(state.scripts().size(), state.scripts().libraries().size(), runner.functions(),
                         state.scripts().bytes() + state.keyspace().libraries().bytes()),
                 state.slots().version());

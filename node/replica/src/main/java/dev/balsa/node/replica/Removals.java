@@ -15,6 +15,7 @@ public final class Removals implements KeyspaceListener {
     private final ApplyListeners listeners;
     private boolean answers;
     private long expiredKeys;
+    private long expiredFields;
     private long evictedKeys;
     private long freedLater;
     private long failures;
@@ -37,7 +38,8 @@ public final class Removals implements KeyspaceListener {
     }
 
     @Override
-    public void lastFieldsExpired(int database, byte[] key) {
+    public void lastFieldsExpired(int database, byte[] key, long fields) {
+        expiredFields += fields;
         announce('h', "hexpired", database, key);
         announce('g', "del", database, key);
         invalidate(key);
@@ -46,6 +48,7 @@ public final class Removals implements KeyspaceListener {
 
     @Override
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        expiredFields += fields.size();
         announce('h', "hexpired", database, key);
         invalidate(key);
         listeners.fieldsExpired(database, key, fields);
@@ -88,6 +91,10 @@ public final class Removals implements KeyspaceListener {
         return expiredKeys;
     }
 
+    public long expiredFields() {
+        return expiredFields;
+    }
+
     public long evictedKeys() {
         return evictedKeys;
     }
@@ -103,6 +110,7 @@ public final class Removals implements KeyspaceListener {
 
     void resetCounts() {
         expiredKeys = 0;
+        expiredFields = 0;
         evictedKeys = 0;
         freedLater = 0;
     }

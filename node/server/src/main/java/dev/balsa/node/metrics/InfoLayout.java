@@ -47,7 +47,10 @@ public final class InfoLayout {
             client_recent_max_output_buffer:0
             blocked_clients:
             tracking_clients:
+            pubsub_clients:
+            watching_clients:
             clients_in_timeout_table:0
+            total_watched_keys:
             total_blocking_keys:
             total_blocking_keys_on_nokey:
             # Memory
@@ -62,6 +65,7 @@ public final class InfoLayout {
             allocator_allocated:
             allocator_active:
             allocator_resident:
+            allocator_muzzy:0
             total_system_memory:
             used_memory_lua:0
             used_memory_vm_eval:0
@@ -77,6 +81,12 @@ public final class InfoLayout {
             used_memory_scripts:
             maxmemory:
             maxmemory_policy:
+            allocator_frag_ratio:
+            allocator_frag_bytes:
+            allocator_rss_ratio:
+            allocator_rss_bytes:
+            rss_overhead_ratio:1.00
+            rss_overhead_bytes:0
             mem_fragmentation_ratio:
             mem_fragmentation_bytes:
             mem_not_counted_for_evict:0
@@ -87,6 +97,7 @@ public final class InfoLayout {
             mem_cluster_links:0
             mem_aof_buffer:0
             mem_allocator:balsa-arena
+            mem_overhead_db_hashtable_rehashing:0
             active_defrag_running:0
             lazyfree_pending_objects:0
             lazyfreed_objects:
@@ -142,6 +153,7 @@ public final class InfoLayout {
             sync_full:0
             sync_partial_ok:0
             sync_partial_err:0
+            expired_subkeys:
             expired_keys:
             expired_stale_perc:0.00
             expired_time_cap_reached_count:0
@@ -176,6 +188,8 @@ public final class InfoLayout {
             total_writes_processed:
             io_threaded_reads_processed:0
             io_threaded_writes_processed:0
+            client_query_buffer_limit_disconnections:
+            client_output_buffer_limit_disconnections:
             reply_buffer_shrinks:0
             reply_buffer_expands:0
             acl_access_denied_auth:

@@ -29,8 +29,9 @@ public final class NodeSample {
      *
      * @param expiring the number of keys with a TTL
      * @param fieldsExpiring the number of hashes with field TTLs
+     * @param meanTtlMillis an estimate of the mean TTL of the keys that have one
      */
-    record Database(String name, long keys, long expiring, long fieldsExpiring) {}
+    record Database(String name, long keys, long expiring, long fieldsExpiring, long meanTtlMillis) {}
 
     /** A lazily computed value. */
     private static final class Once<T> {
@@ -144,6 +145,11 @@ public final class NodeSample {
         return sum(GroupStats::usedBytes);
     }
 
+    /** Returns the size of the data, including the unused space in its pages. */
+    long activeBytes() {
+        return usedBytes() + sum(GroupStats::fragmentationBytes);
+    }
+
     public long peakBytes() {
         return Math.max(usedBytes(), sources.sampler.peakBytes());
     }
@@ -176,9 +182,20 @@ public final class NodeSample {
             long keys = sum(group -> group.keys(database).count());
             if (keys > 0) {
                 found.add(new Database("db" + i, keys, sum(group -> group.keys(database).withExpiry()),
-                        sum(group -> group.keys(database).withFieldExpiry())));
+                        sum(group -> group.keys(database).withFieldExpiry()), meanTtlMillis(database)));
             }
         }
         return found;
+    }
+
+    private long meanTtlMillis(int database) {
+        double sum = 0;
+        long count = 0;
+        for (GroupState group : groups()) {
+            GroupStats.Keys keys = group.data().keys(database);
+            sum += (double) keys.withExpiry() * (double) Math.max(0, keys.meanExpiryMillis() - millis);
+            count += keys.withExpiry();
+        }
+        return count == 0 ? 0 : Math.round(sum / (double) count);
     }
 }

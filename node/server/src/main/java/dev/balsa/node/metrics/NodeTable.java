@@ -46,7 +46,7 @@ public final class NodeTable {
                     .gauge("redis_db_keys", "Number of keys, by database."),
             new InfoName<NodeSample.Database>("", "expires").number(NodeSample.Database::expiring)
                     .gauge("redis_db_keys_expiring", "Number of keys with a TTL, by database."),
-            new InfoName<NodeSample.Database>("", "avg_ttl").number(_ -> 0),
+            new InfoName<NodeSample.Database>("", "avg_ttl").number(NodeSample.Database::meanTtlMillis),
             new InfoName<NodeSample.Database>("", "subexpiry").number(NodeSample.Database::fieldsExpiring));
 
     public static final List<Metric<NodeSample>> ALL = List.of(
@@ -77,6 +77,7 @@ public final class NodeTable {
             server("balsa_node_id").text(now -> now.node().nodeId()),
             server("java_version").text(_ -> Runtime.version().toString()),
 
+            new InfoName<NodeSample>("Clients", "total_watched_keys").number(now -> now.sum(GroupStats::watchedKeys)),
             memory("lazyfreed_objects").number(now -> now.sum(GroupStats::freedLater)),
             memory("used_memory").bytes(NodeSample::usedBytes)
                     .gauge("redis_memory_used_bytes", "Memory used by keys, values and their tables, in bytes."),
@@ -90,8 +91,14 @@ public final class NodeTable {
                     .gauge("redis_memory_used_dataset_bytes",
                             "Size of the data set in bytes; same as redis_memory_used_bytes."),
             memory("allocator_allocated").number(NodeSample::usedBytes),
-            memory("allocator_active").number(NodeSample::usedBytes),
+            memory("allocator_active").number(NodeSample::activeBytes),
             memory("allocator_resident").number(NodeSample::residentBytes),
+            memory("allocator_frag_ratio").decimal(RATIO, now -> ratio(now.activeBytes(), now.usedBytes()))
+                    .gauge("redis_allocator_frag_ratio",
+                            "Ratio of the memory in the pages that hold data to the memory used by data."),
+            memory("allocator_frag_bytes").number(now -> now.sum(GroupStats::fragmentationBytes)),
+            memory("allocator_rss_ratio").decimal(RATIO, now -> ratio(now.residentBytes(), now.activeBytes())),
+            memory("allocator_rss_bytes").number(now -> now.residentBytes() - now.activeBytes()),
             memory("used_memory_scripts").bytes(now -> now.sum(group -> group.scripts().bytes()))
                     .gauge("redis_memory_used_scripts_bytes", "Memory used by scripts and functions, in bytes."),
             memory("maxmemory").bytes(NodeSample::maxMemoryBytes)
@@ -101,8 +108,7 @@ public final class NodeTable {
             memory("maxmemory_policy").text(now -> now.setting("maxmemory-policy")),
             memory("total_system_memory").bytes(now -> now.process().machineBytes())
                     .gauge("redis_total_system_memory_bytes", "Total memory of the machine or container, in bytes."),
-            memory("mem_fragmentation_ratio").decimal(RATIO, now ->
-                    now.usedBytes() == 0 ? 1 : (double) now.residentBytes() / now.usedBytes())
+            memory("mem_fragmentation_ratio").decimal(RATIO, now -> ratio(now.residentBytes(), now.usedBytes()))
                     .gauge("redis_mem_fragmentation_ratio",
                             "Ratio of the resident set size to the memory used by data."),
             memory("mem_fragmentation_bytes").number(now -> now.residentBytes() - now.usedBytes()),
@@ -151,6 +157,8 @@ public final class NodeTable {
             stats("instantaneous_ops_per_sec").number(now -> now.sampler().commandsPerSecond()),
             stats("instantaneous_input_kbps").decimal(RATIO, now -> now.sampler().inputBytesPerSecond() / 1024.0),
             stats("instantaneous_output_kbps").decimal(RATIO, now -> now.sampler().outputBytesPerSecond() / 1024.0),
+            stats("expired_subkeys").number(now -> now.sum(GroupStats::expiredFields))
+                    .counter("redis_expired_subkeys_total", "Number of hash fields removed because their TTL expired."),
             stats("expired_keys").number(now -> now.sum(GroupStats::expiredKeys))
                     .counter("redis_expired_keys_total", "Number of keys removed because their TTL expired."),
             stats("evicted_keys").number(now -> now.sum(GroupStats::evictedKeys))
@@ -287,6 +295,10 @@ public final class NodeTable {
 
     private static InfoName<NodeSample> replication(String field) {
         return new InfoName<>("Replication", field);
+    }
+
+    private static double ratio(long bytes, long base) {
+        return base == 0 ? 1 : (double) bytes / (double) base;
     }
 
     /** Restricts a metric to nodes that lead no group. */

@@ -98,6 +98,74 @@ class DiagnosticsTest {
     }
 
     @Test
+    void subscribers_and_watchers_are_counted() throws IOException {
+        connect().call("SUBSCRIBE a");
+        RawClient resp3 = connect();
+        resp3.call("HELLO 3");
+        resp3.call("PSUBSCRIBE a*");
+        client.call("WATCH a b");
+
+        awaitInfo("pubsub_clients", "2");
+        awaitInfo("watching_clients", "1");
+        awaitInfo("total_watched_keys", "2");
+        assertThat(client.call("CLIENT INFO")).contains(" multi=-1 watch=2 ");
+
+        client.call("UNWATCH");
+        resp3.call("PUNSUBSCRIBE");
+        awaitInfo("pubsub_clients", "1");
+        awaitInfo("watching_clients", "0");
+        awaitInfo("total_watched_keys", "0");
+    }
+
+    @Test
+    void disconnections_for_buffer_limits_are_counted() throws IOException {
+        client.call("CONFIG SET client-query-buffer-limit 1mb");
+        RawClient sender = connect();
+        sender.send("*2\r\n$4\r\nECHO\r\n$2000000\r\n".getBytes(StandardCharsets.US_ASCII));
+        String reply = sender.reply();
+        client.call("CONFIG SET client-query-buffer-limit 1gb");
+
+        assertThat(reply).contains("too big request");
+        awaitInfo("client_query_buffer_limit_disconnections", "1");
+        assertThat(info("client_output_buffer_limit_disconnections")).isEqualTo("0");
+    }
+
+    @Test
+    void expired_fields_are_counted_whether_or_not_their_hash_remains() throws IOException {
+        client.call("HSET remains a 1 b 2 c 3");
+        client.call("HPEXPIRE remains 1 FIELDS 2 a b");
+        client.call("HSETEX packed PX 1 FIELDS 3 a 1 b 2 c 3");
+        client.call("HSETEX large PX 1 FIELDS 2 a 1 b " + "x".repeat(100));
+
+        awaitInfo("expired_subkeys", "7");
+        assertThat(info("expired_keys")).isEqualTo("0");
+    }
+
+    @Test
+    void the_average_ttl_is_estimated_from_the_keys_that_have_one() throws IOException {
+        client.call("SET permanent 1");
+        client.call("HSETEX fields EX 900000000 FIELDS 1 a 1");
+        Awaitility.await().atMost(TIMEOUT).untilAsserted(
+                () -> assertThat(info("db0")).isEqualTo("keys=2,expires=0,avg_ttl=0,subexpiry=1"));
+
+        client.send("EVAL", "for i = 1, 2000 do redis.call('SET', '{a}' .. i, 1, 'EX', 10000 + i % 2 * 20000) end",
+                "1", "{a}");
+        client.reply();
+        Awaitility.await().atMost(TIMEOUT).until(() -> info("db0").contains("expires=2000"));
+        assertThat(Long.parseLong(info("db0").replaceAll(".*avg_ttl=|,.*", ""))).isBetween(15_000_000L, 25_000_000L);
+    }
+
+    @Test
+    void the_unused_space_of_pages_is_reported_as_fragmentation() throws IOException {
+        client.call("SET a 1");
+
+        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(Long.parseLong(info("allocator_frag_bytes"))).isPositive();
+            assertThat(Double.parseDouble(info("allocator_frag_ratio"))).isGreaterThan(1);
+        });
+    }
+
+    @Test
     void what_scripts_call_is_counted_and_shown_to_monitors_behind_the_script() throws IOException {
         RawClient monitor = connect();
         monitor.call("MONITOR");
