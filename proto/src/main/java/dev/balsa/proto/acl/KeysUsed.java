@@ -84,7 +84,7 @@ final class KeysUsed {
                 }
                 yield onlyReads ? Pattern.READ : Pattern.BOTH;
             }
-            case "delex" -> args.count() == 2 ? Pattern.WRITE : Pattern.BOTH;
+            case "delex" -> Pattern.WRITE;
             default -> Pattern.BOTH;
         };
     }

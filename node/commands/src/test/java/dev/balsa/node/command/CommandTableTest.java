@@ -37,6 +37,7 @@ class CommandTableTest {
     private static final Map<String, String> OTHERS = Map.of(
             "debug", "has subcommands here, because DEBUG OBJECT has a key",
             "sort", "says where STORE's key is, so that proxies need not know the command",
+            "sinterstore", "overwrites its destination, as Redis 8 reports",
             "eval", MAY_WRITE, "evalsha", MAY_WRITE, "fcall", MAY_WRITE, "script|flush", MAY_WRITE,
             "script|load", MAY_WRITE, "wait", MAY_WAIT, "waitaof", MAY_WAIT);
 

@@ -61,6 +61,11 @@ final class EngineServer implements Server {
         scripting.semantics(throughout, true);
     }
 
+    /** Selects cluster version 3 or 2. */
+    void level3(boolean level3) {
+        scripting.semantics(true, level3);
+    }
+
     /** Runs all later commands through the recorder. */
     void recorder(ChangeRecorder observer) {
         recorder = observer;

@@ -65,8 +65,8 @@ final class Payload {
         // Flatten the reply, so that its numbering does not reveal the number of fields.
         String text = reply.shown().replaceAll("(?m)^ *", "").replaceAll("(?m)^(\\d+[)#~] )+", "");
         text = text.replaceAll("\"(inactive|active-time)\"\n\\(integer\\) -?\\d+(\n|$)", "");
-        // After XTRIM and XDEL, Redis counts deleted entries in the lag.
-        text = text.replaceAll("(\"lag\"\n)(\\(integer\\) -?\\d+|\\(nil\\))", "$1...");
+        // After XTRIM and XDEL, Redis 7.2 miscounts; Redis8DifferentialTest compares entries-read.
+        text = text.replaceAll("(\"(?:lag|entries-read)\"\n)(\\(integer\\) -?\\d+|\\(nil\\))", "$1...");
         text = text.replaceAll("(\"(idle|seen-time)\"\n)\\(integer\\) \\d+", "$1...");
         text = text.replaceAll("\\(integer\\) 1[6-9]\\d{11}\\b", "a moment").strip();
         // XPENDING: id, consumer, idle time, deliveries.

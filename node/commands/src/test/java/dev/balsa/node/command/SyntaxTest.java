@@ -63,8 +63,6 @@ class SyntaxTest {
             byte[] reply = redis.raw("COMMAND", "DOCS").getBytes(StandardCharsets.ISO_8859_1);
             arguments(RespReply.parse(reply), theirs);
         }
-        // The only argument that has a deprecated_since field.
-        theirs.computeIfPresent("client|kill", (_, known) -> known.replace(", deprecated_since, 2.8.12", ""));
         // 7.2 uses different names.
         theirs.computeIfPresent("acl|cat", (_, known) -> known.replace("categoryname", "category"));
         theirs.computeIfPresent("cluster|meet", (_, known) -> known.replace("cluster_bus_port", "cluster-bus-port"));
@@ -73,8 +71,8 @@ class SyntaxTest {
             theirs.computeIfPresent(
                     flush, (_, known) -> known.replace("[name, async, type, oneof", "[name, flush-type, type, oneof"));
         }
-        // Later versions list the operations.
-        theirs.remove("bitop");
+        // Later versions list the operations of BITOP and the values of SKIPME.
+        theirs.keySet().removeAll(List.of("bitop", "client|kill"));
         Map<String, String> ours = new TreeMap<>();
         arguments(docs(), ours);
         List<String> wrong = new ArrayList<>();

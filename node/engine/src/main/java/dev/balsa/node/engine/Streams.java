@@ -60,15 +60,20 @@ public final class Streams {
     /**
      * Records that a group has read the entry under the cursor. If {@code pends} is set (no NOACK), the entry becomes
      * pending for the consumer, which must have been obtained for writing.
+     *
+     * @param recounts whether the group's counter accounts for entries that were trimmed or deleted before the group
+     *     read them; it is then derived from the stream, or becomes unknown
      */
     public static void deliver(
             Stream stream, StreamGroup group, StreamConsumer consumer, StreamCursor entry, boolean pends,
-            long nowMillis) {
+            boolean recounts, long nowMillis) {
         long ms = entry.ms();
         long seq = entry.seq();
         if (IdMap.compare(ms, seq, group.last().ms(), group.last().seq()) > 0) {
             StreamId id = entry.id();
-            if (group.entriesRead() != StreamGroup.UNKNOWN && !deletedFrom(stream, id)) {
+            boolean stale = recounts
+                    && (group.last().compareTo(stream.first()) < 0 || deletedFrom(stream, group.last()));
+            if (!stale && group.entriesRead() != StreamGroup.UNKNOWN && !deletedFrom(stream, id)) {
                 group.entriesRead(group.entriesRead() + 1);
             } else if (stream.entriesAdded() != 0) {
                 group.entriesRead(entriesUpTo(stream, id));

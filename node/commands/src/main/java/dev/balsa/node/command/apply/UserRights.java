@@ -8,8 +8,11 @@ import dev.balsa.proto.acl.SortAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.command.KeySpec;
 import dev.balsa.proto.resp.Args;
 import java.util.LinkedHashMap;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserRights {
     private static final CommandIndex INDEX =
             new CommandIndex(Commands.TABLE.all().stream().map(Command::spec).toList());
+    /** The same commands, except that DELEX reads its key, as its conditions do below cluster version 3. */
+    private static final CommandIndex READING_DELEX = new CommandIndex(Commands.TABLE.all().stream().map(Command::spec)
+            .map(spec -> spec.name().equals("delex") ? reading(spec) : spec).toList());
+
     private static final int KEPT_MAX = 64;
 
     /** Listener for ACL denials. */
@@ -57,16 +64,27 @@ public final class UserRights {
         return checked;
     }
 
+    private static CommandSpec reading(CommandSpec spec) {
+        KeySpec key = spec.keySpecs().getFirst();
+        return new CommandSpec(spec.name(), spec.arity(), spec.flagBits(), spec.firstKey(), spec.lastKey(),
+                spec.keyStep(), List.of(new KeySpec("RW ACCESS DELETE", null, key.begin(), key.find())),
+                spec.categories(), spec.subcommands(), spec.doc(), spec.tips());
+    }
+
+    private static @Nullable CommandEntry find(Args args, boolean level3) {
+        return (level3 || args.count() == 2 ? INDEX : READING_DELEX).find(args);
+    }
+
     private record Checked(User user, Listener listener) implements Scripting.Rights {
         @Override
-        public boolean allows(Args args) {
-            CommandEntry entry = INDEX.find(args);
+        public boolean allows(Args args, boolean level3) {
+            CommandEntry entry = find(args, level3);
             return entry == null || user.check(entry, args) == null;
         }
 
         @Override
-        public @Nullable String denied(Args args) {
-            CommandEntry entry = INDEX.find(args);
+        public @Nullable String denied(Args args, boolean level3) {
+            CommandEntry entry = find(args, level3);
             Denial denial = entry == null ? null : user.check(entry, args);
             if (entry == null || denial == null) {
                 return null;

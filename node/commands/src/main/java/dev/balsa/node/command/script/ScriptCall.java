@@ -98,7 +98,7 @@ final class ScriptCall {
             return command.spec().name() + " command is not allowed with BLOCK option from scripts";
         }
         Scripting.Rights rights = run.scripting().rights();
-        String denied = rights == null ? null : denied(rights, args);
+        String denied = rights == null ? null : denied(rights, args, run.scripting().isLevel3());
         if (denied != null) {
             return denied;
         }
@@ -112,8 +112,8 @@ final class ScriptCall {
                 ? "Script attempted to access a non local key in a cluster node" : null;
     }
 
-    private static @Nullable String denied(Scripting.Rights rights, Args args) {
-        String why = rights.denied(args);
+    private static @Nullable String denied(Scripting.Rights rights, Args args, boolean level3) {
+        String why = rights.denied(args, level3);
         if (why != null) {
             return "ACL failure in script: " + why;
         }

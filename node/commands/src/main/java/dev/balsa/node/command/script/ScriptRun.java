@@ -349,6 +349,6 @@ final class ScriptRun implements RunningScript {
             return null;
         }
         Scripting.Rights rights = scripting().rights();
-        return rights == null || rights.allows(words);
+        return rights == null || rights.allows(words, scripting().isLevel3());
     }
 }

@@ -107,10 +107,10 @@ public final class Scripting implements CommandContext {
     /** The ACL permissions of the user who runs a script. */
     public interface Rights {
         /** Returns whether a command would be allowed. */
-        boolean allows(Args args);
+        boolean allows(Args args, boolean level3);
 
         /** Returns and records the reason a command is denied, or returns null if it is allowed. */
-        @Nullable String denied(Args args);
+        @Nullable String denied(Args args, boolean level3);
 
         /** Returns the error line if a command is denied for the keys that its options refer to, otherwise null. */
         @Nullable String problem(Args args);

@@ -34,6 +34,7 @@ public final class ClusterCommands {
                                     "Cancels the slot migrations that were requested on this node."),
                     elsewhere("count-failure-reports", 3, ADMIN, STALE).of("cluster")
                             .tips("nondeterministic_output")
+                            .syntax("node-id")
                             .doc("3.0.0", "O(1)",
                                     "Returns the number of failure reports for a node. Always 0, because there is no"
                                             + " gossip."),

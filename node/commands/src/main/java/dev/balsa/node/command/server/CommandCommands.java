@@ -2,6 +2,7 @@ package dev.balsa.node.command.server;
 
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.CommandTable;
+import dev.balsa.node.command.call.Comparison;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.Glob;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * COMMAND and its subcommands, served from a table of specs in the reply formats of Redis 7.2. Commands are listed in
@@ -167,10 +169,17 @@ public final class CommandCommands {
         return false;
     }
 
+    private static boolean compares(Args request, int from) {
+        return IntStream.range(from, request.count()).anyMatch(i -> Comparison.of(request, i) != null);
+    }
+
     private static String flagsOf(CommandSpec spec, Args request, int position) {
-        // The key flags of these two commands depend on their options.
+        // The key flags of these commands depend on their options.
         if (spec.name().equals("set")) {
-            return has(request, 3, "GET") ? "RW ACCESS UPDATE" : "OW UPDATE";
+            return has(request, 3, "GET") ? "RW ACCESS UPDATE" : compares(request, 3) ? "RW UPDATE" : "OW UPDATE";
+        }
+        if (spec.name().equals("delex")) {
+            return compares(request, 2) ? "RW DELETE" : "RM DELETE";
         }
         if (spec.name().equals("bitfield")) {
             return has(request, 2, "SET") || has(request, 2, "INCRBY") || request.count() % 3 != 2

@@ -16,6 +16,13 @@ import java.util.List;
 
 /** The rows of the connection commands, which the frontend serves. */
 public final class ConnectionCommands {
+    /** The filters that Valkey adds to both CLIENT KILL and CLIENT LIST. */
+    private static final String FILTERS = "[NAME name] [IDLE idle:integer] [FLAGS flags] [LIB-NAME lib-name]"
+            + " [LIB-VER lib-ver] [DB db:integer] [CAPA capa] [IP ip] [NOT-ID not-id:integer] [NOT-TYPE not-type]"
+            + " [NOT-USER not-username] [NOT-ADDR not-addr] [NOT-LADDR not-laddr] [NOT-NAME not-name]"
+            + " [NOT-FLAGS not-flags] [NOT-LIB-NAME not-lib-name] [NOT-LIB-VER not-lib-ver] [NOT-DB not-db:integer]"
+            + " [NOT-CAPA not-capa] [NOT-IP not-ip]";
+
     public static final List<Command> TABLE = table(
             elsewhere("ping", -1, FAST).of("connection")
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
@@ -60,17 +67,21 @@ public final class ConnectionCommands {
                             .syntax("filter=(ip:port | new-format=([ID client-id:integer^2.8.12] | [TYPE "
                                     + "normal_master_slave_pubsub=(NORMAL | MASTER^3.2.0 | SLAVE | REPLICA^5.0.0 | "
                                     + "PUBSUB)^2.8.12] | [USER username] | [ADDR ip:port] | [LADDR ip:port^6.2.0] | "
-                                    + "[SKIPME yes/no])...)")
+                                    + "[SKIPME skipme=(YES | NO)] | [MAXAGE maxage:integer^7.4.0] | "
+                                    + filters(" | ") + ")...)")
                             .doc("2.4.0", "O(N), N = connections", "Closes connections."),
                     elsewhere("list", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("connection")
                             .tips("nondeterministic_output")
                             .syntax("[TYPE normal_master_replica_pubsub=(NORMAL | MASTER | REPLICA | PUBSUB)^5.0.0] "
-                                    + "[ID id=(client-id:integer...)^6.2.0]")
+                                    + "[ID id=(client-id:integer...)^6.2.0] [USER username^8.1.0] [ADDR ip:port^8.1.0] "
+                                    + "[LADDR ip:port^8.1.0] [SKIPME skipme=(YES | NO)^8.1.0] "
+                                    + "[MAXAGE maxage:integer^8.1.0] " + filters(" "))
                             .doc("2.4.0", "O(N), N = connections", "Lists connections."),
                     elsewhere("no-evict", 3, ADMIN, NOSCRIPT, LOADING, STALE).of("connection")
                             .syntax("enabled=(ON | OFF)")
                             .doc("7.0.0", "O(1)", "Sets whether the connection is exempt from client eviction."),
                     elsewhere("no-touch", 3, NOSCRIPT, LOADING, STALE).of("connection")
+                            .syntax("enabled=(ON | OFF)")
                             .doc("7.2.0", "O(1)", "Sets whether the connection's commands update the LRU and LFU"
                                     + " statistics of keys."),
                     elsewhere("pause", -3, ADMIN, NOSCRIPT, LOADING, STALE).of("connection")
@@ -81,6 +92,7 @@ public final class ConnectionCommands {
                             .doc("3.2.0", "O(1)", "Sets whether the server replies to the connection's commands."),
                     elsewhere("setinfo", 4, NOSCRIPT, LOADING, STALE).of("connection")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                            .syntax("attr=(LIB-NAME libname | LIB-VER libver)")
                             .doc("7.2.0", "O(1)", "Sets the name or version of the client library."),
                     elsewhere("setname", 3, NOSCRIPT, LOADING, STALE).of("connection")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
@@ -102,4 +114,8 @@ public final class ConnectionCommands {
                                     "Resumes the processing of client commands after CLIENT PAUSE.")));
 
     private ConnectionCommands() {}
+
+    private static String filters(String separator) {
+        return FILTERS.replace("] [", "]" + separator + "[").replace("]", "^9.0.0]");
+    }
 }

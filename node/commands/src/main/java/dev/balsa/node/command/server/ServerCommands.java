@@ -39,8 +39,10 @@ public final class ServerCommands {
                             .doc("7.0.0", "O(N), N = commands requested",
                                     "Returns the documentation of commands."),
                     elsewhere("getkeys", -3, LOADING, STALE).of("server").acl("connection")
+                            .syntax("command [arg...]")
                             .doc("2.8.13", "O(N), N = arguments", "Extracts the key names from a command."),
                     elsewhere("getkeysandflags", -3, LOADING, STALE).of("server").acl("connection")
+                            .syntax("command [arg...]")
                             .doc("7.0.0", "O(N), N = arguments",
                                     "Extracts the key names and their access flags from a command."),
                     elsewhere("help", 2, LOADING, STALE).of("server").acl("connection")
@@ -157,6 +159,7 @@ public final class ServerCommands {
                     .doc("3.0.0", "O(1)", "Blocks until the connection's writes have been replicated."),
             elsewhere("waitaof", 4, NOSCRIPT, BLOCKING).group("generic").acl("connection")
                     .tips("request_policy:all_shards", "response_policy:agg_min")
+                    .syntax("numlocal:integer numreplicas:integer timeout:integer")
                     .doc("7.2.0", "O(1)", "Blocks until the connection's writes are on disk, locally and on replicas."),
             elsewhere("failover", -1, ADMIN, NOSCRIPT, STALE).of("server")
                     .syntax("[TO target=(host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]")

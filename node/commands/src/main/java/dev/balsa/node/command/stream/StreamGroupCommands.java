@@ -59,7 +59,7 @@ public final class StreamGroupCommands {
                     .doc("5.0.0", "O(log N) per ID, N = pending entries",
                             "Acknowledges pending entries of a consumer group."),
             write("xackdel", -6, StreamGroupCommands::xackdel, FAST).of("stream").event("xdel")
-                    .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
+                    .export(Export.WHAT_IS_LEFT).key("RW UPDATE DELETE", 1)
                     .syntax("key group [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
                     .doc("8.2.0", "O(log N) per ID and group, N = pending entries",
                             "Acknowledges pending entries of a consumer group and deletes them from the stream."),
@@ -116,7 +116,7 @@ public final class StreamGroupCommands {
         Stream stream = ref == MISSING
                 ? Streams.create(call.keyspace(), call.db(), args.array(), args.offset(2), args.length(2))
                 : Streams.forWrite(call.db(), ref);
-        stream.addGroup(found, args.copy(3), id, entriesRead);
+        stream.addGroup(found, args.copy(3), id, limitEntriesRead(call, stream, entriesRead));
         call.reply().ok();
     }
 
@@ -200,11 +200,17 @@ public final class StreamGroupCommands {
         }
         StreamId id = isDollar(args, 4) ? stream.last() : StreamArguments.idOrEnd(call, 4);
         if (id != null) {
-            StreamGroup group = Streams.forWrite(call.db(), ref).groupForWrite(found);
+            Stream written = Streams.forWrite(call.db(), ref);
+            StreamGroup group = written.groupForWrite(found);
             group.last(id);
-            group.entriesRead(entriesRead);
+            group.entriesRead(limitEntriesRead(call, written, entriesRead));
             call.reply().ok();
         }
+    }
+
+    /** A group cannot have read more entries than were added. Below cluster version 3 any count is stored. */
+    private static long limitEntriesRead(Call call, Stream stream, long entriesRead) {
+        return call.isLevel3() ? Math.min(entriesRead, stream.entriesAdded()) : entriesRead;
     }
 
     private static boolean readsEntriesRead(Call call, int i) {

@@ -96,7 +96,9 @@ public final class StreamInfoCommands {
         reply.bulk("entries-read");
         number(reply, group.entriesRead(), StreamGroup.UNKNOWN);
         reply.bulk("lag");
-        number(reply, Streams.lag(stream, group), Streams.UNKNOWN_LAG);
+        long lag = Streams.lag(stream, group);
+        // A negative lag results from an inconsistent counter, so the real lag is unknown.
+        number(reply, lag < 0 && call.isLevel3() ? Streams.UNKNOWN_LAG : lag, Streams.UNKNOWN_LAG);
     }
 
     private static void number(RespWriter reply, long value, long unknown) {

@@ -335,7 +335,7 @@ public final class StreamReadCommands {
             int entries = idle.size();
             StreamCursor cursor = stream.range(last.next(), StreamId.MAX, false);
             while ((count == 0 || entries < count) && !last.isMax() && cursor.next()) {
-                Streams.deliver(stream, group, consumer, cursor, pends, call.nowMillis());
+                Streams.deliver(stream, group, consumer, cursor, pends, call.isLevel3(), call.nowMillis());
                 if (minIdleMillis < 0) {
                     StreamReplies.entry(call, stream, cursor);
                 } else {

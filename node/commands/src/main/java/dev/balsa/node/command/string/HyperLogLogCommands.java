@@ -36,6 +36,7 @@ public final class HyperLogLogCommands {
                     .doc("2.8.9", "O(N), N = keys", "Merges HyperLogLogs into one."),
             write("pfdebug", 3, HyperLogLogDebug::pfdebug, DENYOOM, ADMIN).of("hyperloglog").silent().internal()
                     .key("RW ACCESS", 2)
+                    .syntax("subcommand key")
                     .doc("2.8.9", "O(N), N = registers",
                             "Inspects the internal representation of a HyperLogLog. Intended for tests."),
             elsewhere("pfselftest", 1, ADMIN).of("hyperloglog").internal()

@@ -45,6 +45,11 @@ public record SetOptions(
         return args.count() == from ? NONE : parse(args, from, Variant.MSETEX);
     }
 
+    /** Returns whether NX or XX follows a comparison. As in Redis, the opposite order is a syntax error. */
+    boolean hasTwoConditions() {
+        return comparison != null && (nx || xx);
+    }
+
     /** Returns the expiry time, 0 if none is given, or {@link ExpireTime#INVALID} after an error reply. */
     long readDeadline(Call call, String commandName) {
         return unit == null ? 0 : ExpireTime.read(call, timeAt, unit, commandName);
@@ -66,9 +71,9 @@ public record SetOptions(
             if (compared != null && i + 1 < args.count() && (comparison == null || comparison == compared)) {
                 comparison = compared;
                 operandAt = ++i;
-            } else if (set && !xx && comparison == null && args.is(i, "NX")) {
+            } else if (set && !xx && args.is(i, "NX")) {
                 nx = true;
-            } else if (set && !nx && comparison == null && args.is(i, "XX")) {
+            } else if (set && !nx && args.is(i, "XX")) {
                 xx = true;
             } else if (taker == Variant.SET && args.is(i, "GET")) {
                 get = true;

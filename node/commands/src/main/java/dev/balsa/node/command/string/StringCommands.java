@@ -160,7 +160,7 @@ public final class StringCommands {
     //     [EX seconds | PX milliseconds | EXAT second | PXAT millisecond | KEEPTTL]
     private static void set(Call call) {
         SetOptions options = SetOptions.ofSet(call.args());
-        if (options == null) {
+        if (options == null || options.hasTwoConditions() && !call.isLevel3()) {
             call.reply().error(SYNTAX);
             return;
         }

@@ -1,0 +1,79 @@
+package dev.balsa.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.command.apply.UserRights;
+import dev.balsa.node.command.script.Scripting;
+import dev.balsa.proto.resp.Args;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Corrections that change what a log entry does, and therefore take effect at cluster version 3. */
+class ClusterVersionEffectsTest {
+    private final EngineServer server = new EngineServer(1);
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    private String call(String line) throws IOException {
+        return server.call(Transcript.split(line)).shown();
+    }
+
+    /** The rows are the commands after five entries were added, and the counters at cluster versions 2 and 3. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            XGROUP CREATE s g 0 ENTRIESREAD 100                                           | 100 5     | 5 5
+            XGROUP CREATE s g 0; XGROUP SETID s g 2 ENTRIESREAD 100                       | 100 -95   | 5 0
+            XGROUP CREATE s g 0 ENTRIESREAD 100; XREADGROUP GROUP g c COUNT 2 STREAMS s > | 102 -97   | 2 3
+            XGROUP CREATE s g 1 ENTRIESREAD 5; XREADGROUP GROUP g c COUNT 1 STREAMS s >   | 6 -1      | 6 (nil)
+            XGROUP CREATE s g 1 ENTRIESREAD 1; XTRIM s MAXLEN 2; XREADGROUP GROUP g c COUNT 1 STREAMS s > | 2 3 | 4 1
+            XGROUP CREATE s g 1 ENTRIESREAD 1; XDEL s 2; XREADGROUP GROUP g c COUNT 1 STREAMS s > | 2 3 | (nil) (nil)
+            """)
+    void entries_read_and_lag_follow_the_stream(String commands, String before, String after) throws IOException {
+        for (boolean level3 : List.of(false, true)) {
+            server.level3(level3);
+            call("DEL s");
+            for (int id = 1; id <= 5; id++) {
+                call("XADD s " + id + " f v");
+            }
+            for (String command : commands.split("; ", -1)) {
+                call(command);
+            }
+            Reply groups = server.call("XINFO", "GROUPS", "s");
+            Map<String, Reply> group = PeerCommands.fields(((Reply.Elements) groups).items().getFirst());
+            assertThat(Stream.of("entries-read", "lag").map(group::get).map(Reply::shown)
+                    .map(shown -> shown.replace("(integer) ", "")).collect(Collectors.joining(" ")))
+                    .isEqualTo(level3 ? after : before);
+        }
+    }
+
+    @Test
+    void set_accepts_nx_after_a_comparison() throws IOException {
+        server.level3(false);
+        assertThat(call("SET k v IFNE a NX")).isEqualTo("(error) ERR syntax error");
+
+        server.level3(true);
+        assertThat(call("SET k v IFNE a NX")).isEqualTo("OK");
+    }
+
+    @Test
+    void a_conditional_delex_needs_only_write_permission() {
+        Scripting.Rights writer = new UserRights().of("writer", "%W~* +@all");
+        Args conditional = Args.of("DELEX", "k", "IFEQ", "v");
+
+        assertThat(writer.allows(conditional, true)).isTrue();
+        assertThat(writer.denied(conditional, true)).isNull();
+        assertThat(writer.allows(conditional, false)).isFalse();
+        assertThat(writer.denied(conditional, false)).contains("No permissions to access a key");
+        assertThat(writer.allows(Args.of("DELEX", "k"), false)).isTrue();
+    }
+}
