@@ -111,6 +111,14 @@ class ChaosRoundTest {
         assertThat(result.good()).isFalse();
     }
 
+    @Nightly
+    @Test
+    void gaps_that_subscribers_cannot_see_are_caught() throws Exception {
+        Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
+        Result result = run(List.of("pubsub"), Faults.named(List.of("partition-leader")), 2 * BUG_SECONDS, "hides-gaps");
+        assertThat(result.caught()).as(result.plan().command()).isTrue();
+    }
+
     private Result run(List<String> workloads, List<Fault> faults, int seconds, String bug) throws Exception {
         return run(workloads, faults, false, 0, seconds, bug);
     }

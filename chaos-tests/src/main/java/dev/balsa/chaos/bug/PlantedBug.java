@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   returns-early  CrossGroupTransaction: the slot locks are released before the commit
  *   resumes-blind  SessionTable: session recovery reports that no write of a lost connection was executed
  *   drops-changes  GroupEffects: writes are missing from the change feed
+ *   hides-gaps     MessageLog, Inbox: a link resumes without the missed messages, and no subscriber is disconnected
  * </pre>
  */
 public final class PlantedBug {
@@ -44,7 +45,7 @@ public final class PlantedBug {
     public static final String NO_FSYNC = "no-fsync";
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
-            "ignores-locks", "returns-early", "resumes-blind", "drops-changes", NO_FSYNC);
+            "ignores-locks", "returns-early", "resumes-blind", "drops-changes", "hides-gaps", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
@@ -130,6 +131,10 @@ public final class PlantedBug {
             case "resumes-blind dev/balsa/node/state/SessionTable$Generation" ->
                     first("replay", CodeBuilder::return_);
             case "drops-changes dev/balsa/node/psync/GroupEffects" -> always("accepts", 0);
+            case "hides-gaps dev/balsa/proxy/pubsub/Inbox" -> first("gap", CodeBuilder::return_);
+            case "hides-gaps dev/balsa/proxy/pubsub/MessageLog" -> first("after", code -> code
+                    .invokestatic(ConstantDescs.CD_List, "of", MethodTypeDesc.of(ConstantDescs.CD_List), true)
+                    .areturn());
             default -> null;
         };
     }

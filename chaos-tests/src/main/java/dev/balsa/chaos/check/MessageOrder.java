@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  * Checks Pub/Sub delivery. {@code publish n}, once per value, returns {@code [n session]}, and {@code listen} returns
  * {@code {:session s, :messages [n …]}}. A session is one connection. It must receive no message twice, none whose
  * publish failed or never happened, and the messages of each publisher session in order (session 0 has no order
- * guarantee). A message published while a session is subscribed must arrive within {@link #LATE_NANOS}, unless a fault
- * breaks the connections that carry it. Stateless.
+ * guarantee). Every message that is published while a session is subscribed must arrive, whatever the faults, unless
+ * the session ends first. A message counts as lost when the session receives a later one of the same publisher, or has
+ * lasted for another {@link #LATE_NANOS} without faults. Stateless.
  */
 public final class MessageOrder implements Checker {
-    /** Faults that break no connection between nodes. */
+    public static final long NO_ORDER = 0;
+    /** Faults that delay no message. */
     private static final Set<String> HARMLESS = Set.of("transfer", "snapshot", "cut", "half-command", "proxy-kill",
             "clock-jump", "clock-strobe");
-    /** The time after a fault during which links may still be broken. A silent peer is detected after three seconds. */
-    private static final long EXCUSED_NANOS = 10_000_000_000L;
     private static final long LATE_NANOS = 5_000_000_000L;
     private static final int SHOWN_MAX = 20;
 
@@ -68,10 +68,9 @@ public final class MessageOrder implements Checker {
             heard += session.heard.size();
             order(session, published, anomalies);
         }
-        int[] looked = {0, 0};
-        lost(history, sessions, published, anomalies, looked);
+        int due = lost(history, sessions, published, anomalies);
         return Verdict.of(published.size() + " published, " + heard + " received in " + sessions.size() + " sessions, "
-                + looked[0] + " had to arrive, " + looked[1] + " were lost during faults",
+                + due + " had to arrive",
                 anomalies.subList(0, Math.min(SHOWN_MAX, anomalies.size())));
     }
 
@@ -97,7 +96,7 @@ public final class MessageOrder implements Checker {
         for (Pair listen : session.listens) {
             for (Value message : listen.value().get("messages").asList()) {
                 Pair publish = published.get(message);
-                if (publish == null || !publish.ok() || publisher(publish).asLong() == 0) {
+                if (publish == null || !publish.ok() || publisher(publish).asLong() == NO_ORDER) {
                     continue;
                 }
                 Value before = last.put(publisher(publish), message);
@@ -115,37 +114,51 @@ public final class MessageOrder implements Checker {
         return publish.value().asList().getLast();
     }
 
-    private static void lost(History history, Map<Value, Session> sessions, Map<Value, Pair> published,
-            List<Verdict.Anomaly> anomalies, int[] looked) {
+    /** Returns the number of deliveries that were due. */
+    private static int lost(History history, Map<Value, Session> sessions, Map<Value, Pair> published,
+            List<Verdict.Anomaly> anomalies) {
         List<Span> breaks = breaks(history);
         Set<Value> told = new HashSet<>();
+        int due = 0;
         for (Session session : sessions.values()) {
-            Pair first = session.listens.getFirst();
             Pair last = session.listens.getLast();
-            published.forEach((message, publish) -> {
-                long due = publish.endNanos() + LATE_NANOS;
-                if (!publish.ok() || publish.startIndex() < first.endIndex() || last.startNanos() < due) {
-                    return;
+            Map<Value, Long> newest = new HashMap<>();
+            session.heard.keySet().stream().map(published::get).filter(publish -> publish != null && publish.ok())
+                    .forEach(publish -> newest.merge(publisher(publish), publish.startIndex(), Math::max));
+            newest.remove(Value.of(NO_ORDER));
+            for (Map.Entry<Value, Pair> one : published.entrySet()) {
+                Pair publish = one.getValue();
+                if (!publish.ok() || publish.startIndex() < session.listens.getFirst().endIndex()) {
+                    continue;
                 }
-                boolean calm = breaks.stream()
-                        .noneMatch(span -> span.fromNanos < due && span.untilNanos > publish.startNanos());
-                Pair heard = session.heard.get(message);
-                looked[0] += calm ? 1 : 0;
-                if (heard == null) {
-                    looked[1] += calm ? 0 : 1;
+                Pair heard = session.heard.get(one.getKey());
+                boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex();
+                boolean late = calmNanos(breaks, publish.endNanos(), (heard == null ? last : heard).startNanos())
+                        > LATE_NANOS;
+                due += heard != null || passed || late ? 1 : 0;
+                if ((late || passed && heard == null) && told.add(one.getKey())) {
+                    anomalies.add(new Verdict.Anomaly(heard == null ? "lost" : "late", Edn.write(one.getKey())
+                            + " was published while a session was subscribed, and "
+                            + (heard == null ? "never arrived" : "arrived late"),
+                            List.of(publish, heard == null ? last : heard)));
                 }
-                if (calm && (heard == null || heard.startNanos() > due) && told.add(message)) {
-                    anomalies.add(heard == null
-                            ? new Verdict.Anomaly("lost", Edn.write(message) + " was published while a session was"
-                                    + " subscribed, and never arrived", List.of(publish, last))
-                            : new Verdict.Anomaly("late", Edn.write(message) + " was published while a session was"
-                                    + " subscribed, and arrived late", List.of(publish, heard)));
-                }
-            });
+            }
         }
+        return due;
     }
 
-    /** Returns the intervals in which messages may be lost. */
+    /** Returns the part of an interval in which no fault was in effect. */
+    private static long calmNanos(List<Span> breaks, long from, long until) {
+        long calm = 0;
+        long at = from;
+        for (Span span : breaks) {
+            calm += Math.max(0, Math.min(span.fromNanos, until) - at);
+            at = Math.max(at, span.untilNanos);
+        }
+        return calm + Math.max(0, until - at);
+    }
+
+    /** Returns the intervals in which messages may be delayed, in the order of their starts. */
     private static List<Span> breaks(History history) {
         List<Span> breaks = new ArrayList<>();
         Map<String, Long> open = new HashMap<>();
@@ -161,10 +174,11 @@ public final class MessageOrder implements Checker {
                 // A heal is recorded twice: when the processes are started, and when they serve, which may be many
                 // seconds later.
                 open.remove(name);
-                breaks.add(new Span(begun.getOrDefault(name, 0L), op.nanos() + EXCUSED_NANOS));
+                breaks.add(new Span(begun.getOrDefault(name, 0L), op.nanos()));
             }
         }
         open.values().forEach(from -> breaks.add(new Span(from, Long.MAX_VALUE)));
+        breaks.sort(Comparator.comparingLong(Span::fromNanos));
         return breaks;
     }
 }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * A connection that sends one command at a time and never retries. It tracks whether a write is unanswered, in which
@@ -117,9 +118,12 @@ public final class Client implements AutoCloseable {
 
     // -- messages -----------------------------------------------------------------------------------------------------
 
-    /** Subscribes to a channel. The connection accepts no other commands afterwards. */
-    public void subscribe(String channel) throws IOException, Refused {
-        read("SUBSCRIBE", channel);
+    /** Subscribes to channels. The connection accepts no other commands afterwards. */
+    public void subscribe(String... channels) throws IOException, Refused {
+        read(Stream.concat(Stream.of("SUBSCRIBE"), Stream.of(channels)).toArray(String[]::new));
+        for (int i = 1; i < channels.length; i++) {
+            checked(reply());
+        }
     }
 
     /** Returns the messages that arrive within {@code millis}, in order. */

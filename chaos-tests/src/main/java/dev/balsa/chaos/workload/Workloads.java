@@ -19,7 +19,7 @@ public final class Workloads {
                     limits -> new ExpiryWorkload(limits.slackMillis())),
             new Row("lock",
                     "one holder at a time, fencing tokens increase", limits -> new LockWorkload(limits.slackMillis())),
-            new Row("pubsub", "at-most-once delivery, in order per publisher; no loss without faults",
+            new Row("pubsub", "exactly-once delivery in order per publisher, or a closed connection",
                     _ -> new PubSubWorkload()),
             new Row("multi", "a cross-group command is atomic and linearizable within each group",
                     _ -> new MultiWorkload()),

@@ -36,7 +36,7 @@ class MessageOrderTest {
                 .containsExactly("out of order");
         assertThat(found(MESSAGES, published(1, 10), published(2, 10), received(5, "2"), received(5, "1")))
                 .containsExactly("out of order");
-        assertThat(found(MESSAGES, published(1, 0), published(2, 0), received(5, "2 1"))).as("by a proxy").isEmpty();
+        assertThat(found(MESSAGES, published(1, 0), published(2, 0), received(5, "2 1"))).as("by scripts").isEmpty();
     }
 
     @Test
@@ -56,25 +56,15 @@ class MessageOrderTest {
                 "0@10 invoke publish 1", "0@11 ok publish [1 10]", "1@8000 invoke listen",
                 "1@8001 ok listen {:session 5, :messages [1]}")).containsExactly("late");
         assertThat(found(MESSAGES, insert(lost, 4, "n@600 info kill", "n@700 info heal-kill")))
-                .as("a node was killed meanwhile").isEmpty();
-        assertThat(found(MESSAGES, insert(lost, 4, "n@600 info transfer", "n@700 info heal-transfer")))
-                .as("a new leader breaks no connection").containsExactly("lost");
-        assertThat(found(MESSAGES, insert(lost, 0, "n@0 info kill", "n@0 info heal-kill")))
-                .as("links are not yet open again").isEmpty();
+                .as("a fault is no excuse").containsExactly("lost");
+        assertThat(found(MESSAGES, insert(lost, 4, "n@600 info kill", "n@700 info heal-kill", "n@7000 info heal-kill")))
+                .as("the session ended before the message had to arrive").isEmpty();
     }
 
     @Test
-    void links_have_their_time_from_when_nodes_serve_again() {
-        String[] lost = {"1@20000 invoke listen", "1@20001 ok listen {:session 5, :messages []}",
-            "0@20010 invoke publish 1", "0@20011 ok publish [1 10]", "1@50000 invoke listen",
-            "1@50001 ok listen {:session 5, :messages []}"};
-        assertThat(found(MESSAGES, insert(lost, 0, "n@0 info kill", "n@5000 info heal-kill", "n@6000 info heal-kill")))
-                .containsExactly("lost");
-        assertThat(found(MESSAGES, insert(lost, 0, "n@0 info kill", "n@5000 info heal-kill", "n@15000 info heal-kill")))
-                .as("they took ten seconds to start").isEmpty();
-        assertThat(found(MESSAGES,
-                insert(lost, 4, "n@30000 info kill", "n@31000 info heal-kill", "n@32000 info heal-kill")))
-                .as("a later fault is no excuse").containsExactly("lost");
+    void a_message_that_a_later_one_of_its_publisher_has_passed_is_lost_even_during_a_fault() {
+        assertThat(found(MESSAGES, received(5, ""), "n info kill", published(1, 10), published(2, 10),
+                received(5, "2"))).containsExactly("lost");
     }
 
     private static String published(int message, int session) {

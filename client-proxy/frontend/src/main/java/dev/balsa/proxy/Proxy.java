@@ -13,6 +13,7 @@ import dev.balsa.proxy.connection.OpenFiles;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
+import dev.balsa.proxy.server.OneServer;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsLinks;
@@ -51,8 +52,7 @@ public final class Proxy implements AutoCloseable {
         this.topology = topology;
         this.frontend = frontend;
         this.listeners = listeners;
-        this.channelLinks = new ChannelLinks(
-                frontend.channels(), frontend.invalidations(), settings, topology.loop(), topology::addresses);
+        this.channelLinks = new ChannelLinks(frontend, settings, topology.loop(), topology::addresses);
     }
 
     /**
@@ -85,15 +85,19 @@ public final class Proxy implements AutoCloseable {
         config.frontend().follow(settings);
         config.frontend().maxclients(OpenFiles.clients(config.frontend().maxclients()));
         ProxySettings own = new ProxySettings(settings, config.file());
-        ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, () -> made[0].stats().reset(),
-                () -> made[0].commands());
+        ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, links, () -> made[0]);
         Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);
         made[0] = frontend;
+        OneServer.install(frontend, () -> "");
         Proxy proxy = new Proxy(topology, frontend, links, new Listeners(config.bind(), frontend, loops, tls), http);
         proxy.awaitUsers(config.startTimeoutSeconds());
+        CompletableFuture<Boolean> linked = new CompletableFuture<>();
+        proxy.channelLinks.whenEstablished(() -> linked.complete(true));
+        linked.join();
         try {
             proxy.listeners.open(config.port(), Mode.PLAIN, null);
             proxy.listeners.follow(settings, config.tlsLinks());
+            proxy.listeners.openSentinelPort(settings, config.port() < 0);
         } catch (IOException e) {
             proxy.close();
             throw e;

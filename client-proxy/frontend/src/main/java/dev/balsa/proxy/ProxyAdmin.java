@@ -1,6 +1,5 @@
 package dev.balsa.proxy;
 
-import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
@@ -9,8 +8,12 @@ import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.route.SlowLogs;
+import dev.balsa.proxy.server.OneServer;
 import dev.balsa.proxy.upstream.AtNodes;
+import dev.balsa.proxy.upstream.ReplicaTunnels;
+import dev.balsa.proxy.upstream.UpstreamSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -29,49 +32,51 @@ final class ProxyAdmin implements Backend {
 
     private final Topology topology;
     private final AtNodes atNodes;
+    private final ReplicaTunnels tunnels;
     private final ProxySettings own;
     private final Runnable shutdown;
-    private final Runnable resetStats;
-    private final Supplier<CommandIndex> commands;
+    private final Supplier<Frontend> frontend;
     private final Map<Request, Request> waiting = new ConcurrentHashMap<>();
     private volatile int preferred;
 
     /**
      * @param own the settings that CONFIG handles in the proxy instead of the nodes
      * @param shutdown stops this process; called on an event loop
-     * @param resetStats resets the proxy's statistics
-     * @param commands supplies the current command table
+     * @param frontend supplies the frontend that this backend serves
      */
-    ProxyAdmin(Topology topology, ProxySettings own, Runnable shutdown, Runnable resetStats,
-            Supplier<CommandIndex> commands) {
+    ProxyAdmin(Topology topology, ProxySettings own, Runnable shutdown, UpstreamSettings links,
+            Supplier<Frontend> frontend) {
         this.topology = topology;
         this.atNodes = new AtNodes(topology.upstreams());
         this.own = own;
         this.shutdown = shutdown;
-        this.resetStats = resetStats;
-        this.commands = commands;
+        this.frontend = frontend;
+        this.tunnels = new ReplicaTunnels(frontend, links, () -> topology.leaderAddress(topology.slots().groupOf(0)));
     }
 
     @Override
     public void submit(Request request, Args given) {
         Args kept = RequestBytes.copy(given);
         if (InternalCommand.AT.is(kept)) {
-            atNodes.answer(request, kept, topology.map(), commands.get());
+            atNodes.answer(request, kept, topology.map(), frontend.get().commands());
             return;
         }
         switch (request.spec().name()) {
             case "shutdown" -> shutdown(request, kept);
             case "config|get" -> answer(request, own.get(request, kept, args -> one(request, args)));
-            case "config|set" -> answer(request, own.set(kept, args -> all(request, args)));
+            case "config|set" -> answer(request, own.set(kept, args -> configSet(request, args)));
             case "config|rewrite" -> answer(request, own.rewrite(() -> all(request, kept)));
             case "bgsave", "save", "bgrewriteaof", "slowlog|reset" -> answer(request, all(request, kept));
             case "slowlog|get", "slowlog|len" -> answer(request, slowLogs(request, kept));
-            // Clients do not write to a server that reports itself as a replica.
+            // A leader knows the offsets of its followers.
             case "role", "info" -> answer(request, ofLeader(request, kept));
             case "config|resetstat" -> {
-                resetStats.run();
-                answer(request, all(request, kept));
+                frontend.get().stats().reset();
+                answer(request, one(request, kept));
             }
+            case String name when InternalCommand.CONFIG.is(name) && kept.is(2, "LOCAL") ->
+                    error(request, "ERR a proxy is not a node: use BALSA AT <node> CONFIG SET");
+            case "sync", "psync", "replconf" -> tunnels.submit(request, kept);
             default -> {
                 if (request.spec().mayWait(kept)) {
                     await(request, kept);
@@ -80,6 +85,17 @@ final class ProxyAdmin implements Backend {
                 }
             }
         }
+    }
+
+    /**
+     * One node replicates the settings of the cluster. The others, such as {@code loglevel}, are set on each node, as
+     * all settings are while the upgrade from an older release is not finalized.
+     */
+    private CompletableFuture<byte[]> configSet(Request request, Args args) {
+        List<byte[]> words = RequestBytes.words(args);
+        return one(request, InternalCommand.CONFIG.args("SHARED", words.subList(2, words.size())))
+                .thenCompose(reply -> OneServer.cannotReplicate(reply) || reply[0] == ':' ? all(request, args)
+                        : CompletableFuture.completedFuture(reply));
     }
 
     /** Sends a command that may block, such as WAIT, on a link of its own. */

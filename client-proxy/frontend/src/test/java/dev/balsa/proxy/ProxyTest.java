@@ -77,7 +77,7 @@ class ProxyTest extends ScriptedNodes {
             case "CONFIG" -> refuseConfig && self == 1 ? "-ERR not here\r\n" : "+OK\r\n";
             case "WAIT" -> ScriptedNode.SILENCE;
             case "CLIENT" -> ":7\r\n";
-            case "INFO" -> "$5\r\nnode" + self + "\r\n";
+            case "INFO" -> "$9\r\n# node" + self + "\r\n\r\n";
             default -> "";
         };
     }
@@ -129,7 +129,7 @@ class ProxyTest extends ScriptedNodes {
     }
 
     @Test
-    void a_message_whose_link_is_lost_is_not_sent_again_and_its_publisher_stays() throws IOException {
+    void a_message_whose_link_to_an_older_node_is_lost_is_not_sent_again() throws IOException {
         try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("PUBLISH news last")).isEqualTo(":0");
             assertThat(client.call("PUBLISH news next")).isEqualTo(":5");
@@ -243,9 +243,9 @@ class ProxyTest extends ScriptedNodes {
     @Test
     void administration_goes_to_one_node_or_to_all() throws IOException {
         try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
-            answers(client, "INFO", "$5 node0");
+            answers(client, "INFO", info(0));
             nodes.getFirst().close();
-            answers(client, "INFO", "$5 node1");
+            answers(client, "INFO", info(1));
             assertThat(client.call("CONFIG SET maxmemory 1")).startsWith("-ERR node " + nodes.getFirst().address());
         }
     }
@@ -269,13 +269,13 @@ class ProxyTest extends ScriptedNodes {
                 RawClient other = new RawClient(proxy.port())) {
             waiting.send("WAIT", "2", "0");
             await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.getFirst().asked.contains("WAIT 2 0"));
-            answers(other, "INFO", "$5 node0");
+            answers(other, "INFO", info(0));
             answers(other, "CONFIG SET maxmemory 1", "+OK");
             // The node on which the client is blocked fails; the client blocks on the next one.
             nodes.getFirst().close();
             await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.get(1).asked.contains("WAIT 2 0"));
             waiting.socket().close();
-            answers(other, "INFO", "$5 node1");
+            answers(other, "INFO", info(1));
         }
     }
 
@@ -294,6 +294,10 @@ class ProxyTest extends ScriptedNodes {
             other.send("SET a 2\r\nSET a 3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(other.replies(2)).containsOnly("+OK");
         }
+    }
+
+    private static String info(int node) {
+        return "$9 # node" + node + " ";
     }
 
     /** Retries until the reply matches, because a node that stalls for a second is skipped. */

@@ -150,6 +150,11 @@ public final class ScriptedNode implements AutoCloseable {
             write(socket, "+OK\r\n");
             return true;
         }
+        if (request.startsWith("BALSA PEER") || request.startsWith("BALSA CONFIG")) {
+            // The scripts imitate the previous release.
+            write(socket, "-ERR unknown subcommand\r\n");
+            return true;
+        }
         if (!greeting) {
             asked.add(request);
         }
@@ -161,7 +166,7 @@ public final class ScriptedNode implements AutoCloseable {
             return false;
         }
         if (!reply.equals(SILENCE)) {
-            write(socket, reply.isEmpty() && greeting ? "+OK\r\n" : reply);
+            write(socket, !reply.isEmpty() || !greeting ? reply : request.equals("PING") ? "+PONG\r\n" : "+OK\r\n");
             if (greeting && tracking.contains(socket)) {
                 confirmed.add(socket);
             }

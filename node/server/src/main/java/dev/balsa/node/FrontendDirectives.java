@@ -1,7 +1,6 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Kind.BytesOrPercent;
@@ -29,7 +28,6 @@ final class FrontendDirectives {
     static FrontendSettings bind(Settings settings, NodeConfig config) {
         FrontendSettings frontend = new FrontendSettings()
                 .databases(config.databases())
-                .shownVersion(Versions.REDIS)
                 .tcpBacklog(Kind.toInt(config.value("tcp-backlog")))
                 .debugAccess(DebugAccess.valueOf(config.debugCommand().toUpperCase(Locale.ROOT)));
         frontend.follow(settings);

@@ -2,6 +2,8 @@ package dev.balsa.node;
 
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proxy.frontend.ClientRegistry;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.pubsub.Broker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ final class GracefulShutdown {
     private final ReplicaRegistry groups;
     private final Supplier<CompletableFuture<Boolean>> handOver;
     private final ClientRegistry clients;
+    private final Broker broker;
     private final Runnable closePorts;
     private long deadlineNanos;
 
@@ -29,16 +32,18 @@ final class GracefulShutdown {
      * @param handOver makes one attempt to transfer all of this node's leaderships
      * @param closePorts stops accepting connections
      */
-    GracefulShutdown(ReplicaRegistry groups, Supplier<CompletableFuture<Boolean>> handOver, ClientRegistry clients,
+    GracefulShutdown(ReplicaRegistry groups, Supplier<CompletableFuture<Boolean>> handOver, Frontend frontend,
             Runnable closePorts) {
         this.groups = groups;
         this.handOver = handOver;
-        this.clients = clients;
+        this.clients = frontend.clients();
+        this.broker = frontend.broker();
         this.closePorts = closePorts;
     }
 
     void run(long millis) throws InterruptedException {
         deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        broker.leave();
         while (leftMillis() > 0 && hasSuccessor()) {
             try {
                 long timeout = Math.min(leftMillis(), ATTEMPT_MILLIS);
@@ -52,8 +57,13 @@ final class GracefulShutdown {
         }
         closePorts.run();
         long end = Math.min(leftMillis(), FAREWELL_MILLIS);
-        for (long waited = 0; clients.count() > 0 && waited < end; waited += PAUSE_MILLIS) {
+        for (long waited = 0; clients.count() > broker.peers().size() && waited < end; waited += PAUSE_MILLIS) {
             clients.takeLeave();
+            Thread.sleep(PAUSE_MILLIS);
+        }
+        boolean linked = !broker.peers().isEmpty();
+        broker.stop();
+        if (linked) {
             Thread.sleep(PAUSE_MILLIS);
         }
     }

@@ -28,6 +28,7 @@ final class GroupSettings implements GroupEnvironment {
     private final NodeView.Identity identity;
     private final ReplicaRegistry groups;
     private final KeyspaceNotifications notifications;
+    private final ScriptServices scripts;
     private final LongSupplier busyReplyMillis;
     private final LongSupplier snapshotLogBytes;
     private volatile long maxMemoryBytes;
@@ -38,10 +39,12 @@ final class GroupSettings implements GroupEnvironment {
 
     /** @param groups this node's replicas, which may change at any time */
     GroupSettings(Settings settings, NodeView.Identity identity, ReplicaRegistry groups,
-            KeyspaceNotifications notifications) {
+            KeyspaceNotifications notifications, ScriptServices scripts) {
         this.identity = identity;
         this.groups = groups;
         this.notifications = notifications;
+        this.scripts = scripts;
+        settings.follow("notify-keyspace-events", notifications::configure);
         this.busyReplyMillis = settings.number("busy-reply-threshold");
         this.snapshotLogBytes = settings.number("snapshot-log-bytes");
         settings.follow("appendfsync", value -> syncEachBatch = value.equals("always"));
@@ -96,8 +99,8 @@ final class GroupSettings implements GroupEnvironment {
     }
 
     @Override
-    public List<ApplyListener> listeners() {
-        return List.of(notifications);
+    public List<ApplyListener> listeners(int group) {
+        return List.of(notifications.listener(group));
     }
 
     @Override
@@ -189,6 +192,6 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public MessageSink messages() {
-        return notifications;
+        return scripts;
     }
 }

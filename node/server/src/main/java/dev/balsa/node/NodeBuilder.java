@@ -3,6 +3,7 @@ package dev.balsa.node;
 import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.admin.Administration;
 import dev.balsa.node.admin.ClusterAdminCommands;
+import dev.balsa.node.admin.ClusterSettings;
 import dev.balsa.node.admin.HeatCommand;
 import dev.balsa.node.admin.MigrationCommands;
 import dev.balsa.node.aof.Staging;
@@ -47,6 +48,7 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.RespServer;
@@ -55,6 +57,8 @@ import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
+import dev.balsa.proxy.pubsub.Broker;
+import dev.balsa.proxy.server.OneServer;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsLinks;
@@ -87,6 +91,7 @@ final class NodeBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final int TASK_MILLIS = 1_000;
     private static final int EVICTION_MILLIS = 250;
+    private static final int PROGRESS_MILLIS = 250;
 
     private final NodeConfig config;
     private final Settings settings;
@@ -99,7 +104,9 @@ final class NodeBuilder {
     private final ExecutorService background;
     private final ClusterCredentials credentials;
     private final ReplicaRegistry registry = new ReplicaRegistry();
-    private final KeyspaceNotifications notifications = new KeyspaceNotifications();
+    private final Broker broker;
+    private final KeyspaceNotifications notifications;
+    private final ScriptServices scripts = new ScriptServices();
     private final Set<Integer> groupsWithLeader = ConcurrentHashMap.newKeySet();
     /** Administration commands inspect the frontend that serves them. No client exists before it is complete. */
     private final CompletableFuture<Frontend> frontend = new CompletableFuture<>();
@@ -132,6 +139,10 @@ final class NodeBuilder {
         settings = config.settings();
         node = new Node(settings.number("shutdown-timeout"));
         credentials = new ClusterCredentials(config, identity);
+        broker = new Broker(config.clusterPort() == 0 ? null
+                : LastRun.begin(config.dir(), config.tlsPort(), Kind.toInt(config.value("sentinel-port"))),
+                System::nanoTime);
+        notifications = new KeyspaceNotifications(broker);
         loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
         background = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("balsa-background").factory());
     }
@@ -153,15 +164,18 @@ final class NodeBuilder {
         ControllerLoop controllers = new ControllerLoop();
         NodeView.Services services = createServices(replicas, routing, controllers);
         NodeView view = new NodeView(identity, config, registry, services, frontend::resultNow, node::stop);
+        ClusterSettings shared =
+                new ClusterSettings(settings, routing.metadata, frontend::resultNow, identity.level(), config.dir());
         Administration administration = new Administration(view, settings, latency.slowLog, latency.requests,
-                latency.events, routing.ask::apply, clusterCommands(view, replicas, routing, services));
+                latency.events, routing.ask::apply, shared, clusterCommands(view, replicas, routing, services));
         node.onClose(administration::close);
         Frontend clients = startFrontend(routing, administration);
         startTasks(replicas, services, controllers);
         Listeners listeners = new Listeners(config.bind(), clients, loops, tls);
         node.onClose(listeners::close);
         node.onClose(services.backups()::close);
-        node.serving(new GracefulShutdown(registry, () -> view.transferAll(null), clients.clients(), listeners::close));
+        node.serving(new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners::close));
+        shared.start();
         openPorts(listeners, routing.tls);
         Durability.logWarnings(config, settings);
         settings.checkAllAreFollowed();
@@ -190,7 +204,7 @@ final class NodeBuilder {
     }
 
     private Replicas openReplicas(Latency latency) throws IOException {
-        GroupSettings groupSettings = new GroupSettings(settings, identity, registry, notifications);
+        GroupSettings groupSettings = new GroupSettings(settings, identity, registry, notifications, scripts);
         var limits = new DumpFile.Limits(
                 config.dbFileName().isEmpty(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         // The dump has its own thread, so that snapshots do not wait for it with their views open.
@@ -320,6 +334,10 @@ final class NodeBuilder {
         every(TASK_MILLIS, "replication stream", services.psync()::tick);
         every(TASK_MILLIS, "backup scheduler", services.backups()::reconcile);
         every(EVICTION_MILLIS, "eviction", replicas.settings::evictIfFull);
+        if (broker.run() != null) {
+            every(Broker.TICK_MILLIS, "Pub/Sub leases", broker::tick);
+            every(PROGRESS_MILLIS, "Pub/Sub positions", () -> registry.forEach(Replica::reportApplied));
+        }
         every(TASK_MILLIS, "change feeds", replicas.feeds::reconcile);
         every(ControllerLoop.TICK_MILLIS, "cluster controllers",
                 () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
@@ -336,25 +354,29 @@ final class NodeBuilder {
     private Frontend startFrontend(Routing routing, Administration administration) throws IOException {
         List<CommandSpec> commands = Commands.TABLE.all().stream().map(Command::spec).toList();
         Frontend made = new Frontend(FrontendDirectives.bind(settings, config), commands, routing.routes,
-                administration.backend());
+                administration.backend(), broker);
         frontend.complete(made);
-        notifications.serve(made, administration.backend());
-        settings.follow("notify-keyspace-events", value -> notifications.publish(value, made.channels()));
+        notifications.serve(made);
+        scripts.serve(made);
+        OneServer.install(made, new GroupsShare(registry, config.databases()));
         administration.start(loops.next());
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));
         credentials.usersLoaded(made.users().links());
-        node.onClose(new ChannelLinks(made.channels(), made.invalidations(), routing.links, loops.next(),
-                routing.routes::others)::close);
+        node.onClose(new ChannelLinks(made, routing.links, loops.next(), routing.routes::others)::close);
         return made;
     }
 
     private void openPorts(Listeners listeners, @Nullable TlsLinks clusterTls) throws IOException {
+        if (identity.map().nodes().size() > 1) {
+            broker.awaitLinks();
+        }
         if (!config.value("unixsocket").isEmpty()) {
             listeners.open(SocketFile.of(config.unixSocket(), config::value));
         }
         listeners.followPort(settings, config.members().size() < 2);
         listeners.follow(settings, config.tlsLinks());
+        listeners.openSentinelPort(settings, config.port() == 0 && config.tlsPort() != 0);
         listeners.open(config.clusterPort() == 0 ? -1 : config.clusterPort(), Mode.CLUSTER,
                 clusterTls == null ? null : clusterTls.accepting(Tls.Port.CLUSTER));
     }

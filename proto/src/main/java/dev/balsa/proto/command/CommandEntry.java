@@ -97,6 +97,9 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         if (InternalCommand.TRACK.is(name)) {
             return Kind.SESSION;
         }
+        if (InternalCommand.PEER.is(name)) {
+            return Kind.PUBSUB;
+        }
         int bar = name.indexOf('|');
         return switch (bar < 0 ? name : name.substring(0, bar)) {
             case "ping", "echo", "hello", "auth", "select", "reset", "quit", "monitor", "readonly", "readwrite",

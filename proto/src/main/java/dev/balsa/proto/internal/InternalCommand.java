@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The subcommands of BALSA. A constant with an argument has a released name that differs from its standard term. */
 public enum InternalCommand {
     // For operators.
-    AT, BACKUP, BACKUPS, DIGEST, EVENTS, FEEDS, HELP, HISTORY, KEYS, LEVEL, MAP, SLOW, STATUS,
+    AT, BACKUP, BACKUPS, CONFIG, DIGEST, EVENTS, FEEDS, HELP, HISTORY, KEYS, LEVEL, MAP, SLOW, STATUS,
 
     // Envelopes around a client's command.
     GROUP, FROM, AS_USER("AS"), AS_USER_READ("ASREAD"), WITHOUT_MEMORY("FULL"),
@@ -21,6 +21,8 @@ public enum InternalCommand {
     EXEC, EXEC_FREE("EXECFREE"), EXEC_READ("EXECREAD"), WATCH, UNWATCH, GET_SCRIPT("SCRIPT"), PUT_SCRIPT("KEEP"), TRACK,
     AWAIT, STREAM_IDS("XFROM"),
 
+    // Pub/Sub and queries between processes.
+    PEER,
     // Two-phase commit; see TransactionMessages.
     TXN_PREPARE("LEND"), TXN_READ("PEEK"), TXN_COMMIT("SETTLE"), TXN_COMMIT_FREE("SETTLEFREE"), TXN_RELEASE("RETURN"),
     TXN_OUTCOME("OUTCOME"), TXN_FORGET("SETTLED"),
@@ -30,7 +32,7 @@ public enum InternalCommand {
 
     // Cluster metadata.
     SET_MAP("SETMAP"), SET_SPEC("SETGROUPS"), USERS, GET_USERS("GETUSERS"), SET_USERS("SETUSERS"),
-    RESTART_LEASE("LEASE"), LEADERS("LEADS"), HEAT,
+    SET_CONFIG("SETCONFIG"), RESTART_LEASE("LEASE"), LEADERS("LEADS"), HEAT,
 
     // Slot migration.
     SLOTS, SLOT_IMPORT("SLOTIN"), SLOT_RUN("SLOTRUN"), OWNED_SLOTS("HELD"),

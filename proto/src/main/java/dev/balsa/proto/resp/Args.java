@@ -10,6 +10,8 @@ import java.util.Arrays;
  * so a caller must copy any argument that it retains.
  */
 public final class Args {
+    /** The number of digits that always fits in a long. */
+    private static final int SHORT_DIGITS = 18;
     private static final int FIRST = 16;
     /** Capacity for more arguments than this is released after a request that did not need it. */
     private static final int KEPT_MAX = 4096;
@@ -67,7 +69,16 @@ public final class Args {
 
     /** Parses argument {@code i} as an integer by Redis' rules; returns {@link Long#MIN_VALUE} if it is invalid. */
     public long number(int i) {
-        String text = text(i);
+        int length = lengths[i];
+        long value = length == 0 || length > SHORT_DIGITS || length > 1 && array[offsets[i]] == '0' ? -1 : 0;
+        for (int k = 0; k < length && value >= 0; k++) {
+            int digit = array[offsets[i] + k] - '0';
+            value = digit < 0 || digit > 9 ? -1 : value * 10 + digit;
+        }
+        return value >= 0 ? value : parse(text(i));
+    }
+
+    private static long parse(String text) {
         boolean plain = !text.isEmpty() && text.length() <= 20 && text.charAt(0) != '+'
                 && (text.charAt(0) != '0' || text.length() == 1) && !text.startsWith("-0");
         if (!plain) {

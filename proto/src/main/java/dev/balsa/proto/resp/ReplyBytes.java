@@ -79,4 +79,8 @@ public final class ReplyBytes {
         }
         return bulks;
     }
+
+    public static byte[] integer(long value) {
+        return (":" + value + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
 }

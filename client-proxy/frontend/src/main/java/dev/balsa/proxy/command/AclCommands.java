@@ -24,7 +24,7 @@ final class AclCommands {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int PASSWORD_BITS = 256;
     private static final int PASSWORD_MAX_BITS = 4096;
-    private static final int LOG_ENTRIES = 10;
+    static final int LOG_ENTRIES = 10;
 
     private static final List<String> HELP = List.of(
             "ACL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
@@ -76,7 +76,6 @@ final class AclCommands {
             case "acl|cat" -> categories(client, args, reply);
             case "acl|genpass" -> generatePassword(args, reply);
             case "acl|dryrun" -> dryRun(client, args, reply);
-            case "acl|log" -> log(client.frontend().aclLog(), args, reply);
             default -> {
                 reply.array(HELP.size());
                 HELP.forEach(reply::simple);
@@ -188,7 +187,7 @@ final class AclCommands {
         }
     }
 
-    private static void log(AclLog log, Args args, RespWriter reply) {
+    static void log(AclLog log, Args args, RespWriter reply) {
         long count = LOG_ENTRIES;
         if (args.count() > 3) {
             SessionCommands.tooMany("ACL", args, reply);

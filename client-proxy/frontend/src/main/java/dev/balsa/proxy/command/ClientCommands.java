@@ -4,7 +4,6 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.frontend.Client;
-import dev.balsa.proxy.frontend.ClientRegistry;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
 import java.util.List;
@@ -88,18 +87,17 @@ final class ClientCommands {
                 }
             }
             case "client|setname" -> setName(session, args, reply);
-            case "client|setinfo" -> setInfo(session, args, reply);
+            case "client|setinfo" -> {
+                boolean link = session.isFrontend();
+                setInfo(session, args, reply);
+                if (!link && session.isFrontend()) {
+                    client.frontend().stats().linkReceived();
+                }
+            }
             case "client|info" -> reply.verbatim("txt", client.info());
-            case "client|list" -> list(client, args, reply);
-            case "client|kill" -> ClientKill.run(client, args, reply);
             case "client|reply" -> replies(session, args, pending, reply);
             case "client|no-evict" -> onOff(args, reply, session::noEvict);
             case "client|no-touch" -> onOff(args, reply, session::noTouch);
-            case "client|pause" -> pause(client, args, reply);
-            case "client|unpause" -> {
-                client.frontend().pause().stop();
-                reply.ok();
-            }
             case "client|getredir" -> TrackingCommands.redirection(client, reply);
             case "client|trackinginfo" -> TrackingCommands.info(client, reply);
             case "client|caching" -> TrackingCommands.caching(client, args, reply);
@@ -175,16 +173,15 @@ final class ClientCommands {
         }
     }
 
-    private static void list(Client client, Args args, RespWriter reply) {
-        ClientRegistry clients = client.frontend().clients();
+    static void list(Asker client, Args args, RespWriter reply) {
         StringBuilder text = new StringBuilder();
         if (args.count() == 2) {
-            text.append(clients.list());
+            client.select(_ -> true).forEach(c -> text.append(c.info()));
         } else if (args.is(2, "ID") && args.count() > 3
                 && IntStream.range(3, args.count()).allMatch(i -> args.number(i) != Long.MIN_VALUE)) {
             // Redis accepts any number here.
             Set<Long> ids = IntStream.range(3, args.count()).mapToObj(args::number).collect(Collectors.toSet());
-            clients.select(c -> ids.contains(c.id())).forEach(c -> text.append(c.info()));
+            client.select(c -> ids.contains(c.id())).forEach(c -> text.append(c.info()));
         } else if (args.is(2, "ID") && args.count() > 3 && args.number(args.count() - 1) == Long.MIN_VALUE
                 && IntStream.range(3, args.count() - 1).allMatch(i -> args.number(i) != Long.MIN_VALUE)) {
             reply.error("ERR Invalid client ID");
@@ -212,7 +209,7 @@ final class ClientCommands {
         };
     }
 
-    private static void pause(Client client, Args args, RespWriter reply) {
+    static void pause(Asker client, Args args, RespWriter reply) {
         boolean writesOnly = args.count() > 3 && args.is(3, "WRITE");
         if (args.count() > 4) {
             SessionCommands.tooMany("CLIENT", args, reply);
@@ -230,7 +227,7 @@ final class ClientCommands {
         } else if (millis > Long.MAX_VALUE - System.currentTimeMillis()) {
             reply.error("ERR timeout is out of range");
         } else {
-            client.frontend().pause().start(millis, writesOnly, client.loop().loop());
+            client.frontend().pause().start(millis, writesOnly, !client.wholeCluster(), client.loop());
             reply.ok();
         }
     }

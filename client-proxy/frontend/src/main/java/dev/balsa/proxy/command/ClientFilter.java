@@ -17,14 +17,14 @@ final class ClientFilter {
     private static final String FILTER_NAME =
             "(?i)(not-)?(id|skipme|type|user|maxage|idle|db|flags|ip|capa|" + String.join("|", TEXT_FIELDS) + ")";
 
-    private final Client asking;
+    private final Asker asking;
     private final Args args;
     private Predicate<Client> matches = _ -> true;
     private final boolean kills;
     private boolean skipsSelf;
     private String error = "";
 
-    private ClientFilter(Client asking, Args args, boolean kills) {
+    private ClientFilter(Asker asking, Args args, boolean kills) {
         this.asking = asking;
         this.args = args;
         this.kills = kills;
@@ -32,7 +32,7 @@ final class ClientFilter {
     }
 
     /** Returns the clients selected by the arguments from index 2, or null after writing an error reply. */
-    static @Nullable List<Client> select(Client asking, Args args, boolean kills, RespWriter reply) {
+    static @Nullable List<Client> select(Asker asking, Args args, boolean kills, RespWriter reply) {
         ClientFilter filter = new ClientFilter(asking, args, kills);
         for (int i = 2; i < args.count() && filter.error.isEmpty(); ) {
             i = filter.read(i);
@@ -41,7 +41,7 @@ final class ClientFilter {
             reply.error(filter.error);
             return null;
         }
-        return asking.frontend().clients().select(filter.matches.and(c -> c.id() != asking.id() || !filter.skipsSelf));
+        return asking.select(filter.matches.and(c -> c.id() != asking.id() || !filter.skipsSelf));
     }
 
     /** Returns the position of the next filter. */

@@ -5,16 +5,18 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.frontend.Client;
 import java.util.List;
 
-/** CLIENT KILL: {@code ip:port}, or filters that must all match. Stateless; runs on the connection's loop. */
+/** CLIENT KILL: {@code ip:port}, or filters that must all match. Stateless. */
 final class ClientKill {
+    static final String NO_SUCH_CLIENT = "ERR No such client";
+
     private ClientKill() {}
 
-    static void run(Client client, Args args, RespWriter reply) {
+    static void run(Asker client, Args args, RespWriter reply) {
         if (args.count() == 3) {
             String address = args.text(2);
-            List<Client> found = client.frontend().clients().select(c -> c.peer().address().equals(address));
+            List<Client> found = client.select(c -> c.peer().address().equals(address));
             if (found.isEmpty()) {
-                reply.error("ERR No such client");
+                reply.error(NO_SUCH_CLIENT);
             } else {
                 found.forEach(victim -> kill(client, victim));
                 reply.ok();
@@ -29,9 +31,9 @@ final class ClientKill {
     }
 
     /** A client that kills itself still receives the reply. */
-    private static void kill(Client asking, Client victim) {
+    private static void kill(Asker asking, Client victim) {
         if (victim.id() == asking.id()) {
-            asking.closeWhenAnswered();
+            victim.closeWhenAnswered();
         } else {
             victim.kill();
         }

@@ -1,10 +1,14 @@
 package dev.balsa.proxy.command;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request.Unblock;
 import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.route.Pending;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * CLIENT UNBLOCK. The blocked client may be on another event loop and may be served first, so the reply is deferred
@@ -25,20 +29,25 @@ final class ClientUnblock {
         } else if (id == Long.MIN_VALUE) {
             reply.error(SessionCommands.NOT_AN_INTEGER);
         } else {
-            Client waiting = client.frontend().clients().find(id);
-            if (waiting != null && waiting.id() != client.id()) {
-                client.outbox().alone(pending);
-                waiting.loop().loop().execute(() -> waiting.outbox()
-                        .unblock(error ? Unblock.ERROR : Unblock.TIMEOUT, ended -> reply(pending, ended)));
-                return;
-            }
-            reply.integer(0);
+            client.outbox().alone(pending);
+            CompletableFuture<byte[]> answer = client.frontend().clients().find(id) == null && AllClients.spans(client)
+                    ? client.frontend().askOthers(2, RequestBytes.words(args), true).thenApply(AllClients::sum)
+                    : here(client.frontend(), id == client.id() ? 0 : id, error);
+            var _ = answer.thenAccept(bytes -> pending.reply(bytes, 0, bytes.length));
+            return;
         }
         pending.reply(reply.array(), 0, reply.length());
     }
 
-    private static void reply(Pending pending, boolean ended) {
-        byte[] bytes = {':', (byte) (ended ? '1' : '0'), '\r', '\n'};
-        pending.reply(bytes, 0, bytes.length);
+    /** Unblocks a client of this process. Returns the reply. */
+    static CompletableFuture<byte[]> here(Frontend frontend, long id, boolean error) {
+        Client waiting = frontend.clients().find(id);
+        if (waiting == null) {
+            return CompletableFuture.completedFuture(ReplyBytes.integer(0));
+        }
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        waiting.loop().loop().execute(() -> waiting.outbox().unblock(error ? Unblock.ERROR : Unblock.TIMEOUT,
+                ended -> reply.complete(ReplyBytes.integer(ended ? 1 : 0))));
+        return reply;
     }
 }

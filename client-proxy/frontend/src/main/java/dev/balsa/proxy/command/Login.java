@@ -8,7 +8,7 @@ import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.Credentials;
-import dev.balsa.proxy.frontend.FrontendSettings;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
 
@@ -136,14 +136,13 @@ final class Login {
     }
 
     private static void greeting(Caller client, RespWriter reply) {
-        FrontendSettings settings = client.frontend().settings();
         reply.map(7);
         reply.entry("server", "redis");
-        reply.entry("version", settings.shownVersion());
+        reply.entry("version", Frontend.REDIS_VERSION);
         reply.entry("proto", client.session().protocol());
         reply.entry("id", client.id());
         reply.entry("mode", client.session().mode() == Mode.PLAIN ? "standalone" : "cluster");
-        reply.entry("role", settings.role());
+        reply.entry("role", "master");
         reply.bulk("modules");
         reply.array(0);
     }

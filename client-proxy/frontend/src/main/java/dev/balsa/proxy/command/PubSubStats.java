@@ -3,13 +3,17 @@ package dev.balsa.proxy.command;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
-import dev.balsa.proxy.pubsub.Channels;
 import java.util.List;
 
-/** PUBSUB and its subcommands, which report the subscribers of this process. Stateless. */
-public final class PubSubStats {
+/**
+ * PUBSUB and its subcommands. Thread-safe.
+ *
+ * @param whole whether the counts are those of the cluster; otherwise each other process counts as one subscriber
+ */
+public record PubSubStats(Broker broker, boolean whole) {
     private static final List<String> HELP = List.of(
             "PUBSUB <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
             "CHANNELS [<pattern>]",
@@ -26,16 +30,14 @@ public final class PubSubStats {
             "HELP",
             "    Prints this help.");
 
-    private PubSubStats() {}
-
-    /** Writes the reply to a subcommand. May be called on any thread. */
-    public static void run(Channels channels, CommandEntry entry, Args args, RespWriter reply) {
+    /** Writes the reply to a subcommand. */
+    public void run(CommandEntry entry, Args args, RespWriter reply) {
         switch (entry.name()) {
-            case "pubsub|channels" -> names(channels, ChannelKind.CHANNEL, args, reply);
-            case "pubsub|shardchannels" -> names(channels, ChannelKind.SHARD, args, reply);
-            case "pubsub|numsub" -> subscribers(channels, ChannelKind.CHANNEL, args, reply);
-            case "pubsub|shardnumsub" -> subscribers(channels, ChannelKind.SHARD, args, reply);
-            case "pubsub|numpat" -> reply.integer(channels.names(ChannelKind.PATTERN));
+            case "pubsub|channels" -> names(ChannelKind.CHANNEL, args, reply);
+            case "pubsub|shardchannels" -> names(ChannelKind.SHARD, args, reply);
+            case "pubsub|numsub" -> subscribers(ChannelKind.CHANNEL, args, reply);
+            case "pubsub|shardnumsub" -> subscribers(ChannelKind.SHARD, args, reply);
+            case "pubsub|numpat" -> reply.integer(broker.names(ChannelKind.PATTERN).size());
             case "pubsub|help" -> {
                 reply.array(HELP.size());
                 HELP.forEach(reply::simple);
@@ -44,21 +46,25 @@ public final class PubSubStats {
         }
     }
 
-    private static void names(Channels channels, ChannelKind kind, Args args, RespWriter reply) {
+    private void names(ChannelKind kind, Args args, RespWriter reply) {
         if (args.count() > 3) {
             SessionCommands.tooMany("PUBSUB", args, reply);
             return;
         }
-        List<ChannelName> found = channels.names(kind, args.count() == 3 ? args.copy(2) : null);
+        ChannelName pattern = args.count() == 3 ? ChannelName.of(args, 2) : null;
+        List<ChannelName> found =
+                broker.names(kind).stream().filter(name -> pattern == null || pattern.matches(name)).toList();
         reply.array(found.size());
         found.forEach(name -> reply.bulk(name.bytes()));
     }
 
-    private static void subscribers(Channels channels, ChannelKind kind, Args args, RespWriter reply) {
+    private void subscribers(ChannelKind kind, Args args, RespWriter reply) {
         reply.array(2L * (args.count() - 2));
         for (int i = 2; i < args.count(); i++) {
             reply.bulk(args, i);
-            reply.integer(channels.subscribers(kind, ChannelName.of(args, i)));
+            ChannelName name = ChannelName.of(args, i);
+            reply.integer((long) broker.channels().subscribers(kind, name)
+                    + broker.subscribers(kind, name).map(clients -> whole ? clients : Math.min(1, clients)).sum());
         }
     }
 }

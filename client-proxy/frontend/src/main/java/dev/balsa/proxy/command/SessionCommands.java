@@ -7,13 +7,16 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 
 /** Commands about the connection itself, answered by the frontend. Stateless; runs on the connection's loop. */
 public final class SessionCommands {
     static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
     static final String SYNTAX_ERROR = "ERR syntax error";
 
-    private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
+    private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+    public static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
 
     private SessionCommands() {}
 
@@ -39,7 +42,6 @@ public final class SessionCommands {
             case "readonly" -> readOnly(session, true, reply);
             case "readwrite" -> readOnly(session, false, reply);
             case "asking" -> asking(session, reply);
-            case "monitor" -> monitor(client, pending, reply);
             case String name when InternalCommand.TRACK.is(name) -> TrackingCommands.frontend(client, args, reply);
             case "reset" -> {
                 client.reset();
@@ -62,6 +64,9 @@ public final class SessionCommands {
         Tracking tracking = client.trackingOrNull();
         switch (entry.name()) {
             case "client|unblock" -> ClientUnblock.run(client, args, pending);
+            case "monitor" -> monitor(client, pending);
+            case "client|list", "client|kill", "client|pause", "client|unpause", "acl|log" ->
+                    AllClients.run(client, entry, args, pending);
             case "client|tracking" -> TrackingCommands.run(client, args, pending);
             case "auth", "hello" -> {
                 if (!Login.mayBeNews(client, args)) {
@@ -128,15 +133,25 @@ public final class SessionCommands {
         }
     }
 
-    private static void monitor(Caller client, Pending pending, RespWriter reply) {
+    private static void monitor(Caller client, Pending pending) {
+        // Redis does not reply to a repeated MONITOR.
         if (client.session().monitors()) {
-            // Redis does not reply to a repeated MONITOR.
             pending.silent(true);
         } else {
             client.session().monitors(true);
-            client.frontend().monitors().add(client);
+            CompletableFuture<?> everywhere = client.frontend().monitors().add(client);
+            if (!everywhere.isDone()) {
+                // The reply must precede the first line.
+                client.outbox().alone(pending);
+                client.outbox().holdPushes();
+                var _ = everywhere.thenRunAsync(() -> {
+                    pending.reply(OK, 0, OK.length);
+                    client.outbox().releasePushes();
+                }, client.loop().loop());
+                return;
+            }
         }
-        reply.ok();
+        pending.reply(OK, 0, OK.length);
     }
 
     private static void readOnly(Session session, boolean value, RespWriter reply) {

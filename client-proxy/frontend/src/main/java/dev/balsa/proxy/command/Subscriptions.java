@@ -2,7 +2,9 @@ package dev.balsa.proxy.command;
 
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Mode;
@@ -13,15 +15,20 @@ import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.pubsub.Message;
+import dev.balsa.proxy.pubsub.Peer;
+import dev.balsa.proxy.pubsub.PeerProtocol;
+import dev.balsa.proxy.pubsub.Publication;
 import dev.balsa.proxy.pubsub.Subscriber;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A connection's subscriptions and its Pub/Sub commands. Owned by the connection's event loop. */
 public final class Subscriptions implements Subscriber {
@@ -34,7 +41,8 @@ public final class Subscriptions implements Subscriber {
     private int shardCount;
     /** Set by the first subscription and valid for all. */
     private boolean frontend;
-
+    /** Not null if the connection is the link of another process. */
+    private @Nullable Peer peer;
     public Subscriptions(Client client, Requests requests) {
         this.client = client;
         this.requests = requests;
@@ -78,11 +86,58 @@ public final class Subscriptions implements Subscriber {
             case "sunsubscribe" -> unsubscribe(ChannelKind.SHARD, entry, args);
             case "publish" -> publish(ChannelKind.CHANNEL, entry, args);
             case "spublish" -> publish(ChannelKind.SHARD, entry, args);
-            default -> {
-                requests.answer(entry, reply -> PubSubStats.run(channels, entry, args, reply));
-                yield true;
-            }
+            case String name when InternalCommand.PEER.is(name) -> peer(entry, args);
+            default -> report(entry, args);
         };
+    }
+
+    private boolean report(CommandEntry entry, Args args) {
+        if (!client.frontend().publishesElsewhere()) {
+            boolean whole = client.session().mode() == Mode.PLAIN || client.session().isFrontend();
+            requests.answer(entry, reply -> new PubSubStats(client.frontend().broker(), whole).run(entry, args, reply));
+        } else if (client.outbox().unanswered() > 0 && !requests.isWithin()) {
+            return false;
+        } else {
+            // Every node knows the subscriptions of all processes.
+            client.frontend().admin().submit(requests.alone(entry), args);
+        }
+        return true;
+    }
+
+    // -- links of other processes -------------------------------------------------------------------------------
+
+    /** Returns whether the connection carries the {@link PeerProtocol}. */
+    public boolean isPeer() {
+        return peer != null;
+    }
+
+    private boolean peer(CommandEntry entry, Args args) {
+        if (peer == null && client.session().isFrontend()) {
+            peer = client.frontend().broker().accept(new PeerLink(client));
+            client.session().listens(peer != null);
+        }
+        if (peer == null || !peer.execute(args)) {
+            requests.answer(entry, reply -> reply.error("ERR BALSA PEER is only for nodes and proxies"));
+        }
+        return true;
+    }
+
+    private record PeerLink(Client client) implements Peer.Link {
+        @Override
+        public EventLoop loop() {
+            return client.loop().loop();
+        }
+
+        @Override
+        public void push(byte[] bytes, int offset, int length) {
+            client.outbox().push(bytes, offset, length);
+            client.outbox().flush();
+        }
+
+        @Override
+        public void close() {
+            client.closeWhenAnswered();
+        }
     }
 
     // -- subscribing --------------------------------------------------------------------------------------------
@@ -111,19 +166,19 @@ public final class Subscriptions implements Subscriber {
         if (!any()) {
             frontend = client.session().isFrontend();
         }
-        boolean established = true;
-        for (ChannelName name : fresh) {
-            channels.want(kind, name, frontend);
-            established &= frontend || channels.source().isEstablished(kind, name);
-        }
+        fresh.forEach(name -> channels.want(kind, name, frontend));
         Pending pending = requests.alone(entry);
-        if (established) {
-            complete(kind, asked, fresh, pending);
-        } else {
-            channels.source().whenEstablished(() -> client.loop().loop().execute(
-                    () -> complete(kind, asked, fresh, pending)));
-        }
+        whenKnown(!fresh.isEmpty(), () -> complete(kind, asked, fresh, pending));
         return true;
+    }
+
+    /** Runs {@code then} once the other nodes know the changed subscriptions, so that their counts include them. */
+    private void whenKnown(boolean changed, Runnable then) {
+        if (changed && !frontend && channels.source().hasNodes()) {
+            channels.source().whenEstablished(() -> client.loop().loop().execute(then));
+        } else {
+            then.run();
+        }
     }
 
     /** Called when all reachable nodes know of the subscription; starts the delivery of messages. */
@@ -168,6 +223,7 @@ public final class Subscriptions implements Subscriber {
         }
         Pending pending = requests.alone(entry);
         RespWriter reply = client.loop().writer(client.session().protocol());
+        int before = total();
         for (ChannelName name : asked) {
             remove(kind, name);
             confirmed(kind, kind.unsubscribe(), name.bytes(), reply);
@@ -178,7 +234,8 @@ public final class Subscriptions implements Subscriber {
             reply.nil();
             reply.integer(shownCount(kind));
         }
-        pending.reply(reply.array(), 0, reply.length());
+        byte[] bytes = reply.copy();
+        whenKnown(total() < before, () -> pending.reply(bytes, 0, bytes.length));
         return true;
     }
 
@@ -212,6 +269,10 @@ public final class Subscriptions implements Subscriber {
     public void end() {
         names.forEach((kind, mine) -> mine.forEach(name -> leave(kind, name)));
         names.clear();
+        if (peer != null) {
+            peer.disconnected();
+            peer = null;
+        }
     }
 
     // -- messages -----------------------------------------------------------------------------------------------
@@ -219,6 +280,13 @@ public final class Subscriptions implements Subscriber {
     @Override
     public void deliver(Message message) {
         client.outbox().pushInTurn(message.bytes(client.session().protocol()));
+    }
+
+    @Override
+    public void disconnect() {
+        // No later message may follow the gap.
+        end();
+        client.closeWhenAnswered();
     }
 
     @Override
@@ -233,7 +301,8 @@ public final class Subscriptions implements Subscriber {
         if (waits && !requests.isWithin()) {
             return false;
         }
-        if (client.frontend().publishesElsewhere()) {
+        boolean relayed = client.frontend().publishesElsewhere();
+        if (relayed && !channels.source().relays()) {
             return publishElsewhere(kind, entry, args);
         }
         String refusal = kind == ChannelKind.SHARD ? elsewhere(args, 1) : "";
@@ -241,20 +310,20 @@ public final class Subscriptions implements Subscriber {
             requests.answer(entry, reply -> reply.error(refusal));
             return true;
         }
-        if (requests.isWithin()) {
-            // The transaction defers pushes itself.
-            int receivers = channels.publish(kind, args.copy(1), args.copy(2));
-            requests.answer(entry, reply -> reply.integer(receivers));
-            return true;
+        Publication message = new Publication(kind, ChannelName.of(args, 1), args.copy(2));
+        Pending pending = requests.later(entry);
+        if (relayed) {
+            channels.source().relay(message, pending);
+        } else {
+            client.frontend().broker().publish(message, receivers -> {
+                byte[] reply = ReplyBytes.integer(receivers);
+                pending.reply(reply, 0, reply.length);
+            });
         }
-        client.outbox().holdPushes();
-        int receivers = channels.publish(kind, args.copy(1), args.copy(2));
-        requests.answer(entry, reply -> reply.integer(receivers));
-        client.outbox().releasePushes();
         return true;
     }
 
-    /** Publishes through one group's leader. A client keeps that leader while it leads, which preserves order. */
+    /** Publishes through a group's leader, as the nodes of an older release expect. */
     private boolean publishElsewhere(ChannelKind kind, CommandEntry entry, Args args) {
         SlotMap slots = client.frontend().view().slots();
         int slot = kind == ChannelKind.SHARD ? Slots.slot(args, 1) : SlotMap.NONE;

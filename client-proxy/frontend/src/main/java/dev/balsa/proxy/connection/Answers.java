@@ -218,10 +218,10 @@ final class Answers implements Outbox {
     @Override
     public void replied(Pending pending, byte[] bytes, int offset, int length) {
         if (pending == waiting && lostRight != null && isUnblocked(pending, bytes, offset, length)) {
-            loop.stats().rejected(pending.entry().index());
+            loop.stats(client.session()).rejected(pending.entry().index());
             byte[] line = ("-" + lostRight + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
             waitedFor(pending, true);
-            frontend.stats().error(line, 0, line.length);
+            frontend.stats().error(line, 0, line.length, client.session().isFrontend());
             send(pending, line, 0, line.length);
             return;
         }
@@ -231,13 +231,13 @@ final class Answers implements Outbox {
         boolean error = length > 0 && bytes[offset] == '-' && !pending.hasBegun();
         if (pending.entry().index() != Rejections.NO_INDEX) {
             long nanos = pending.waited() ? 0 : loop.turnNanos() - pending.startedNanos();
-            loop.stats().called(pending.entry().index(), nanos, error);
+            loop.stats(client.session()).called(pending.entry().index(), nanos, error);
         }
         if (pending == waiting) {
             waitedFor(pending, isUnblocked(pending, bytes, offset, length));
         }
         if (error) {
-            frontend.stats().error(bytes, offset, length);
+            frontend.stats().error(bytes, offset, length, client.session().isFrontend());
             if (pending.script() != KnownScripts.NONE && bytes[offset + 1] == 'N') {
                 // Usually NOSCRIPT.
                 loop.scripts().forget(pending.script());

@@ -8,6 +8,7 @@ import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public final class Listeners implements AutoCloseable {
     private final List<RespServer> always = new ArrayList<>();
     private List<RespServer> plain = List.of();
     private List<RespServer> encrypted = List.of();
+    private List<RespServer> sentinel = List.of();
     private @Nullable Path socket;
     private int port;
     private int tlsPort;
@@ -142,11 +144,29 @@ public final class Listeners implements AutoCloseable {
         return port == 0 ? List.of() : listen(port, Mode.PLAIN, tls.accepting(Tls.Port.CLIENTS));
     }
 
+    /** Opens {@code sentinel-port}, if configured. Call it after the ports for non-cluster clients are open. */
+    public synchronized void openSentinelPort(Settings settings, boolean byTls) throws IOException {
+        int number = Integer.parseInt(settings.value("sentinel-port"));
+        if (number != 0) {
+            String password = settings.value("sentinel-requirepass");
+            Tls.Accepting by = byTls ? tls.accepting(Tls.Port.CLIENTS) : null;
+            sentinel = listen(number, at -> RespServer.listenForSentinelClients(frontend, password, at, loops, by));
+        }
+    }
+
+    private interface Opener {
+        RespServer open(InetSocketAddress address) throws IOException;
+    }
+
     private List<RespServer> listen(int port, Mode mode, Tls.@Nullable Accepting by) throws IOException {
+        return listen(port, address -> RespServer.listen(frontend, mode, address, loops, by));
+    }
+
+    private List<RespServer> listen(int port, Opener opener) throws IOException {
         List<RespServer> opened = new ArrayList<>();
         for (String name : bind) {
             try {
-                opened.add(RespServer.listen(frontend, mode, Bind.at(name, port), loops, by));
+                opened.add(opener.open(Bind.at(name, port)));
             } catch (IOException e) {
                 if (!Bind.isOptional(name)) {
                     close(opened);
@@ -170,6 +190,7 @@ public final class Listeners implements AutoCloseable {
     @Override
     public synchronized void close() {
         close(always);
+        close(sentinel);
         close(plain);
         try {
             if (socket != null) {

@@ -16,7 +16,8 @@ final class ProcessEnd {
 
     /** Closes the connection between two replies, if it can be closed yet. */
     static void closeIfIdle(Connection client) {
-        if (client.closed() || client.leaves()) {
+        // The broker closes the links of its peers last.
+        if (client.closed() || client.leaves() || client.execution().subscriptions().isPeer()) {
             return;
         }
         if (client.answers().isBlocked() || NEVER_ANSWERED.contains(client.lastCommand())) {

@@ -138,7 +138,7 @@ final class RequestDispatcher implements Requests {
     }
 
     private boolean serve(CommandEntry entry, Args args) {
-        if ((postponed || frontend.pause().active()) && isPaused(entry, args)) {
+        if ((postponed || frontend.pause().active()) && !subscriptions.isPeer() && isPaused(entry, args)) {
             return false;
         }
         if (transactions.intercepts(entry)) {
@@ -282,7 +282,7 @@ final class RequestDispatcher implements Requests {
     }
 
     private boolean isPaused(boolean mayWrite) {
-        long left = frontend.pause().millisLeft(mayWrite);
+        long left = frontend.pause().millisLeft(mayWrite, session.isFrontend());
         if (left > 0) {
             var _ = loop.loop().schedule(client::markDirty, Math.min(left, 100), TimeUnit.MILLISECONDS);
         }
@@ -439,7 +439,7 @@ final class RequestDispatcher implements Requests {
     /** A request with its own sink belongs to a transaction. */
     private ReplySink counted(CommandEntry entry, ReplySink sink) {
         return sink != answers && TransactionReplies.areOf(entry)
-                ? new TransactionReplies(sink, loop, queue.ofGroup()) : sink;
+                ? new TransactionReplies(sink, loop, loop.stats(session), queue.ofGroup()) : sink;
     }
 
     private boolean dispatchCrossGroup(CommandEntry entry, Args args, int target) {
@@ -505,6 +505,16 @@ final class RequestDispatcher implements Requests {
             answers.awaitAlone(pending);
             session.commandDone();
         }
+        return pending;
+    }
+
+    @Override
+    public Pending later(CommandEntry entry) {
+        Pending pending = take(entry);
+        if (within == null) {
+            answers.awaitOwn(pending);
+        }
+        session.commandDone();
         return pending;
     }
 

@@ -68,12 +68,33 @@ public final class RespServer implements AutoCloseable {
     public static RespServer listen(
             Frontend frontend, Mode mode, InetSocketAddress address, EventLoopGroup loops, Tls.@Nullable Accepting tls)
             throws IOException {
-        ServerBootstrap bootstrap = bootstrap(frontend, loops, client -> accept(frontend, mode, client, tls, ""))
-                .channel(IoTransport.of(loops).listening())
+        return bind(bootstrap(frontend, loops, client -> accept(frontend, mode, client, tls, ""))
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true), address, loops);
+    }
+
+    /** Listens for Sentinel clients. */
+    static RespServer listenForSentinelClients(Frontend frontend, String password, InetSocketAddress address,
+            EventLoopGroup loops, Tls.@Nullable Accepting tls) throws IOException {
+        return bind(bootstrap(frontend, loops, client -> {
+            if (!frontend.clients().enter(frontend.settings().maxclients())) {
+                frontend.stats().connectionRejected();
+                var _ = client.close();
+                return;
+            }
+            IoTransport.keepAlive(client, frontend.settings().keepaliveSeconds());
+            if (tls != null) {
+                client.pipeline().addLast(tls.handler(client));
+            }
+            client.pipeline().addLast(new SentinelConnection(frontend, client, password, tls != null));
+        }), address, loops);
+    }
+
+    private static RespServer bind(ServerBootstrap bootstrap, InetSocketAddress address, EventLoopGroup loops)
+            throws IOException {
+        ChannelFuture bound = bootstrap.channel(IoTransport.of(loops).listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+                .bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
         }

@@ -4,6 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proxy.frontend.LoopState;
+import dev.balsa.proxy.frontend.LoopStats;
 import dev.balsa.proxy.route.ForwardingReplySink;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
@@ -14,12 +15,14 @@ import dev.balsa.proxy.route.ReplySink;
  */
 final class TransactionReplies extends ForwardingReplySink {
     private final LoopState loop;
+    private final LoopStats stats;
     private final int[] commands;
 
     /** @param commands their command table indexes, in order */
-    TransactionReplies(ReplySink to, LoopState loop, int[] commands) {
+    TransactionReplies(ReplySink to, LoopState loop, LoopStats stats, int[] commands) {
         super(to);
         this.loop = loop;
+        this.stats = stats;
         this.commands = commands;
     }
 
@@ -49,7 +52,7 @@ final class TransactionReplies extends ForwardingReplySink {
         }
         RespReplyDecoder decoder = new RespReplyDecoder();
         for (int command : commands) {
-            loop.stats().called(command, Math.max(0, nanos), bytes[at] == '-');
+            stats.called(command, Math.max(0, nanos), bytes[at] == '-');
             at += decoder.decode(bytes, at, end);
         }
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client as the rest of its process sees it. Methods run on its event loop unless marked "any thread". */
 public interface Client {
-    /** Unique within the process. Any thread. */
+    /** Unique within the cluster, with high probability. Any thread. */
     default long id() {
         return peer().id();
     }

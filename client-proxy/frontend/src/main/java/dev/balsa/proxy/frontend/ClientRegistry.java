@@ -1,5 +1,6 @@
 package dev.balsa.proxy.frontend;
 
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,10 @@ public final class ClientRegistry {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger blocked = new AtomicInteger();
 
-    ClientRegistry() {}
+    /** @param clustered whether the IDs must differ from those of other processes; they stay below 2^53 */
+    ClientRegistry(boolean clustered) {
+        lastId.set(clustered ? new SecureRandom().nextLong(1, 1 << 20) << 32 : 0);
+    }
 
     public int count() {
         return count.get();

@@ -5,6 +5,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.AclLog;
@@ -16,6 +17,7 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.ReplyMemory;
 import dev.balsa.proxy.buffer.RequestMemory;
 import dev.balsa.proxy.crossgroup.CrossGroupRouter;
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.tracking.Invalidations;
@@ -24,6 +26,7 @@ import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -31,17 +34,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The state shared by all ports of a process: settings, commands, clients, statistics and routing. Thread-safe. */
 public final class Frontend {
+    /** The Redis version that every process reports. Clients select features by it. */
+    public static final String REDIS_VERSION = "7.4.0";
+
     private final FrontendSettings settings;
     private final ClusterView view;
     private final Backend admin;
-    private final ClientRegistry clients = new ClientRegistry();
+    private final ClientRegistry clients;
+    private final Sentinel sentinel;
     private final FrontendStats stats = new FrontendStats(this);
-    private final Channels channels = new Channels();
+    private final Broker broker;
     private final Invalidations invalidations = new Invalidations();
     private final Users users;
     private final AclLog aclLog = new AclLog();
     private final Pause pause = new Pause();
-    private final Monitors monitors = new Monitors();
+    private final Monitors monitors = new Monitors(this);
     private final ClientMemory clientMemory;
     private final RequestMemory plainRequests = new RequestMemory();
     private final RequestMemory clusterRequests = new RequestMemory();
@@ -49,16 +56,26 @@ public final class Frontend {
     private final ConcurrentHashMap<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
     private final AtomicInteger scriptFlushes = new AtomicInteger();
     private volatile Predicate<SocketAddress> members = _ -> false;
+    private volatile Backend plainAdmin;
     private volatile CommandIndex commands;
     private volatile CommandClock clock = CommandClock.NONE;
 
     /** @param admin serves commands that concern neither keys nor the session */
     public Frontend(FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin) {
+        this(settings, commands, view, admin, new Broker());
+    }
+
+    public Frontend(FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin,
+            Broker broker) {
+        this.broker = broker;
         this.settings = settings;
         this.clientMemory = new ClientMemory(settings);
         this.commands = new CommandIndex(commands);
         this.view = view;
         this.admin = admin;
+        this.plainAdmin = admin;
+        this.clients = new ClientRegistry(isClustered());
+        this.sentinel = new Sentinel(view, broker, settings);
         this.users = new Users(this.commands);
         settings.onRequirepass(users::requirepass);
         settings.onTrackedKeys(invalidations::keysMax);
@@ -80,7 +97,40 @@ public final class Frontend {
 
     /** The Pub/Sub subscriptions. */
     public Channels channels() {
-        return channels;
+        return broker.channels();
+    }
+
+    public Broker broker() {
+        return broker;
+    }
+
+    /** Serves the commands that concern neither keys nor the session. */
+    public Backend admin() {
+        return admin;
+    }
+
+    /** Sets the backend that takes the place of {@link #admin} for non-cluster clients. Call it before ports open. */
+    public void plainAdmin(Backend backend) {
+        plainAdmin = backend;
+    }
+
+    public Sentinel sentinel() {
+        return sentinel;
+    }
+
+    /** True for a proxy, and for a node that other processes can link to. */
+    public boolean isClustered() {
+        return !view.isNode() || broker.run() != null;
+    }
+
+    /**
+     * Returns the replies of all other running processes to a command about their own state.
+     *
+     * @param awaited false if the command has no reply
+     */
+    public CompletableFuture<List<byte[]>> askOthers(int protocol, List<byte[]> command, boolean awaited) {
+        Args query = RequestBytes.request(RequestBytes.words(protocol, command));
+        return view.isNode() ? broker.queries().askPeers(query, awaited) : channels().source().ask(query, awaited);
     }
 
     /** The tracking state for client-side caching. */
@@ -201,7 +251,8 @@ public final class Frontend {
     }
 
     CrossGroupRouter newRouter(Mode mode) {
-        return new CrossGroupRouter(new Router(mode, view, this::commands, settings), admin);
+        return new CrossGroupRouter(new Router(mode, view, this::commands, settings),
+                mode == Mode.PLAIN ? plainAdmin : admin);
     }
 
     public ClientMemory clientMemory() {
@@ -230,7 +281,7 @@ public final class Frontend {
         return clock;
     }
 
-    public void clock(CommandClock hears) {
-        clock = hears;
+    public void clock(CommandClock listener) {
+        clock = listener;
     }
 }

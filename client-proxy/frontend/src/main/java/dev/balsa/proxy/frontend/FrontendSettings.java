@@ -3,6 +3,7 @@ package dev.balsa.proxy.frontend;
 import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.config.Settings;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,8 @@ public final class FrontendSettings implements RouteLimits {
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
     private volatile String aclFile = "";
-    private volatile String shownVersion = "7.2.4";
-    private volatile String role = "master";
+    private volatile boolean infoClusterEnabled;
+    private volatile List<String> sentinelNames = List.of("mymaster");
     private volatile int databases = 16;
     private volatile int maxclients = 10_000;
     private volatile int timeoutSeconds;
@@ -85,24 +86,14 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** The version of Redis that HELLO shows. */
-    public String shownVersion() {
-        return shownVersion;
+    /** True if INFO reports cluster support to non-cluster clients. */
+    public boolean infoClusterEnabled() {
+        return infoClusterEnabled;
     }
 
-    public FrontendSettings shownVersion(String version) {
-        shownVersion = version;
-        return this;
-    }
-
-    /** The role that HELLO shows: {@code master} or {@code replica}. */
-    public String role() {
-        return role;
-    }
-
-    public FrontendSettings role(String value) {
-        role = value;
-        return this;
+    /** The master names that Sentinel clients may ask for. */
+    public List<String> sentinelNames() {
+        return sentinelNames;
     }
 
     /** Number of databases that SELECT allows. */
@@ -181,6 +172,8 @@ public final class FrontendSettings implements RouteLimits {
 
     /** Applies {@code settings} now and after every CONFIG SET. */
     public void follow(Settings settings) {
+        sentinelNames = List.of(settings.value("sentinel-master-names").split(" ", -1));
+        settings.follow("info-cluster-enabled", value -> infoClusterEnabled = value.equals("yes"));
         settings.follow("protected-mode", value -> protectedMode = value.equals("yes"));
         settings.follow("cross-group-commands", value -> spansGroups = value.equals("yes"));
         settings.follow("write-recovery-timeout-millis", value -> resumeWritesMillis = Long.parseLong(value));

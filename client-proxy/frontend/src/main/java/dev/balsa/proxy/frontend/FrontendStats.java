@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** The frontend's statistics for INFO. Thread-safe: it sums the counters of the event loops. */
 public final class FrontendStats {
@@ -28,8 +29,10 @@ public final class FrontendStats {
     /** Three counters per command: calls by scripts, failed calls and rejected calls. */
     private volatile AtomicLongArray ofScripts = new AtomicLongArray(3 * COMMANDS_MAX);
     private final LongAdder received = new LongAdder();
+    private final LongAdder linksReceived = new LongAdder();
     private final LongAdder rejected = new LongAdder();
     private final ConcurrentHashMap<String, LongAdder> errors = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, LongAdder> linkErrors = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Denial.Reason, LongAdder> denials = new ConcurrentHashMap<>();
 
     FrontendStats(Frontend frontend) {
@@ -53,7 +56,7 @@ public final class FrontendStats {
     /** The distribution of request latency, from arrival to reply. */
     public LatencyBuckets requestTimes() {
         LatencyBuckets sum = new LatencyBuckets();
-        frontend.loops().forEach(loop -> sum.add(loop.stats().times()));
+        counters(true).forEach(stats -> sum.add(stats.times()));
         return sum;
     }
 
@@ -114,12 +117,16 @@ public final class FrontendStats {
 
     /** Commands that were called or refused at least once, in the order of the table. */
     public List<CommandStat> commandStats() {
+        return commandStats(true);
+    }
+
+    /** @param withLinks whether the commands that other processes have sent are included */
+    public List<CommandStat> commandStats(boolean withLinks) {
+        List<LoopStats> counters = counters(withLinks);
         Map<String, long[]> all = new LinkedHashMap<>();
         for (CommandEntry entry : frontend.commands().entries()) {
             long[] sums = new long[4];
-            for (LoopState loop : frontend.loops()) {
-                loop.stats().addTo(entry.index(), sums);
-            }
+            counters.forEach(stats -> stats.addTo(entry.index(), sums));
             sums[0] += ofScripts.get(3 * entry.index());
             sums[3] += ofScripts.get(3 * entry.index() + 1);
             sums[2] += ofScripts.get(3 * entry.index() + 2);
@@ -149,8 +156,15 @@ public final class FrontendStats {
 
     /** Replies that were errors, by code, e.g. {@code ERR} or {@code WRONGTYPE}. */
     public Map<String, Long> errorStats() {
+        return errorStats(true);
+    }
+
+    public Map<String, Long> errorStats(boolean withLinks) {
         Map<String, Long> sorted = new TreeMap<>();
         errors.forEach((code, count) -> sorted.put(code, count.sum()));
+        if (withLinks) {
+            linkErrors.forEach((code, count) -> sorted.merge(code, count.sum(), Long::sum));
+        }
         return sorted;
     }
 
@@ -158,20 +172,40 @@ public final class FrontendStats {
     public void reset() {
         received.reset();
         rejected.reset();
+        linksReceived.reset();
         errors.clear();
+        linkErrors.clear();
         denials.clear();
         ofScripts = new AtomicLongArray(3 * COMMANDS_MAX);
         for (LoopState loop : frontend.loops()) {
             loop.loop().execute(loop.stats()::reset);
+            loop.loop().execute(loop.linkStats()::reset);
         }
     }
 
     private long sum(ToLongFunction<LoopStats> counter) {
-        long sum = 0;
-        for (LoopState loop : frontend.loops()) {
-            sum += counter.applyAsLong(loop.stats());
-        }
-        return sum;
+        return counters(true).stream().mapToLong(counter).sum();
+    }
+
+    private List<LoopStats> counters(boolean withLinks) {
+        return frontend.loops().stream()
+                .flatMap(loop -> withLinks ? Stream.of(loop.stats(), loop.linkStats()) : Stream.of(loop.stats()))
+                .toList();
+    }
+
+    /** The number of commands that applications have sent to this process. */
+    public long applicationCommands() {
+        return counters(false).stream().mapToLong(stats -> stats.commands).sum();
+    }
+
+    /** The number of connections that applications have opened to this process. */
+    public long applicationConnections() {
+        return Math.max(0, received.sum() - linksReceived.sum());
+    }
+
+    /** Called when a connection turns out to be the link of another process. */
+    public void linkReceived() {
+        linksReceived.increment();
     }
 
     void calledByScript(int command, boolean failed) {
@@ -194,8 +228,8 @@ public final class FrontendStats {
     }
 
     /** Counts an error reply that begins at {@code offset} with its minus. */
-    public void error(byte[] bytes, int offset, int length) {
-        errors(bytes, offset, length, 1);
+    public void error(byte[] bytes, int offset, int length, boolean onLink) {
+        count(onLink ? linkErrors : errors, bytes, offset, length, 1);
     }
 
     /**
@@ -203,6 +237,10 @@ public final class FrontendStats {
      * sent as the reply.
      */
     public void errors(byte[] bytes, int offset, int length, int times) {
+        count(errors, bytes, offset, length, times);
+    }
+
+    private static void count(Map<String, LongAdder> errors, byte[] bytes, int offset, int length, int times) {
         int end = offset + 1;
         while (end < offset + length && end - offset < 32 && bytes[end] > ' ') {
             end++;

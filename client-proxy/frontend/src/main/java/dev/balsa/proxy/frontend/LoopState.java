@@ -33,6 +33,7 @@ public final class LoopState {
     private final CrossGroupRouter plain;
     private final CrossGroupRouter cluster;
     private final LoopStats stats = new LoopStats();
+    private final LoopStats linkStats = new LoopStats();
     private final KnownScripts scripts;
     private final ArrayDeque<Pending> pool = new ArrayDeque<>();
     private final ArrayList<LoopMember> connections = new ArrayList<>();
@@ -66,6 +67,15 @@ public final class LoopState {
 
     public CrossGroupRouter crossGroup(Mode mode) {
         return mode == Mode.PLAIN ? plain : cluster;
+    }
+
+    /** The counters for the requests of a client. Those of links are kept apart, because they repeat others. */
+    public LoopStats stats(Session session) {
+        return session.isFrontend() ? linkStats : stats();
+    }
+
+    LoopStats linkStats() {
+        return linkStats;
     }
 
     public LoopStats stats() {

@@ -3,48 +3,106 @@ package dev.balsa.proxy.frontend;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proxy.backend.Mode;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The clients in MONITOR mode. Each receives one line, in redis-server's format, for every command of a client of this
- * process; passwords are redacted. Thread-safe. Without monitors, the cost per command is one check of an empty list.
+ * The clients in MONITOR mode. Each receives one line, in redis-server's format, for every command of a client;
+ * passwords are redacted. A process with monitors on a non-cluster port renews a lease at all other processes, which
+ * send their lines while it lasts. Thread-safe. Without monitors, the cost per command is one check of a flag.
  */
 public final class Monitors {
+    /** The queries between processes: renew the lease, and deliver a line. */
+    public static final String LEASE = "MONITOR";
+    public static final String LINE = "MONITORED";
+    private static final int RENEW_SECONDS = 1;
+    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final Frontend frontend;
     private final List<Client> monitors = new CopyOnWriteArrayList<>();
+    private volatile boolean any;
+    private volatile boolean leased;
+    private volatile long leasedNanos;
+
+    Monitors(Frontend frontend) {
+        this.frontend = frontend;
+    }
 
     public boolean none() {
-        return monitors.isEmpty();
+        return !any;
     }
 
-    public void add(Client client) {
+    /** The result completes when all processes report their commands to the client. */
+    public synchronized CompletableFuture<?> add(Client client) {
         monitors.add(client);
+        any = true;
+        return renew(client);
     }
 
-    public void remove(Client client) {
+    private CompletableFuture<?> renew(Client client) {
+        if (!frontend.isClustered() || client.session().mode() != Mode.PLAIN || !monitors.contains(client)) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        var _ = client.loop().loop().schedule(() -> renew(client), RENEW_SECONDS, TimeUnit.SECONDS);
+        return frontend.askOthers(2, RequestBytes.words(LEASE), true);
+    }
+
+    public synchronized void remove(Client client) {
         monitors.remove(client);
+        any = leased || !monitors.isEmpty();
+    }
+
+    /** Called when another process has monitors. */
+    public synchronized void lease() {
+        leasedNanos = System.nanoTime();
+        leased = true;
+        any = true;
+    }
+
+    private synchronized void expireLease() {
+        leased = leased && System.nanoTime() - leasedNanos < LEASE_NANOS;
+        any = leased || !monitors.isEmpty();
+    }
+
+    /** Delivers the line of another process. */
+    public void received(byte[] line) {
+        monitors.stream().filter(monitor -> monitor.session().mode() == Mode.PLAIN)
+                .forEach(monitor -> monitor.outbox().pushFromAnyThread(line));
     }
 
     /** Publishes a command that {@code client} executed in {@code database}. */
     public void publish(Client client, CommandEntry entry, Args args, int database) {
         boolean silent = entry.spec().has(CommandFlag.ADMIN) || entry.spec().has(CommandFlag.SKIP_MONITOR);
         if (!silent || entry.runsScript()) {
-            publish(client.peer().address(), args, database);
+            publish(client.peer().address(), client.session().isFrontend(), args, database);
         }
     }
 
     /** Publishes a command that a script has called. */
     public void publishScriptCommand(Args args, int database) {
-        publish("lua", args, database);
+        publish("lua", false, args, database);
     }
 
-    private void publish(String caller, Args args, int database) {
+    /** @param forwarded true if another process has already reported the command */
+    private void publish(String caller, boolean forwarded, Args args, int database) {
         byte[] line = line(caller, args, database).getBytes(StandardCharsets.ISO_8859_1);
         for (Client monitor : monitors) {
-            monitor.outbox().pushFromAnyThread(line);
+            if (!forwarded || monitor.session().mode() == Mode.CLUSTER) {
+                monitor.outbox().pushFromAnyThread(line);
+            }
+        }
+        if (leased) {
+            expireLease();
+        }
+        if (leased && !forwarded) {
+            var _ = frontend.askOthers(2, RequestBytes.words(LINE, line), false);
         }
     }
 

@@ -15,6 +15,9 @@ public interface Requests {
     /** Registers a request that is answered later. Nothing else is executed until then. */
     Pending alone(CommandEntry entry);
 
+    /** Registers a request that is answered later, or immediately. The following requests do not wait for it. */
+    Pending later(CommandEntry entry);
+
     /** Sends a request to a group. Returns false if it must wait for earlier requests of this connection. */
     boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink);
 

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.frontend;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.config.ConfigFile;
 import java.util.Locale;
@@ -30,6 +31,11 @@ public final class Secrets {
         }
         if (args.is(0, "ACL")) {
             return i >= 2 && args.is(1, "SETUSER");
+        }
+        if (args.is(0, InternalCommand.CONTAINER)) {
+            // BALSA CONFIG, or BALSA AT node CONFIG.
+            return i >= 4 && (args.is(1, "CONFIG") || args.is(3, "CONFIG"))
+                    && ConfigFile.isSecret(args.text(i - 1).toLowerCase(Locale.ROOT));
         }
         return i >= 3 && i % 2 == 1 && args.is(0, "CONFIG") && args.is(1, "SET")
                 && ConfigFile.isSecret(args.text(i - 1).toLowerCase(Locale.ROOT));

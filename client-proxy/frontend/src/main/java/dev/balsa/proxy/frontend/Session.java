@@ -31,6 +31,7 @@ public final class Session {
     private volatile String name = "";
     private volatile String libName = "";
     private volatile String libVersion = "";
+    private boolean probesReplicaMode;
     private Replies replies = Replies.ON;
     private @Nullable String strangersError;
 
@@ -199,6 +200,16 @@ public final class Session {
     /** True if the client is another frontend, which handles the outcome of each forwarded command separately. */
     public boolean isFrontend() {
         return mode == Mode.CLUSTER && libName.equals(InternalCommand.PROXY_LIBRARY) && account().user().unrestricted();
+    }
+
+    /** True if the client would follow cluster commands although it is not configured as a cluster client. */
+    public boolean detectsClusters() {
+        return probesReplicaMode || libName.startsWith("SE.Redis") || name.contains("SE.Redis");
+    }
+
+    /** Records the question by which all versions of StackExchange.Redis reveal themselves in their handshake. */
+    public void probesReplicaMode() {
+        probesReplicaMode = true;
     }
 
     public String libVersion() {

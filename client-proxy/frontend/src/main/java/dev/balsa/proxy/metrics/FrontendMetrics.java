@@ -70,6 +70,9 @@ public final class FrontendMetrics {
                     .gauge("redis_pubsub_patterns", "Number of Pub/Sub patterns with subscribers on this process."),
             info("Stats", "pubsubshard_channels").number(frontend -> frontend.channels().names(ChannelKind.SHARD))
                     .gauge("redis_pubsubshard_channels", "Number of shard channels with subscribers on this process."),
+            counter("balsa_pubsub_gaps_total",
+                    "Number of times that all subscribers were disconnected because messages may have been lost.",
+                    frontend -> frontend.channels().gaps()),
             info("Stats", "total_connections_received").number(frontend -> frontend.stats().connectionsReceived())
                     .counter("redis_connections_received_total", "Number of client connections accepted."),
             info("Stats", "rejected_connections").number(frontend -> frontend.stats().connectionsRejected())

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.pubsub;
 
+import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -20,6 +21,11 @@ public final class ChannelName {
 
     public byte[] bytes() {
         return bytes;
+    }
+
+    /** Returns whether this name, as a pattern, matches a channel. */
+    public boolean matches(ChannelName channel) {
+        return Glob.matches(bytes, 0, bytes.length, channel.bytes, 0, channel.bytes.length);
     }
 
     @Override

@@ -1,27 +1,13 @@
 package dev.balsa.proxy.pubsub;
 
-import dev.balsa.proto.command.Glob;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-
-/*
- * A message reaches every subscriber of the cluster once:
- *
- *     publisher ──► node A ──► clients of A
- *                       └────► one link for each process with a subscriber ──► its clients
- *
- * A message is published on one node, which delivers it to its own clients and to the links of other frontends, which
- * subscribe there like any client. A message received over a link is delivered to clients only, never to another link.
- * A frontend subscribes on every node to the channels of its own clients (MessageSource), so a node sends only to
- * processes with subscribers. A publisher's order is preserved by its node's event loop, by each link, and by each
- * event loop here.
- */
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The channels of a process and their subscribers. Thread-safe: each event loop owns the table of its connections, and
@@ -39,9 +25,10 @@ public final class Channels {
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
+    private final LongAdder gaps = new LongAdder();
     private volatile MessageSource source = MessageSource.NONE;
 
-    public Channels() {
+    Channels() {
         for (ChannelKind kind : ChannelKind.values()) {
             counts.put(kind, new ConcurrentHashMap<>());
         }
@@ -61,7 +48,7 @@ public final class Channels {
     }
 
     private LoopChannels loop(EventLoop loop) {
-        return loops.computeIfAbsent(loop, _ -> new LoopChannels());
+        return loops.computeIfAbsent(loop, _ -> new LoopChannels(loop));
     }
 
     // -- subscriptions ------------------------------------------------------------------------------------------
@@ -70,8 +57,8 @@ public final class Channels {
     public void want(ChannelKind kind, ChannelName name, boolean frontend) {
         of(kind).compute(name, (_, count) -> {
             Count now = count == null ? NOBODY : count;
-            if (!frontend && now.clients == 0) {
-                source.wanted(kind, name);
+            if (!frontend) {
+                source.counted(kind, name, now.clients + 1);
             }
             return frontend ? new Count(now.clients, now.frontends + 1) : new Count(now.clients + 1, now.frontends);
         });
@@ -80,8 +67,8 @@ public final class Channels {
     /** Reverts {@link #want}. */
     public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
         of(kind).computeIfPresent(name, (_, count) -> {
-            if (!frontend && count.clients == 1) {
-                source.unwanted(kind, name);
+            if (!frontend) {
+                source.counted(kind, name, count.clients - 1);
             }
             Count now = frontend ? new Count(count.clients, count.frontends - 1)
                     : new Count(count.clients - 1, count.frontends);
@@ -102,84 +89,80 @@ public final class Channels {
     // -- messages -----------------------------------------------------------------------------------------------
 
     /**
-     * Publishes a message in this process, from any thread; the messages of one thread keep their order.
+     * Delivers a message to the subscribers in this process, from any thread.
      *
-     * @param kind {@code CHANNEL} or {@code SHARD}
-     * @return the number of receiving subscriptions; another process counts as one, however many subscribers it has
+     * @param alsoFrontends whether the links of an older release receive it
+     * @return the number of receiving subscriptions
      */
-    public int publish(ChannelKind kind, byte[] channel, byte[] payload) {
-        ChannelName name = new ChannelName(channel);
-        Count count = of(kind).get(name);
-        List<ChannelName> patterns = kind == ChannelKind.CHANNEL ? matching(channel) : List.of();
-        if (count == null && patterns.isEmpty()) {
-            return 0;
+    public int deliver(Publication message, boolean alsoFrontends) {
+        int receivers = subscribers(message.kind(), message.channel());
+        if (receivers > 0) {
+            deliver(message.kind(), message.channel(), message, alsoFrontends);
         }
-        int receivers = count == null ? 0 : count.all();
-        for (ChannelName pattern : patterns) {
+        for (ChannelName pattern : matching(message)) {
             receivers += subscribers(ChannelKind.PATTERN, pattern);
+            deliver(ChannelKind.PATTERN, pattern, message, alsoFrontends);
         }
-        onEveryLoop(table -> {
-            if (count != null) {
-                table.deliver(new Message(kind, name, channel, payload), kind, name, true);
-            }
-            for (ChannelName pattern : patterns) {
-                table.deliver(new Message(ChannelKind.PATTERN, pattern, channel, payload), ChannelKind.PATTERN,
-                        pattern, true);
-            }
-        });
         return receivers;
     }
 
-    /** Returns the subscribed patterns that match the channel. */
-    private List<ChannelName> matching(byte[] channel) {
+    /** Delivers a message to the subscribers of one channel or pattern. */
+    public void deliver(ChannelKind kind, ChannelName name, Publication message, boolean alsoFrontends) {
+        byte[] channel = message.channel().bytes();
+        for (LoopChannels loop : loops.values()) {
+            loop.submit(table ->
+                    table.deliver(new Message(kind, name, channel, message.payload()), kind, name, alsoFrontends));
+        }
+    }
+
+    /** Returns the number of subscriptions that {@link #deliver(Publication, boolean)} would reach. */
+    int receivers(Publication message) {
+        return subscribers(message.kind(), message.channel())
+                + matching(message).stream().mapToInt(pattern -> subscribers(ChannelKind.PATTERN, pattern)).sum();
+    }
+
+    /** Returns the subscribed patterns that match the message. */
+    public List<ChannelName> matching(Publication message) {
         Map<ChannelName, Count> patterns = of(ChannelKind.PATTERN);
-        if (patterns.isEmpty()) {
+        if (patterns.isEmpty() || message.kind() == ChannelKind.SHARD) {
             return List.of();
         }
         List<ChannelName> matching = new ArrayList<>();
         for (ChannelName pattern : patterns.keySet()) {
-            if (matches(pattern.bytes(), channel)) {
+            if (pattern.matches(message.channel())) {
                 matching.add(pattern);
             }
         }
         return matching;
     }
 
-    private static boolean matches(byte[] pattern, byte[] text) {
-        return Glob.matches(pattern, 0, pattern.length, text, 0, text.length);
-    }
-
-    /** Delivers a message from another process to local clients only, not to links. */
-    public void received(ChannelKind kind, byte[] subscription, byte[] channel, byte[] payload) {
-        ChannelName name = new ChannelName(subscription);
-        if (of(kind).containsKey(name)) {
-            onEveryLoop(table -> table.deliver(new Message(kind, name, channel, payload), kind, name, false));
-        }
-    }
-
-    private void onEveryLoop(Consumer<LoopChannels> delivery) {
-        loops.forEach((loop, table) -> {
-            if (loop.inEventLoop()) {
-                delivery.accept(table);
-            } else {
-                loop.execute(() -> delivery.accept(table));
-            }
-        });
+    /** Closes the connections of all subscribers, after the messages that have been delivered. */
+    void disconnectClients() {
+        gaps.increment();
+        loops.values().forEach(loop -> loop.submit(LoopChannels::disconnectClients));
     }
 
     // -- statistics ---------------------------------------------------------------------------------------------
+
+    /** The number of times that the subscribers were disconnected because messages may have been lost. */
+    public long gaps() {
+        return gaps.sum();
+    }
+
+    public boolean hasClients() {
+        return counts.values().stream().anyMatch(names -> names.values().stream().anyMatch(count -> count.clients > 0));
+    }
 
     /** Number of names with at least one subscriber. */
     public int names(ChannelKind kind) {
         return of(kind).size();
     }
 
-    /** Returns the subscribed names that match the pattern, or all of them if it is null. */
-    public List<ChannelName> names(ChannelKind kind, byte @Nullable [] pattern) {
-        return of(kind).keySet().stream().filter(name -> pattern == null || matches(pattern, name.bytes())).toList();
+    Set<ChannelName> subscribed(ChannelKind kind) {
+        return of(kind).keySet();
     }
 
-    /** Subscribers of a name; another process counts as one. */
+    /** Subscribers of a name; a process of an older release counts as one. */
     public int subscribers(ChannelKind kind, ChannelName name) {
         return of(kind).getOrDefault(name, NOBODY).all();
     }

@@ -1,18 +1,28 @@
 package dev.balsa.proxy.pubsub;
 
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
-/** The subscriptions of one event loop's connections. Owned by the event loop. */
+/** The subscriptions of one event loop's connections. Owned by the event loop, except for {@link #submit}. */
 final class LoopChannels {
     private final Map<ChannelKind, Map<ChannelName, Set<Subscriber>>> tables = new EnumMap<>(ChannelKind.class);
 
-    LoopChannels() {
+    private final Queue<Consumer<LoopChannels>> deliveries = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final EventLoop loop;
+
+    LoopChannels(EventLoop loop) {
+        this.loop = loop;
         for (ChannelKind kind : ChannelKind.values()) {
             tables.put(kind, new HashMap<>());
         }
@@ -31,6 +41,30 @@ final class LoopChannels {
         if (all != null && all.remove(subscriber) && all.isEmpty()) {
             table(kind).remove(name);
         }
+    }
+
+    /** Runs a delivery on the loop, after all that any thread has submitted before. */
+    void submit(Consumer<LoopChannels> delivery) {
+        if (loop.inEventLoop() && deliveries.isEmpty()) {
+            delivery.accept(this);
+            return;
+        }
+        deliveries.add(delivery);
+        if (scheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {
+            loop.execute(this::drain);
+        }
+    }
+
+    private void drain() {
+        scheduled.set(false);
+        for (int left = deliveries.size(); left > 0; left--) {
+            deliveries.remove().accept(this);
+        }
+    }
+
+    void disconnectClients() {
+        tables.values().stream().flatMap(table -> table.values().stream()).flatMap(Set::stream).distinct()
+                .filter(subscriber -> !subscriber.isFrontend()).toList().forEach(Subscriber::disconnect);
     }
 
     /** Delivers a message to the subscribers of {@code name}. */

@@ -18,7 +18,7 @@ public final class Message {
     private byte @Nullable [] resp3;
 
     /** @param subscription the pattern that matched, or the channel itself */
-    Message(ChannelKind kind, ChannelName subscription, byte[] channel, byte[] payload) {
+    public Message(ChannelKind kind, ChannelName subscription, byte[] channel, byte[] payload) {
         this.kind = kind;
         this.subscription = subscription;
         this.channel = channel;

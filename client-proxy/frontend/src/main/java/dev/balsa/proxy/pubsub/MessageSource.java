@@ -1,35 +1,40 @@
 package dev.balsa.proxy.pubsub;
 
-/** Subscribes on other processes to the channels of this process's clients. Called on any thread. */
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.ReplyChannel;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The links of a process to the nodes, as its clients use them. Called on any thread. */
 public interface MessageSource {
-    /** For a process whose messages are all published locally. */
-    MessageSource NONE = new MessageSource() {
-        @Override
-        public void wanted(ChannelKind kind, ChannelName name) {}
+    /** For a process without links. */
+    MessageSource NONE = new MessageSource() {};
 
-        @Override
-        public void unwanted(ChannelKind kind, ChannelName name) {}
+    /** Called when the number of local subscribers of a name has changed. */
+    default void counted(ChannelKind kind, ChannelName name, int clients) {}
 
-        @Override
-        public boolean isEstablished(ChannelKind kind, ChannelName name) {
-            return true;
-        }
+    /** Returns whether there are nodes that must learn of subscriptions. */
+    default boolean hasNodes() {
+        return false;
+    }
 
-        @Override
-        public void whenEstablished(Runnable then) {
-            then.run();
-        }
-    };
+    /** Runs {@code then} on any thread once every reachable node knows all earlier counts. */
+    default void whenEstablished(Runnable then) {
+        then.run();
+    }
 
-    /** Called when the first client subscribes. */
-    void wanted(ChannelKind kind, ChannelName name);
+    /** Returns false if {@link #relay} is unavailable, because the nodes run an older release. */
+    default boolean relays() {
+        return false;
+    }
 
-    /** Called when the last client unsubscribes. */
-    void unwanted(ChannelKind kind, ChannelName name);
+    /** Publishes a message of a proxy's client through a node. */
+    default void relay(Publication message, ReplyChannel client) {
+        throw new IllegalStateException("this process has no links");
+    }
 
-    /** Returns whether every other reachable process has confirmed the subscription to {@code name}. */
-    boolean isEstablished(ChannelKind kind, ChannelName name);
-
-    /** Runs {@code then} on any thread once all earlier subscriptions are established, or after a short timeout. */
-    void whenEstablished(Runnable then);
+    /** Sends a proxy's query to all other processes; see {@link Queries#askPeers}. */
+    default CompletableFuture<List<byte[]>> ask(Args query, boolean awaited) {
+        return CompletableFuture.completedFuture(List.of());
+    }
 }

@@ -5,6 +5,9 @@ public interface Subscriber {
     /** Delivers a message for one of its subscriptions. */
     void deliver(Message message);
 
-    /** True if this is another frontend's link, which does not receive messages that came from other processes. */
+    /** Closes the connection after the messages that were delivered, because later ones may be missing. */
+    void disconnect();
+
+    /** True if this is the link of a process of an older release, which receives only this node's messages. */
     boolean isFrontend();
 }

@@ -94,6 +94,7 @@ public final class AtNodes {
     private static boolean isAboutNode(String name) {
         return switch (name) {
             case "info", "role", "time", "lastsave", "bgsave", "client|list", "client|kill", "acl|log", "config|get",
+                    "config|set", "config|rewrite",
                     "memory|stats", "memory|doctor",
                     "slowlog|get", "slowlog|len", "slowlog|reset", "latency|doctor", "latency|histogram",
                     "latency|history", "latency|latest", "latency|reset" ->

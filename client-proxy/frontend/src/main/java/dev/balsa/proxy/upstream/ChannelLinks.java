@@ -1,146 +1,219 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.ReplyChannel;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
-import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.pubsub.MessageSource;
+import dev.balsa.proxy.pubsub.PeerProtocol.Event;
+import dev.balsa.proxy.pubsub.PeerProtocol.Verb;
+import dev.balsa.proxy.pubsub.Publication;
+import dev.balsa.proxy.pubsub.Queries;
+import dev.balsa.proxy.pubsub.Relay;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.tracking.Invalidations;
 import dev.balsa.proxy.tracking.KeyChangeSource;
 import io.netty.channel.EventLoop;
-import java.util.ArrayList;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the messages of other processes: subscribes on each of them to the channels of local clients, over one
- * connection per process, which opens with the first subscription. Messages that a node sends while its link is down
- * are lost, as they are for a client.
+ * The links from this process to every other node. They tell each node the subscriptions of the local clients, and
+ * receive the messages for them. A proxy also publishes and asks through one of them.
  *
  * <p>Owned by one event loop; the methods of {@link MessageSource} may be called from any thread.
  */
 public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoCloseable {
-    private static final int LOOK_MILLIS = 500;
+    /** The interval of heartbeats, and the longest delay between two attempts to link. */
+    static final int TICK_MILLIS = 250;
     /** The maximum time that a client waits for the nodes to confirm its subscription. */
     private static final int ESTABLISH_MAX_MILLIS = 1_000;
 
-    private final Channels channels;
+    private final Frontend frontend;
     private final Invalidations invalidations;
     private final UpstreamSettings settings;
     private final EventLoop loop;
     private final Supplier<List<String>> nodes;
-    private final Map<ChannelKind, Set<ChannelName>> wanted = new EnumMap<>(ChannelKind.class);
-    private final Map<ChannelKind, Set<ChannelName>> established = new ConcurrentHashMap<>();
-    private final Map<String, ChannelLink> links = new HashMap<>();
+    private final long process = new SecureRandom().nextLong(1, 1_000_000_000_000_000_000L);
+    private final Map<ChannelKind, Map<ChannelName, Integer>> counts = new EnumMap<>(ChannelKind.class);
+    private final Map<String, ChannelLink> links = new LinkedHashMap<>();
+    private final Relay relay;
+    private final Map<Long, CompletableFuture<List<byte[]>>> asked = new ConcurrentHashMap<>();
     private final Future<?> looking;
+    /** The link through which a proxy publishes and asks. */
+    private @Nullable ChannelLink relayLink;
+    private volatile boolean allLegacy;
+    private long lastAsked;
     private List<byte[]> trackedPrefixes = List.of();
     private long trackedChanges;
     /** The addresses of the nodes that have confirmed the current subscription to changes. */
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
-    /**
-     * @param nodes supplies the cluster addresses of the other processes where messages are published; polled
-     *     periodically
-     */
-    public ChannelLinks(
-            Channels channels, Invalidations invalidations, UpstreamSettings settings, EventLoop loop,
-            Supplier<List<String>> nodes) {
-        this.channels = channels;
-        this.invalidations = invalidations;
+    /** @param nodes supplies the cluster addresses of the other nodes; polled periodically */
+    public ChannelLinks(Frontend frontend, UpstreamSettings settings, EventLoop loop, Supplier<List<String>> nodes) {
+        this.frontend = frontend;
+        this.invalidations = frontend.invalidations();
         this.settings = settings;
         this.loop = loop;
         this.nodes = nodes;
-        for (ChannelKind kind : ChannelKind.values()) {
-            wanted.put(kind, new LinkedHashSet<>());
-            established.put(kind, ConcurrentHashMap.newKeySet());
-        }
-        looking = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("Pub/Sub links", this::tick),
-                LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        channels.source(this);
+        this.relay = new Relay(process, frontend.settings()::routeTimeoutMillis);
+        frontend.channels().source(this);
         invalidations.source(this);
+        looking = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("Pub/Sub links", this::tick),
+                0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    // -- subscriptions ------------------------------------------------------------------------------------------
+
     @Override
-    public void wanted(ChannelKind kind, ChannelName name) {
-        loop.execute(() -> {
-            if (names(kind).add(name)) {
-                follow();
-                links.values().forEach(link -> link.subscribe(kind, name));
-            }
+    public void counted(ChannelKind kind, ChannelName name, int clients) {
+        onLoop(() -> {
+            counts(kind).compute(name, (_, _) -> clients == 0 ? null : clients);
+            links.values().forEach(link -> link.counted(kind, name, clients));
         });
     }
 
-    @Override
-    public void unwanted(ChannelKind kind, ChannelName name) {
-        loop.execute(() -> {
-            if (names(kind).remove(name)) {
-                establishedNames(kind).remove(name);
-                links.values().forEach(link -> link.unsubscribe(kind, name));
-            }
-        });
+    private void onLoop(Runnable work) {
+        if (!loop.isShuttingDown()) {
+            loop.execute(work);
+        }
     }
 
     @Override
-    public boolean isEstablished(ChannelKind kind, ChannelName name) {
-        return establishedNames(kind).contains(name);
+    public boolean hasNodes() {
+        return !nodes.get().isEmpty();
     }
 
     @Override
     public void whenEstablished(Runnable then) {
-        loop.execute(() -> {
-            Map<ChannelKind, List<ChannelName>> now = new EnumMap<>(ChannelKind.class);
-            wanted.forEach((kind, names) -> now.put(kind, new ArrayList<>(names)));
-            Once once = new Once(links.size(), () -> {
-                now.forEach((kind, names) -> names.forEach(name -> {
-                    if (names(kind).contains(name)) {
-                        establishedNames(kind).add(name);
-                    }
-                }));
+        onLoop(() -> {
+            follow();
+            Set<ChannelLink> left = new HashSet<>(links.values());
+            Future<?> timeout = loop.schedule(() -> List.copyOf(left).forEach(ChannelLink::overdue),
+                    ESTABLISH_MAX_MILLIS, TimeUnit.MILLISECONDS);
+            Runnable done = () -> {
+                timeout.cancel(false);
                 onTrackingStarted();
                 then.run();
-            });
-            links.values().forEach(link -> link.whenCaughtUp(once));
-            if (links.isEmpty()) {
-                once.done.run();
-            } else {
-                var _ = loop.schedule(once::overdue, ESTABLISH_MAX_MILLIS, TimeUnit.MILLISECONDS);
+            };
+            if (left.isEmpty()) {
+                done.run();
+            }
+            for (ChannelLink link : List.copyOf(left)) {
+                link.whenCaughtUp(() -> {
+                    if (left.remove(link) && left.isEmpty()) {
+                        done.run();
+                    }
+                });
             }
         });
     }
 
-    /** Runs a callback once, after a given number of calls or on timeout. Owned by the event loop. */
-    private static final class Once implements Runnable {
-        private final AtomicInteger left;
-        private final Runnable done;
+    /** The number of local subscribers of each name. */
+    Map<ChannelName, Integer> counts(ChannelKind kind) {
+        return counts.computeIfAbsent(kind, _ -> new LinkedHashMap<>());
+    }
 
-        Once(int calls, Runnable done) {
-            this.left = new AtomicInteger(calls);
-            this.done = done;
+    boolean hasSubscribers() {
+        return counts.values().stream().anyMatch(names -> !names.isEmpty());
+    }
+
+    // -- messages and queries through a node --------------------------------------------------------------------
+
+    @Override
+    public void relay(Publication message, ReplyChannel client) {
+        if (loop.inEventLoop()) {
+            relay.publish(message, client, relayLink == null ? null : relayLink.output());
+        } else {
+            onLoop(() -> relay(message, client));
         }
+    }
 
-        @Override
-        public void run() {
-            if (left.decrementAndGet() == 0) {
-                done.run();
+    @Override
+    public CompletableFuture<List<byte[]>> ask(Args query, boolean awaited) {
+        CompletableFuture<List<byte[]>> answers = new CompletableFuture<>();
+        onLoop(() -> {
+            ChannelLink link = relayLink;
+            if (link == null || !awaited) {
+                answers.complete(link == null && !allLegacy ? List.of(Queries.NO_ANSWER) : List.of());
+            }
+            if (link != null) {
+                long id = awaited ? ++lastAsked : 0;
+                RespWriter out = Verb.ASK.begin(link.output(), 1L + query.count());
+                out.bulk(id);
+                RequestBytes.appendArguments(query, out);
+                asked.put(id, answers);
+                var _ = answers.completeOnTimeout(List.of(Queries.NO_ANSWER), 2L * Queries.TIMEOUT_MILLIS,
+                        TimeUnit.MILLISECONDS).whenComplete((_, _) -> asked.remove(id));
+            }
+        });
+        return answers;
+    }
+
+    /** Handles the events that concern no stream. */
+    void receive(ChannelLink link, Event event, Args args) {
+        long id = args.number(1);
+        if (event == Event.RELAYED) {
+            relay.relayed(id, args.number(2));
+        } else if (event == Event.ANSWERS) {
+            asked.getOrDefault(id, new CompletableFuture<>())
+                    .complete(RequestBytes.words(RequestBytes.slice(args, 2, args.count())));
+        } else {
+            var _ = broker().queries().answer(RequestBytes.tail(args, 2)).thenAcceptAsync(answer -> {
+                if (id != 0 && link.isOpen()) {
+                    RespWriter out = Verb.ANSWER.begin(link.output(), 2);
+                    out.bulk(id);
+                    out.bulk(answer);
+                }
+            }, this::onLoop);
+        }
+    }
+
+    /** Called when a link has been opened or lost. */
+    void changed(ChannelLink link) {
+        if (link.equals(relayLink)) {
+            relayLink = null;
+            relay.disconnected();
+            asked.values().forEach(answers -> answers.complete(List.of(Queries.NO_ANSWER)));
+        }
+        if (relayLink == null && frontend.publishesElsewhere()) {
+            relayLink = links.values().stream().filter(ChannelLink::isOpen).findFirst().orElse(null);
+            if (relayLink != null) {
+                relay.connected(relayLink.output());
             }
         }
-
-        void overdue() {
-            if (left.getAndSet(0) > 0) {
-                done.run();
+        allLegacy = relayLink == null && links.values().stream().anyMatch(ChannelLink::isLegacy);
+        Map<String, Broker.Run> running = new HashMap<>();
+        links.forEach((address, each) -> {
+            if (!each.isDown() && each.stream().run().id() != 0) {
+                running.put(address, each.stream().run());
             }
-        }
+        });
+        frontend.sentinel().running(running);
+    }
+
+    @Override
+    public boolean relays() {
+        return !allLegacy;
     }
 
     // -- changed keys -------------------------------------------------------------------------------------------
@@ -220,31 +293,24 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return invalidations;
     }
 
-    /** The names that a link subscribes to when it connects. */
-    Set<ChannelName> names(ChannelKind kind) {
-        return wanted.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
+    Broker broker() {
+        return frontend.broker();
     }
 
-    private Set<ChannelName> establishedNames(ChannelKind kind) {
-        return established.computeIfAbsent(kind, _ -> ConcurrentHashMap.newKeySet());
-    }
-
-    Channels channels() {
-        return channels;
+    /** The random ID of this process. */
+    long process() {
+        return process;
     }
 
     // -- the links ----------------------------------------------------------------------------------------------
 
     private void tick() {
-        if (anyWanted() || !links.isEmpty()) {
-            follow();
-            long now = System.nanoTime();
-            links.values().forEach(link -> link.tick(now));
-        }
-    }
-
-    private boolean anyWanted() {
-        return !trackedPrefixes.isEmpty() || wanted.values().stream().anyMatch(names -> !names.isEmpty());
+        follow();
+        long now = System.nanoTime();
+        List.copyOf(links.values()).forEach(link -> link.tick(now));
+        relay.tick(now);
+        ClusterMap map = frontend.view().map();
+        broker().inbox().retainGroups(group -> map.group(group) != null);
     }
 
     /** Opens and closes links so that there is one to each current node. */
@@ -253,13 +319,13 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             return;
         }
         List<String> now = nodes.get();
-        links.entrySet().removeIf(entry -> {
-            if (now.contains(entry.getKey())) {
-                return false;
+        for (String address : List.copyOf(links.keySet())) {
+            ChannelLink gone = now.contains(address) ? null : links.remove(address);
+            if (gone != null) {
+                gone.close();
+                changed(gone);
             }
-            entry.getValue().close();
-            return true;
-        });
+        }
         for (String address : now) {
             if (!links.containsKey(address)) {
                 ChannelLink link = new ChannelLink(this, address, settings, loop);
@@ -276,8 +342,9 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         if (!loop.isShuttingDown()) {
             loop.execute(() -> {
                 closed = true;
-                links.values().forEach(ChannelLink::close);
+                List.copyOf(links.values()).forEach(ChannelLink::close);
                 links.clear();
+                relayLink = null;
             });
         }
     }

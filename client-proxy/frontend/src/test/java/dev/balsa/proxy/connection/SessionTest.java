@@ -57,11 +57,11 @@ class SessionTest {
         says("HELLO 3 foo", "-ERR Syntax error in HELLO option 'foo'");
         says("HELLO 3 AUTH a", "-ERR Syntax error in HELLO option 'AUTH'");
         says("GET a", "$-1");
-        says("HELLO 3 AUTH default any SETNAME me", "%7 $6 server $5 redis $7 version $5 7.2.4 $5 proto :3 $2 id :1"
+        says("HELLO 3 AUTH default any SETNAME me", "%7 $6 server $5 redis $7 version $5 7.4.0 $5 proto :3 $2 id :1"
                 + " $4 mode $10 standalone $4 role $6 master $7 modules *0");
         says("CLIENT GETNAME", "$2 me");
         says("GET a", "_");
-        says("HELLO 2", "*14 $6 server $5 redis $7 version $5 7.2.4 $5 proto :2 $2 id :1"
+        says("HELLO 2", "*14 $6 server $5 redis $7 version $5 7.4.0 $5 proto :2 $2 id :1"
                 + " $4 mode $10 standalone $4 role $6 master $7 modules *0");
     }
 

@@ -35,6 +35,16 @@ public final class ConnectionDirectives {
                     "Atomicity of MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL across groups: split is"
                             + " atomic within each group and faster; atomic is atomic across all groups.")
                     .formerly("several-groups"),
+            live("info-cluster-enabled", new Flag(), "no",
+                    "Report cluster_enabled:1 in INFO on port, which the cluster clients of redis-py 4.1 to 5.0.7"
+                            + " require of their seed."),
+            start("sentinel-master-names", new Words(), "mymaster",
+                    "Names under which Sentinel clients find the cluster."),
+            start("sentinel-port", new Whole(0, 65_535), "0",
+                    "Port that serves only Sentinel clients, without the passwords of the data ports; 0 disables it."
+                            + " It uses TLS if port is 0."),
+            start("sentinel-requirepass", new Kind.Text(), "",
+                    "Password for sentinel-port; empty if none is required."),
             start("http-port", new Whole(0, 65_535), "0",
                     "HTTP port for health probes, metrics and the web console; 0 disables it."),
             start("http-bind", new Words(), "127.0.0.1", "Addresses on which http-port listens."),

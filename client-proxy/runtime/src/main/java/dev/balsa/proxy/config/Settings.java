@@ -77,6 +77,11 @@ public final class Settings {
         return value;
     }
 
+    /** The value that the process has started with. */
+    public String startValue(String name) {
+        return started.getOrDefault(name, "");
+    }
+
     /** Registers a listener for a dynamic setting, and calls it with the current value. */
     public synchronized void onChange(String name, Applier applier) {
         appliers.computeIfAbsent(name, any -> new ArrayList<>()).add(applier);

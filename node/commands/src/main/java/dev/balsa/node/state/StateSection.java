@@ -6,6 +6,7 @@ import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.RestartLease;
+import dev.balsa.node.state.metadata.SharedConfig;
 import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.cluster.ClusterMapCodec;
@@ -51,6 +52,8 @@ record StateSection(
                     (all, field) -> all.with(RestartLease.of(field))),
             metadata("balsa-groups", all -> all.groups().version() > 0 ? all.groups().toBytes() : EMPTY,
                     (all, field) -> all.with(ClusterSpec.of(field))),
+            metadata("balsa-config", all -> all.config().version() > 0 ? all.config().toBytes() : EMPTY,
+                    (all, field) -> all.with(SharedConfig.of(field))),
             of(SourcePosition.FIELD, state -> stored(state.source().toBytes()),
                     (state, field) -> state.source().restore(field)),
             of(SlotStates.FIELD, state -> digested(state.slots().toBytes(), bytes -> bytes),

@@ -2,7 +2,7 @@ package dev.balsa.node.engine;
 
 import java.util.List;
 
-/** Receives key events on the replica that is responsible for reporting them. Called on the engine thread. */
+/** Receives the key events of a replica. Called on the engine thread. */
 public interface KeyEventSink {
     KeyEventSink NONE = new KeyEventSink() {
         @Override

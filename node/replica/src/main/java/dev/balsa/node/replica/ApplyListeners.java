@@ -81,6 +81,40 @@ public final class ApplyListeners implements ApplyListener {
     }
 
     @Override
+    public void published(boolean shard, byte[] channel, byte[] message) {
+        all.forEach(listener -> listener.published(shard, channel, message));
+    }
+
+    @Override
+    public void entryBegins() {
+        for (ApplyListener listener : all) {
+            listener.entryBegins();
+        }
+    }
+
+    @Override
+    public void applied(long index, boolean exact) {
+        for (ApplyListener listener : all) {
+            listener.applied(index, exact);
+        }
+    }
+
+    @Override
+    public void leads(boolean leader) {
+        all.forEach(listener -> listener.leads(leader));
+    }
+
+    @Override
+    public void closed() {
+        all.forEach(ApplyListener::closed);
+    }
+
+    @Override
+    public void skipped(long index) {
+        all.forEach(listener -> listener.skipped(index));
+    }
+
+    @Override
     public void replaced() {
         all.forEach(ApplyListener::replaced);
     }

@@ -21,6 +21,7 @@ import dev.balsa.proxy.backend.Request;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ public final class EntryRunner {
     static final int UNREAD_MAX_BYTES = 1 << 20;
     /** The longest reply that the heap can hold: while an array grows, the old and the new one coexist. */
     static final long READ_MAX_BYTES = Runtime.getRuntime().maxMemory() / 3;
+    /** The limit of the expiry work at the end of an entry: a few milliseconds. */
+    private static final int EXPIRY_SLICES = 8;
 
     private final CommandObserver observer;
     private final LongSupplier nanos;
@@ -56,6 +59,7 @@ public final class EntryRunner {
     /** Cached call for external arguments, which are nearly always the one object that the frontend decodes into. */
     private @Nullable Call guest;
     private Consumer<Request> onWaiting = request -> {};
+    private BooleanSupplier activeExpiry = () -> false;
     private long appliedIndex;
     /** The number of writes applied before the last snapshot was installed. */
     private long earlierWrites;
@@ -85,6 +89,7 @@ public final class EntryRunner {
         reach.slots(state.slots());
         this.scripting = new Scripting(Commands.TABLE, reach);
         this.listeners = new ApplyListeners(scripting::recorder);
+        reach.listener(listeners);
         this.removals = new Removals(listeners);
         this.call = new Call(state, args, reply, scripting);
         this.applier = new EntryApplier(call, scripting, 0, waitingRequests);
@@ -99,11 +104,12 @@ public final class EntryRunner {
         reach.watch(scripts);
     }
 
-    /** Sets whether this replica is the leader. Only the leader publishes events. */
+    /** Sets whether this replica is the leader. Every replica computes the events, and the leader sends them. */
     void answers(boolean value) {
         boolean led = answers;
         answers = value;
         removals.answers(value);
+        listeners.leads(value);
         if ((led || value) && listeners.events().changesWanted()) {
             listeners.events().leaderChanged();
         }
@@ -193,11 +199,13 @@ public final class EntryRunner {
         keyspace.listener(removals);
         reach.slots(restored.slots());
         restored.slots().publish();
+        listeners.skipped(index);
         listeners.replaced();
     }
 
     /** Advances the log time to a committed entry. {@link #apply(long, Batch)} follows. */
     void beginEntry(long term, ByteBuffer data) {
+        listeners.entryBegins();
         applier.begin(term, data);
     }
 
@@ -208,21 +216,19 @@ public final class EntryRunner {
         reply.limit(READ_MAX_BYTES);
         starts(0);
         leaderSink.apply(batch);
-        endOfEntry(tracked);
-        appliedIndex = index;
+        endOfEntry(index, tracked);
     }
 
     /** Applies an entry that no local request is waiting for. */
     public void apply(long index, long term, ByteBuffer data) {
         beginEntry(term, data);
         boolean tracked = tracked();
-        note(false, tracked);
+        note(listeners.events().wanted(), tracked);
         reply.limit(UNREAD_MAX_BYTES);
         reach.answers(null, true);
         call.touches(true);
         applier.apply(followerSink);
-        endOfEntry(tracked);
-        appliedIndex = index;
+        endOfEntry(index, tracked);
     }
 
     /** Returns whether this replica must send invalidations to tracking clients. */
@@ -230,13 +236,35 @@ public final class EntryRunner {
         return answers && listeners.events().changesWanted();
     }
 
-    private void endOfEntry(boolean tracked) {
+    private void endOfEntry(long index, boolean tracked) {
         keyspace.changes(null);
+        // Removing expired keys here, not in the background, gives their events the same index on every replica.
+        for (int slices = 0; slices < EXPIRY_SLICES && hasEventsDue(); slices++) {
+            keyspace.time(logMillis(), logMillis());
+            keyspace.removeDue(Housekeeping.SLICE);
+        }
         listeners.entryEnds(state);
+        appliedIndex = index;
+        reportApplied(index);
         if (tracked) {
             // Sent before the replies, which are flushed at the end of the loop iteration.
             listeners.events().send();
         }
+    }
+
+    private boolean hasEventsDue() {
+        return listeners.events().wanted() && activeExpiry.getAsBoolean()
+                && keyspace.nextExpiryMillis() <= logMillis();
+    }
+
+    /** @param index may exceed that of the last applied entry by entries of Raft's own */
+    void reportApplied(long index) {
+        listeners.applied(Math.max(index, appliedIndex), !hasEventsDue());
+    }
+
+    /** Sets the source that tells whether expired keys are removed without being accessed. */
+    void activeExpiry(BooleanSupplier isActive) {
+        activeExpiry = isActive;
     }
 
     /** Publishes invalidations to tracking clients before the write is acknowledged. */

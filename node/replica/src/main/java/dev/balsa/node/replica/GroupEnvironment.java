@@ -40,8 +40,8 @@ public interface GroupEnvironment extends ScriptSettings {
         return "";
     }
 
-    /** Returns the listeners that every replica of the node has from its start. */
-    default List<ApplyListener> listeners() {
+    /** Returns the listeners that the replica of a group has from its start. */
+    default List<ApplyListener> listeners(int group) {
         return List.of();
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /** Expires keys and reclaims memory, in slices between iterations of the group's loop, which owns the instance. */
 final class Housekeeping {
     /** Keys and blobs freed in one slice: well under a millisecond. */
-    private static final int SLICE = 512;
+    static final int SLICE = 512;
 
     private final GroupContext group;
     private final EntryRunner runner;

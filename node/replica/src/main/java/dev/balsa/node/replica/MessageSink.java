@@ -4,13 +4,9 @@ import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 
-/** The node's services for scripts: Pub/Sub, command statistics, the ACL log and node information. Thread-safe. */
-@FunctionalInterface
+/** The node's services for scripts: command statistics, the ACL log and node information. Thread-safe. */
 public interface MessageSink {
-    MessageSink NONE = (shard, channel, message) -> {};
-
-    /** @param shard true for SPUBLISH */
-    void publish(boolean shard, byte[] channel, byte[] message);
+    MessageSink NONE = new MessageSink() {};
 
     /**
      * Called on the replica that replies, after a script has called a command.

@@ -24,7 +24,7 @@ public final class Removals implements KeyspaceListener {
         this.listeners = listeners;
     }
 
-    /** Sets whether this replica leads, and therefore publishes the events. */
+    /** Sets whether this replica leads, and therefore sends the invalidations. */
     void answers(boolean value) {
         answers = value;
     }
@@ -62,7 +62,7 @@ public final class Removals implements KeyspaceListener {
     }
 
     private void announce(char type, String event, int database, byte[] key) {
-        if (answers && listeners.events().wanted()) {
+        if (listeners.events().wanted()) {
             listeners.events().event(type, event, database, key);
         }
     }

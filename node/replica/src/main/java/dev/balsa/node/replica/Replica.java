@@ -96,6 +96,7 @@ public final class Replica implements AutoCloseable {
         this.load = new GroupLoad(loop, shared.observer());
         EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, shared.environment()::nanos, reach);
         this.slots = new SlotGroup(name(spec.id()), config, loop, shared.environment(), runner, seed);
+        shared.environment().listeners(spec.id()).forEach(runner.listeners()::add);
         this.stats = GroupStats.of(runner);
         slots.onChange(this::publish);
         this.machine = new SlotGroupStateMachine(
@@ -172,6 +173,14 @@ public final class Replica implements AutoCloseable {
 
     public ApplyListeners listeners() {
         return slots.runner().listeners();
+    }
+
+    /** Tells the listeners of a leader the index that it has reached, which entries without commands also advance. */
+    public void reportApplied() {
+        if (isLeader()) {
+            long index = raft.status().appliedIndex();
+            slots.applied().execute(() -> slots.runner().reportApplied(index));
+        }
     }
 
     public void pauseCommits(boolean paused) {

@@ -31,12 +31,13 @@ final class ScriptReach implements Scripting.Surroundings {
     private final boolean all;
     private final UserRights users = new UserRights(this::denied);
     private final MessageSink messages;
+    private ApplyListener listener = new ApplyListener() {};
     private @Nullable Request answered;
     private @Nullable ScriptWatch watch;
     private boolean fromLog;
     private SlotStates states = new SlotStates();
 
-    /** Creates an environment that discards the messages of scripts. */
+    /** Creates an environment without the services of a node. */
     ScriptReach(List<SlotRange> owned) {
         this(owned, MessageSink.NONE);
     }
@@ -59,12 +60,17 @@ final class ScriptReach implements Scripting.Surroundings {
         return InternalCommand.WITHOUT_MEMORY.args(RequestBytes.words(args));
     }
 
+    /** Sets the receiver of the messages that scripts publish. */
+    void listener(ApplyListener to) {
+        listener = to;
+    }
+
     void watch(ScriptWatch by) {
         watch = by;
     }
 
     /**
-     * Sets the current request, or null if this replica does not reply. Only the replica that replies publishes.
+     * Sets the current request, or null if this replica does not reply.
      *
      * @param logged whether all replicas run the command
      */
@@ -173,13 +179,10 @@ final class ScriptReach implements Scripting.Surroundings {
 
     @Override
     public void publish(boolean shard, byte[] channel, byte[] message) {
-        if (answered == null) {
-            return;
-        }
         try {
-            messages.publish(shard, channel, message);
+            listener.published(shard, channel, message);
         } catch (RuntimeException bug) {
-            // Only this replica publishes, so the script must not observe the failure.
+            // The failure is local to this replica, so the script must not observe the failure.
             LOG.error("PUBLISH from a script failed", bug);
         }
     }

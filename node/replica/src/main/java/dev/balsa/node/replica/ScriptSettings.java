@@ -14,7 +14,7 @@ public interface ScriptSettings {
         return 5000;
     }
 
-    /** Returns the destination of the messages that scripts publish. */
+    /** Returns the services that scripts use. */
     default MessageSink messages() {
         return MessageSink.NONE;
     }

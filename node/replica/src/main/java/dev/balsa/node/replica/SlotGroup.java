@@ -45,7 +45,7 @@ public final class SlotGroup implements Backend {
         eviction = new Eviction(group, proposals);
         housekeeping = new Housekeeping(group, proposals, eviction);
         admission = new Admission(group, features, blocked, eviction, proposals, housekeeping);
-        environment.listeners().forEach(runner.listeners()::add);
+        runner.activeExpiry(housekeeping::isActive);
         runner.watch(group.scripts);
         runner.onWaiting(blocked::began);
         runner.longReplies().onEnd(() -> housekeeping.schedule(true));
@@ -219,5 +219,6 @@ public final class SlotGroup implements Backend {
         blocked.close();
         proposals.loseSight();
         locks().refuseAll();
+        runner.listeners().closed();
     }
 }

@@ -164,9 +164,6 @@ class ScriptWatchTest extends LoopSteps {
     /** Returns a different reply each time. */
     private static final class Talkative implements MessageSink {
         @Override
-        public void publish(boolean shard, byte[] channel, byte[] message) {}
-
-        @Override
         public void answer(Args args, RespWriter reply) {
             reply.bulk(args.text(0) + " " + args.text(1) + " " + System.nanoTime());
         }

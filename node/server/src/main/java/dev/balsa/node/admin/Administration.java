@@ -36,7 +36,7 @@ public final class Administration implements AutoCloseable {
      * @param more the handlers that other components provide
      */
     public Administration(NodeState node, Settings settings, SlowLog slowLog, SlowRequests slow,
-            LatencyEvents events, Readiness.Members members, List<AdminRow> more) {
+            LatencyEvents events, Readiness.Members members, ClusterSettings cluster, List<AdminRow> more) {
         this.node = node;
         this.stats = slow.stats();
         this.expire = new ActiveExpire(node::expiry);
@@ -50,7 +50,7 @@ public final class Administration implements AutoCloseable {
         ConfigCommands config = new ConfigCommands(node.config(), settings, node::users, () -> {
             stats.reset();
             node.resetCounts();
-        });
+        }, cluster);
         CommandCommands commands = new CommandCommands(Commands.TABLE.specs());
         this.backend = new AdminBackend(
                 List.of(

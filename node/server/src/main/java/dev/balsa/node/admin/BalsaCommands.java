@@ -3,6 +3,7 @@ package dev.balsa.node.admin;
 import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.config.Durability;
+import dev.balsa.node.config.Scope;
 import dev.balsa.node.metrics.GroupState;
 import dev.balsa.node.metrics.GroupTable;
 import dev.balsa.node.metrics.InfoLayout;
@@ -15,6 +16,7 @@ import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.metrics.Metric;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -23,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** The BALSA subcommands that nodes, proxies and the CLI use. The frontend handles BALSA GROUP itself. Immutable. */
 record BalsaCommands(NodeState node, Settings settings) {
@@ -85,7 +88,7 @@ record BalsaCommands(NodeState node, Settings settings) {
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
-        reply.map(28);
+        reply.map(29);
         reply.entry("id", node.nodeId());
         reply.entry("version", Versions.BALSA);
         reply.entry("level", node.level().number());
@@ -108,6 +111,10 @@ record BalsaCommands(NodeState node, Settings settings) {
         reply.entry("background-failures", BackgroundFailures.count());
         reply.entry("background-failure", BackgroundFailures.last());
         reply.entry("durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
+        reply.entry("settings", settings.table().all().stream()
+                .filter(row -> Scope.isClusterWide(row) && row.effect() == Directive.Effect.AT_ONCE
+                        && !settings.value(row.name()).equals(row.initial()))
+                .map(row -> row.name() + " " + settings.value(row.name())).collect(Collectors.joining("\n")));
         // Standard aliases. The tools read the released names, which older nodes also report.
         reply.entry("cluster-version", node.level().number());
         reply.entry("groups-desired", node.desiredGroups());
@@ -209,6 +216,12 @@ record BalsaCommands(NodeState node, Settings settings) {
                 "    Start a backup immediately. Send it to the node that writes the backups.",
                 "BACKUPS [<count>]",
                 "    Return the backups that this node manages, newest first (default: 20).",
+                "CONFIG LIST",
+                "    Return the settings that CONFIG SET has changed for the whole cluster.",
+                "CONFIG LOCAL <directive> <value> [<directive> <value> ...]",
+                "    Change settings of this node alone.",
+                "CONFIG RESET <directive> [<directive> ...]",
+                "    Return all nodes to the values in their own configuration.",
                 "DIGEST [<group>]",
                 "    Return a digest of the state of this node's replicas. It is the same on every",
                 "    replica that has applied the same index.",

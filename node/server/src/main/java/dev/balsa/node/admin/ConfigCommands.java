@@ -1,6 +1,7 @@
 package dev.balsa.node.admin;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.config.ConfigFile;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param users the users in force
  * @param resetStatistics resets everything that CONFIG RESETSTAT covers
  */
-record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition> users, Runnable resetStatistics) {
+record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition> users, Runnable resetStatistics,
+        ClusterSettings cluster) {
     private static final Set<String> OF_PORTS = Set.of("port", "bind");
 
     List<AdminRow> table() {
@@ -33,6 +35,7 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
                 new AdminRow("config|set", this::set),
                 new AdminRow("config|resetstat", this::resetStat),
                 new AdminRow("config|rewrite", this::rewrite),
+                new AdminRow(InternalCommand.CONFIG, call -> cluster.run(call, this::changes)),
                 new AdminRow("config|help", ConfigCommands::help));
     }
 
@@ -54,19 +57,28 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
         });
     }
 
-    // CONFIG SET name value [name value ...]
-    private void set(AdminCall call) {
-        if (call.args().count() % 2 != 0) {
+    /** Parses the names and values from an argument on. Returns null after writing an error. */
+    private @Nullable List<Settings.Change> changes(AdminCall call, int first) {
+        if ((call.args().count() - first) % 2 != 0) {
             call.syntaxError();
-            return;
+            return null;
         }
         List<Settings.Change> changes = new ArrayList<>();
-        for (int i = 2; i < call.args().count(); i += 2) {
+        for (int i = first; i < call.args().count(); i += 2) {
             changes.add(new Settings.Change(call.word(i), ConfigText.of(call.args().copy(i + 1))));
         }
         String password = DefaultPassword.shown(settings.value("requirepass"), users.get());
         // Once ACL defines the users, CONFIG GET may return a hash. Setting that same value must be a no-op.
         changes.removeIf(change -> change.name().equals("requirepass") && change.value().equals(password));
+        return changes;
+    }
+
+    // CONFIG SET name value [name value ...], for this node alone
+    private void set(AdminCall call) {
+        List<Settings.Change> changes = changes(call, 2);
+        if (changes == null) {
+            return;
+        }
         if (changes.stream().anyMatch(change -> change.name().startsWith("tls-") || OF_PORTS.contains(change.name()))) {
             // These changes read files and open ports, which must not block a client event loop.
             call.answerFrom(reply -> answer(settings.set(changes), reply));
@@ -75,7 +87,7 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
         }
     }
 
-    private static void answer(@Nullable String refused, RespWriter reply) {
+    static void answer(@Nullable String refused, RespWriter reply) {
         if (refused == null) {
             reply.ok();
         } else {

@@ -13,7 +13,9 @@ import dev.balsa.proto.internal.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,10 +86,30 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
                 }
             }
         }
+        notes.addAll(differingSettings(report));
         if (report.map().nodes().size() > 1 || report.map().groups().size() > 1) {
             notes.add("balance: " + Balance.next(report));
         }
         return StatusTable.of(report, screen.columns())
                 + (notes.isEmpty() ? "" : "\n" + String.join("\n", notes) + "\n");
+    }
+
+    /** Names each setting of the cluster on which the nodes disagree. A node lists the values that are no default. */
+    private static List<String> differingSettings(ClusterReport report) {
+        Map<Integer, Map<String, String>> nodes = new TreeMap<>();
+        for (int i = 0; i < report.answers().size(); i++) {
+            NodeReport node = report.answers().get(i).report();
+            if (node != null && node.has("settings")) {
+                nodes.put(i + 1, node.text("settings").lines().map(line -> line.split(" ", 2))
+                        .filter(words -> words.length == 2)
+                        .collect(Collectors.toMap(words -> words[0], words -> "'" + words[1] + "'", (a, _) -> a)));
+            }
+        }
+        return nodes.values().stream().flatMap(values -> values.keySet().stream()).distinct().sorted()
+                .filter(name -> nodes.values().stream().map(values -> values.get(name)).distinct().count() > 1)
+                .map(name -> "settings: " + name + " differs: " + nodes.entrySet().stream()
+                        .map(node -> node.getValue().getOrDefault(name, "the default") + " on node " + node.getKey())
+                        .collect(Collectors.joining(", ")))
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.metrics;
 
+import dev.balsa.proxy.frontend.Frontend;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,7 +10,7 @@ import java.util.Properties;
 /** The versions that this process reports. */
 public final class Versions {
     /** The Redis version whose commands and replies are served. Clients select features by it. */
-    public static final String REDIS = "7.2.6";
+    public static final String REDIS = Frontend.REDIS_VERSION;
 
     /**
      * The version of this build with its commit, such as {@code 0.1.0+76dff068}. The suffix {@code .dirty} marks

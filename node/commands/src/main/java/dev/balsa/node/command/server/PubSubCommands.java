@@ -44,7 +44,7 @@ public final class PubSubCommands {
                     .doc("7.0.0", "O(N), N = subscribers",
                             "Publishes a message to the subscribers of a shard channel."),
             container("pubsub", -2).of("pubsub")
-                    .doc("2.8.0", "depends on the subcommand", "Inspects the subscriptions of this process.").subs(
+                    .doc("2.8.0", "depends on the subcommand", "Inspects the subscriptions of the cluster.").subs(
                     elsewhere("channels", -2, PUBSUB, LOADING, STALE).of("pubsub")
                             .syntax("[pattern]")
                             .doc("2.8.0", "O(N), N = channels", "Lists the channels that have subscribers."),

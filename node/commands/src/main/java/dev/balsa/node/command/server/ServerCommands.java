@@ -15,6 +15,8 @@ import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import static dev.balsa.proto.command.CommandFlag.NO_ASYNC_LOADING;
 import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import static dev.balsa.proto.command.CommandFlag.READONLY;
+import static dev.balsa.proto.command.CommandFlag.SKIP_MONITOR;
+import static dev.balsa.proto.command.CommandFlag.SKIP_SLOWLOG;
 import static dev.balsa.proto.command.CommandFlag.STALE;
 
 import dev.balsa.node.command.call.Call;
@@ -161,6 +163,9 @@ public final class ServerCommands {
                     .tips("request_policy:all_shards", "response_policy:agg_min")
                     .syntax("numlocal:integer numreplicas:integer timeout:integer")
                     .doc("7.2.0", "O(1)", "Blocks until the connection's writes are on disk, locally and on replicas."),
+            elsewhere("sentinel", -2, NOSCRIPT, NO_MULTI, LOADING, STALE).of("server").acl("connection")
+                    .syntax("subcommand [master-name]")
+                    .doc("2.8.4", "O(N), N = nodes", "Tells a Sentinel client the address of a node."),
             elsewhere("failover", -1, ADMIN, NOSCRIPT, STALE).of("server")
                     .syntax("[TO target=(host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]")
                     .doc("6.2.0", "O(1)", "Transfers the leadership of every group that this node leads."),
@@ -172,6 +177,10 @@ public final class ServerCommands {
                             + " internal commands of nodes and proxies.").subs(
                     ScriptCommands.AS, ScriptCommands.ASREAD, WaitingCommands.AWAIT,
                     HistoryCommands.BACKUP, HistoryCommands.BACKUPS,
+                    elsewhere("config", -3, ADMIN, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).of("server")
+                            .doc("7.4.0", "O(N), N = settings",
+                                    "Lists or resets the cluster's settings, or sets those of one node."),
+                    ConfigCommand.SETCONFIG,
                     elsewhere("digest", -2, ADMIN, NOSCRIPT).of("server")
                             .doc("7.2.0", "O(1)", "Returns the digest of every group on this node."),
                     KeyCommands.EVICT, SourceCommands.APPLY, SourceCommands.FOLLOW,
@@ -203,6 +212,9 @@ public final class ServerCommands {
                     TwoPhaseCommitCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN,
                             SlotRunCommand.SLOTRUN,
                     SlotCommands.SLOTS, HistoryCommands.SLOW,
+                    elsewhere("peer", -3, NOSCRIPT, NO_MULTI, LOADING, STALE, ALLOW_BUSY, SKIP_SLOWLOG, SKIP_MONITOR)
+                            .of("server").internal()
+                            .doc("7.4.0", "O(N), N = bytes", "Carries Pub/Sub messages and queries between processes."),
                     elsewhere("status", 2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Returns the status of this node and its replicas."),
                     elsewhere("track", -2, NOSCRIPT, LOADING, STALE).of("server").internal()

@@ -1,0 +1,376 @@
+package dev.balsa.proxy.pubsub;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.pubsub.PeerProtocol.Event;
+import dev.balsa.proxy.pubsub.PeerProtocol.Verb;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/*
+ *     PUBLISH on this node, or relayed for a proxy ──► the node's stream ──┐     ┌──► the local Inbox
+ *                                                                          ├─────┤
+ *     log entries of a group that this node leads ───► the group's stream ─┘     └──► a Peer for each other process
+ *
+ * Each stream numbers its messages and retains the recent ones. A process that reconnects, or whose group has a new
+ * leader, resumes from its position, and its Inbox discards duplicates. If the messages after the position are no
+ * longer retained, the process closes the connections of its subscribers.
+ */
+/** The sending side of a node's Pub/Sub. Thread-safe: one lock orders all streams and links. */
+public final class Broker {
+    /** The interval of {@link #tick}. */
+    public static final int TICK_MILLIS = 100;
+    /** The time after the start in which PUBLISH waits for the other processes to link. They retry twice as often. */
+    private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /**
+     * One run of a node's process.
+     *
+     * @param id the start time in milliseconds since the epoch, which differs from that of all earlier runs
+     * @param previous the ID of the run before it, or 0
+     * @param tlsPort the node's {@code tls-port}, which the cluster map lacks, as it does {@code sentinel-port}
+     */
+    public record Run(long id, long previous, int tlsPort, int sentinelPort) {
+        public static final Run NONE = new Run(0, 0, 0, 0);
+    }
+
+    private final Channels channels;
+    private final Inbox inbox;
+    private final Queries queries = new Queries(this);
+    private final @Nullable Run run;
+    private final LongSupplier nanos;
+    private final MessageLog log = new MessageLog();
+    private final Map<Integer, GroupStream> groups = new TreeMap<>();
+    /** The linked processes, and those that have lost their link but still have a lease. */
+    private final List<Peer> peers = new ArrayList<>();
+    /** The replies that wait for the end of {@link #START_NANOS}. */
+    private final List<Peer.Unconfirmed> early = new ArrayList<>();
+    private long end;
+    private long startedNanos;
+    private boolean starting;
+    private boolean mayBurst = true;
+    private boolean stopped;
+
+    /** Creates a broker to which no other process can link. */
+    public Broker() {
+        this(null, System::nanoTime);
+    }
+
+    /** @param run null if the process has no cluster port */
+    public Broker(@Nullable Run run, LongSupplier nanos) {
+        this.channels = new Channels();
+        this.inbox = new Inbox(channels);
+        this.run = run;
+        this.nanos = nanos;
+    }
+
+    public Channels channels() {
+        return channels;
+    }
+
+    public Inbox inbox() {
+        return inbox;
+    }
+
+    public Queries queries() {
+        return queries;
+    }
+
+    public @Nullable Run run() {
+        return run;
+    }
+
+    // -- the node's stream ------------------------------------------------------------------------------------------
+
+    /** Publishes a message. {@code reply} receives the number of subscribers, on any thread and possibly at once. */
+    public void publish(Publication message, IntConsumer reply) {
+        if (run == null) {
+            reply.accept(channels.deliver(message, true));
+        } else {
+            publish(0, 0, List.of(message), reply);
+        }
+    }
+
+    private void publish(long publisher, long sequence, List<Publication> messages, IntConsumer reply) {
+        int receivers = inbox.published(null, publisher, sequence, messages);
+        synchronized (this) {
+            if (stopped) {
+                return; // The publisher's connection is being closed.
+            }
+            MessageLog.Entry entry = new MessageLog.Entry(++end, publisher, sequence, messages);
+            log.append(entry);
+            Peer.Unconfirmed waiting = null;
+            for (int i = 0; i < peers.size(); i++) {
+                Peer peer = peers.get(i);
+                int theirs = messages.isEmpty() ? 0 : peer.interest.receivers(messages.getFirst());
+                if (theirs > 0 || messages.isEmpty()) {
+                    peer.published(entry, mayBurst);
+                    receivers += peer.linked ? theirs : 0;
+                }
+                if (theirs > 0 && peer.mustConfirm() && peer.hasLease(nanos.getAsLong())) {
+                    waiting = waiting == null ? new Peer.Unconfirmed(end, reply) : waiting;
+                    peer.await(waiting);
+                }
+            }
+            if (waiting == null && starting) {
+                waiting = new Peer.Unconfirmed(end, reply);
+                early.add(waiting);
+            }
+            if (waiting != null) {
+                waiting.receivers = receivers;
+                return;
+            }
+        }
+        reply.accept(receivers);
+    }
+
+    // -- the streams of the groups ----------------------------------------------------------------------------------
+
+    /** Creates the stream of a local replica. */
+    public synchronized GroupStream group(int id) {
+        GroupStream stream = new GroupStream(this, id);
+        groups.put(id, stream);
+        return stream;
+    }
+
+    synchronized void remove(GroupStream stream) {
+        groups.remove(stream.group, stream);
+        stream.leads = false;
+    }
+
+    synchronized void applied(GroupStream stream, long index, List<Publication> messages, boolean exact) {
+        if (!exact) {
+            stream.log.restartAt(index);
+        } else if (run != null && !messages.isEmpty()) {
+            stream.log.append(new MessageLog.Entry(index, 0, 0, messages));
+        }
+        if (stream.leads) {
+            inbox.applied(null, stream.group, index, messages, exact);
+            peers.forEach(peer -> peer.applied(stream.group, index, messages, exact));
+        }
+        stream.end = Math.max(stream.end, index);
+        stream.exact = exact;
+    }
+
+    synchronized void leads(GroupStream stream, boolean leads) {
+        if (stream.leads && !leads) {
+            inbox.applied(null, stream.group, stream.end, List.of(), stream.exact);
+        }
+        stream.leads = leads;
+        if (leads) {
+            long from = resumePosition(stream, inbox.positions());
+            inbox.leads(null, stream.group, from);
+            stream.log.after(from)
+                    .forEach(entry -> inbox.applied(null, stream.group, entry.position(), entry.messages(), true));
+            peers.stream().filter(peer -> peer.linked).forEach(peer -> resume(stream, peer));
+        }
+    }
+
+    private static long resumePosition(GroupStream stream, Map<Integer, Long> positions) {
+        return Math.max(stream.log.start(), positions.getOrDefault(stream.group, stream.end));
+    }
+
+    private void resume(GroupStream stream, Peer peer) {
+        long from = resumePosition(stream, peer.positions);
+        peer.send(Event.LEADS, 0, stream.group, from);
+        stream.log.after(from).forEach(entry -> peer.applied(stream.group, entry.position(), entry.messages(), true));
+    }
+
+    // -- the links --------------------------------------------------------------------------------------------------
+
+    /** Creates the node's end of a link. Returns null if this process accepts none. */
+    public @Nullable Peer accept(Peer.Link link) {
+        return run == null ? null : new Peer(this, link);
+    }
+
+    boolean execute(Peer peer, Verb verb, Args args) {
+        int least = switch (verb) {
+            case COUNT, CLOSE -> 3;
+            case SYNC, ACK -> 4;
+            case RELAY, ASK, ANSWER -> 5;
+            case OPEN -> 6;
+        };
+        if (args.count() < least) {
+            return false;
+        }
+        List<Peer.Unconfirmed> done = new ArrayList<>(0);
+        switch (verb) {
+            case COUNT -> count(peer, args);
+            case OPEN -> open(peer, args, done);
+            case SYNC, ACK -> confirm(peer, args, verb == Verb.SYNC, done);
+            case RELAY -> relay(peer, args);
+            case ASK -> queries.ask(peer, args);
+            case ANSWER -> queries.answered(peer, args);
+            case CLOSE -> forget(peer, done);
+        }
+        done.forEach(Peer.Unconfirmed::reply);
+        return true;
+    }
+
+    private synchronized void count(Peer peer, Args args) {
+        for (int at = 3; at + 2 < args.count(); at += 3) {
+            ChannelKind kind = PeerProtocol.find(ChannelKind.values(), args, at);
+            if (kind != null) {
+                peer.interest.set(kind, ChannelName.of(args, at + 1), (int) args.number(at + 2));
+            }
+        }
+    }
+
+    private synchronized void open(Peer peer, Args args, List<Peer.Unconfirmed> done) {
+        Run own = Objects.requireNonNull(run);
+        if (stopped || peers.contains(peer)) {
+            peer.close();
+            return;
+        }
+        peer.process = args.number(3);
+        for (Peer earlier : List.copyOf(peers)) {
+            if (earlier.process == peer.process) {
+                peer.succeed(earlier);
+                earlier.close();
+                peers.remove(earlier);
+            }
+        }
+        peers.add(peer);
+        peer.linked = true;
+        peer.positions = PeerProtocol.positions(args, 6);
+        long from = args.number(5) == PeerProtocol.NOW ? end : args.number(4) == own.id ? args.number(5) : 0;
+        peer.send(Event.OPENED, 0, own.id, own.previous, own.tlsPort, own.sentinelPort,
+                PeerProtocol.flag(from >= log.start()));
+        for (MessageLog.Entry entry : log.after(from)) {
+            if (entry.messages().isEmpty() || peer.interest.receivers(entry.messages().getFirst()) > 0) {
+                peer.published(entry, false);
+            }
+        }
+        groups.values().stream().filter(stream -> stream.leads).forEach(stream -> resume(stream, peer));
+        peer.confirm(from, nanos.getAsLong(), done);
+        synced(peer);
+    }
+
+    private synchronized void confirm(Peer peer, Args args, boolean reports, List<Peer.Unconfirmed> done) {
+        peer.confirm(Math.min(end, args.number(3)), nanos.getAsLong(), done);
+        if (reports) {
+            peer.positions = PeerProtocol.positions(args, 4);
+            synced(peer);
+        }
+    }
+
+    private void synced(Peer peer) {
+        List<GroupStream> led = groups.values().stream().filter(stream -> stream.leads).toList();
+        RespWriter event = peer.send(Event.SYNCED, 3L * led.size(), end, PeerProtocol.flag(peer.isInBurst()));
+        for (GroupStream stream : led) {
+            event.bulk(stream.group);
+            event.bulk(stream.end);
+            event.bulk(PeerProtocol.flag(stream.exact));
+        }
+    }
+
+    private void relay(Peer peer, Args args) {
+        long sequence = args.number(4);
+        publish(args.number(3), sequence, PeerProtocol.publications(args, 5), receivers -> {
+            synchronized (this) {
+                if (peer.linked) {
+                    peer.send(Event.RELAYED, 0, sequence, receivers);
+                }
+            }
+        });
+    }
+
+    private synchronized void forget(Peer peer, List<Peer.Unconfirmed> done) {
+        peer.interest.clear();
+        peer.release(Long.MAX_VALUE, done);
+    }
+
+    void disconnected(Peer peer) {
+        synchronized (this) {
+            peer.linked = false;
+            peer.endBurst(false);
+        }
+        queries.disconnected(peer);
+    }
+
+    /** Returns the processes that are linked and have a lease. */
+    public synchronized List<Peer> peers() {
+        long now = nanos.getAsLong();
+        return peers.stream().filter(peer -> peer.linked && peer.hasLease(now)).toList();
+    }
+
+    // -- life cycle -------------------------------------------------------------------------------------------------
+
+    /** Called before the ports of a node open, if other nodes may have subscribers already. */
+    public synchronized void awaitLinks() {
+        starting = true;
+        startedNanos = nanos.getAsLong();
+    }
+
+    /** Expires the leases, and ends the bursts. */
+    public void tick() {
+        List<Peer.Unconfirmed> done = new ArrayList<>();
+        synchronized (this) {
+            long now = nanos.getAsLong();
+            for (Peer peer : peers) {
+                if (peer.endBurst(mayBurst) && peer.linked) {
+                    synced(peer);
+                }
+                if (!peer.hasLease(now)) {
+                    peer.release(Long.MAX_VALUE, done);
+                }
+            }
+            peers.removeIf(peer -> !peer.linked && !peer.hasLease(now));
+            if (starting && now - startedNanos > START_NANOS) {
+                starting = false;
+                done.addAll(early);
+                early.clear();
+            }
+            for (GroupStream stream : groups.values()) {
+                if (stream.leads) {
+                    inbox.applied(null, stream.group, stream.end, List.of(), stream.exact);
+                }
+            }
+        }
+        done.forEach(Peer.Unconfirmed::reply);
+    }
+
+    /** Called when a graceful shutdown starts. All later messages are confirmed before they are answered. */
+    public void leave() {
+        synchronized (this) {
+            mayBurst = false;
+        }
+        tick();
+    }
+
+    /** Tells the other processes that the streams have ended without a gap, and closes their links. */
+    public synchronized void stop() {
+        stopped = true;
+        for (Peer peer : peers) {
+            if (peer.linked) {
+                peer.send(Event.STOPPED, 0);
+                peer.close();
+            }
+        }
+    }
+
+    // -- the subscriptions of other processes -----------------------------------------------------------------------
+
+    /** Returns the number of subscribers of a name in each linked process. */
+    public synchronized IntStream subscribers(ChannelKind kind, ChannelName name) {
+        return IntStream.of(peers.stream().filter(peer -> peer.linked)
+                .mapToInt(peer -> peer.interest.of(kind).getOrDefault(name, 0)).toArray());
+    }
+
+    /** Returns the names that have subscribers in this process or a linked one. */
+    public synchronized Set<ChannelName> names(ChannelKind kind) {
+        Set<ChannelName> names = new LinkedHashSet<>(channels.subscribed(kind));
+        peers.stream().filter(peer -> peer.linked).forEach(peer -> names.addAll(peer.interest.of(kind).keySet()));
+        return names;
+    }
+}

@@ -1,0 +1,71 @@
+package dev.balsa.proxy.server;
+
+import dev.balsa.proxy.metrics.InfoText;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The text of an INFO reply as sections of fields, so that it can be edited. Owned by one thread. */
+final class InfoFields {
+    private final Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+
+    InfoFields(String text) {
+        Map<String, String> section = new LinkedHashMap<>();
+        for (String line : text.split("\r\n", -1)) {
+            int colon = line.indexOf(':');
+            if (line.startsWith("# ")) {
+                section = sections.computeIfAbsent(line.substring(2), _ -> new LinkedHashMap<>());
+            } else if (colon > 0) {
+                section.put(line.substring(0, colon), line.substring(colon + 1));
+            }
+        }
+    }
+
+    boolean has(String section) {
+        return sections.containsKey(section);
+    }
+
+    /** Returns the modifiable fields of a section. Changes to a missing section have no effect. */
+    Map<String, String> section(String title) {
+        return sections.getOrDefault(title, new LinkedHashMap<>());
+    }
+
+    /** Adds the numbers of another text, also those in lines such as {@code db0:keys=1,expires=0}. */
+    InfoFields plus(InfoFields other) {
+        other.sections.forEach((title, fields) -> fields.forEach((name, value) ->
+                sections.computeIfAbsent(title, _ -> new LinkedHashMap<>()).merge(name, value, InfoFields::sum)));
+        return this;
+    }
+
+    private static String sum(String left, String right) {
+        if (!left.contains("=")) {
+            return Long.toString(Long.parseLong(left) + Long.parseLong(right));
+        }
+        Map<String, String> parts = parts(left);
+        parts(right).forEach((name, value) -> parts.merge(name, value, InfoFields::sum));
+        return line(parts);
+    }
+
+    static Map<String, String> parts(String line) {
+        Map<String, String> parts = new LinkedHashMap<>();
+        for (String part : line.split(",", -1)) {
+            parts.put(part.substring(0, part.indexOf('=')), part.substring(part.indexOf('=') + 1));
+        }
+        return parts;
+    }
+
+    static String line(Map<String, String> parts) {
+        return parts.entrySet().stream().map(part -> part.getKey() + "=" + part.getValue())
+                .collect(Collectors.joining(","));
+    }
+
+    @Override
+    public String toString() {
+        InfoText text = new InfoText();
+        sections.forEach((title, fields) -> {
+            text.section(title);
+            fields.forEach(text::field);
+        });
+        return text.toString();
+    }
+}
