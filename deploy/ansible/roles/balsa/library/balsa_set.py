@@ -14,7 +14,7 @@ DOCUMENTATION = r"""
 module: balsa_set
 short_description: Reconfigure a running Balsa node without a restart, if every change allows it
 description:
-  - Compares the current configuration file with the desired one and sends the differences in one CONFIG SET.
+  - Compares the current configuration file with the desired one and sends the differences to that node alone, in one command.
   - If a directive requires a restart, nothing is changed and C(restart) is true. Invalid values fail the task
     before any node is stopped.
   - The file is not written. C(--diff) shows its changes with secrets masked.
@@ -108,7 +108,11 @@ def change(module: AnsibleModule, now: dict[str, list[str]], wanted: dict[str, l
         module.fail_json(msg="a new password is applied without a restart and must reach all nodes before any of them stops: "
                              "change balsa_password in a separate run, then the rest. Nothing was changed")
     if values and not restart and not module.check_mode:
-        reply = node.call("CONFIG", "SET", *(word for pair in values.items() for word in pair))
+        words = [word for pair in values.items() for word in pair]
+        # CONFIG SET would override the files of all nodes. In older releases, it changes one node.
+        reply = node.call("BALSA", "CONFIG", "LOCAL", *words)
+        if "unknown subcommand" in reply or reply.startswith("-NOPERM"):
+            reply = node.call("CONFIG", "SET", *words)
         if not reply.startswith("+"):
             module.fail_json(msg=f"the node rejected the change and keeps its current configuration: {reply[1:]}")
     return restart

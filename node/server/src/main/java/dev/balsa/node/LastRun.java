@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -14,22 +15,26 @@ import org.slf4j.LoggerFactory;
  * whether it has missed a whole run, and thus its messages. Stateless.
  */
 final class LastRun {
+    private static final Logger LOG = LoggerFactory.getLogger(LastRun.class);
     private static final String FILE = "run";
 
     private LastRun() {}
 
-    /** Starts a run and records it. An unreadable file counts as a missed run. */
-    static Broker.Run begin(Path directory, int tlsPort, int sentinelPort) throws IOException {
+    /** Returns the next run. An unreadable file counts as a missed run. */
+    static Broker.Run next(Path directory, int tlsPort, int sentinelPort) throws IOException {
         Path file = directory.resolve(FILE);
         String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "";
         long previous = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
-        long id = Math.max(System.currentTimeMillis(), previous + 1);
+        return new Broker.Run(Math.max(System.currentTimeMillis(), previous + 1), previous, tlsPort, sentinelPort);
+    }
+
+    /** Records the run before it serves clients. */
+    static void record(Path directory, Broker.Run run) {
         try {
-            WholeFile.write(file, List.of(Long.toString(id)));
+            WholeFile.write(directory.resolve(FILE), List.of(Long.toString(run.id())));
         } catch (IOException e) {
             // A node with a full disk must start.
-            LoggerFactory.getLogger(LastRun.class).warn("cannot write {}: {}", file, e.getMessage());
+            LOG.warn("cannot write the file '{}' in {}: {}", FILE, directory, e.getMessage());
         }
-        return new Broker.Run(id, previous, tlsPort, sentinelPort);
     }
 }

@@ -140,7 +140,7 @@ final class NodeBuilder {
         node = new Node(settings.number("shutdown-timeout"));
         credentials = new ClusterCredentials(config, identity);
         broker = new Broker(config.clusterPort() == 0 ? null
-                : LastRun.begin(config.dir(), config.tlsPort(), Kind.toInt(config.value("sentinel-port"))),
+                : LastRun.next(config.dir(), config.tlsPort(), Kind.toInt(config.value("sentinel-port"))),
                 System::nanoTime);
         notifications = new KeyspaceNotifications(broker);
         loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
@@ -368,6 +368,10 @@ final class NodeBuilder {
     }
 
     private void openPorts(Listeners listeners, @Nullable TlsLinks clusterTls) throws IOException {
+        Broker.Run run = broker.run();
+        if (run != null) {
+            LastRun.record(config.dir(), run);
+        }
         if (identity.map().nodes().size() > 1) {
             broker.awaitLinks();
         }

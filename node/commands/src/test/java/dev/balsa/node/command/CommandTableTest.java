@@ -152,7 +152,8 @@ class CommandTableTest {
                 "cluster|getslotmigrations", "cluster|migrateslots", "cluster|migration", "cluster|myshardid", "delex",
                 "delifeq", "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire",
                 "hpexpireat", "hpexpiretime", "hpttl", "hsetex", "httl", "increx", "msetex",
-                "script|show", "waitaof", "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack");
+                "script|show",
+                "sentinel", "waitaof", "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack");
     }
 
     @Integration

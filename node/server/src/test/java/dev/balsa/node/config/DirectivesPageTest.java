@@ -78,6 +78,6 @@ class DirectivesPageTest {
     }
 
     private static String change(Directive row) {
-        return row.effect() == Effect.AT_ONCE ? "dynamic" : "restart";
+        return row.effect() == Effect.AT_ONCE ? Scope.isClusterWide(row) ? "cluster" : "process" : "restart";
     }
 }
