@@ -223,6 +223,19 @@ class OneServerTest {
     }
 
     @Test
+    void invalidations_are_redirected_to_a_connection_of_another_process() throws IOException {
+        RawClient target = connect(PROXY);
+        long id = Long.parseLong(target.call("CLIENT ID").substring(1));
+        target.call("SUBSCRIBE __redis__:invalidate");
+        RawClient reader = connect(2);
+        assertThat(reader.call("CLIENT TRACKING ON REDIRECT " + (id + 1000))).endsWith("does not exist");
+        assertThat(reader.call("CLIENT TRACKING ON REDIRECT " + id)).isEqualTo("+OK");
+        reader.call("GET cached");
+        connect(3).call("SET cached 1");
+        assertThat(target.reply()).endsWith("__redis__:invalidate *1 $6 cached");
+    }
+
+    @Test
     void redis_cli_copies_the_data_through_a_proxy(@TempDir Path to) throws Exception {
         connect(PROXY).call("SET copied through-the-proxy");
         Path dump = to.resolve("dump.rdb");

@@ -6,6 +6,7 @@ import dev.balsa.node.admin.ClusterAdminCommands;
 import dev.balsa.node.admin.ClusterSettings;
 import dev.balsa.node.admin.HeatCommand;
 import dev.balsa.node.admin.MigrationCommands;
+import dev.balsa.node.admin.ReplicatedSettings;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.BackupScheduler;
 import dev.balsa.node.bootstrap.ClusterVersion;
@@ -158,6 +159,8 @@ final class NodeBuilder {
             node.onStop(http::leave);
             node.onClose(http::close);
         }
+        ReplicatedSettings replicated = new ReplicatedSettings(settings, config.dir());
+        replicated.load();
         Latency latency = trackLatency();
         Replicas replicas = openReplicas(latency);
         Routing routing = connect(replicas);
@@ -165,7 +168,7 @@ final class NodeBuilder {
         NodeView.Services services = createServices(replicas, routing, controllers);
         NodeView view = new NodeView(identity, config, registry, services, frontend::resultNow, node::stop);
         ClusterSettings shared =
-                new ClusterSettings(settings, routing.metadata, frontend::resultNow, identity.level(), config.dir());
+                new ClusterSettings(settings, replicated, routing.metadata, frontend::resultNow, identity.level());
         Administration administration = new Administration(view, settings, latency.slowLog, latency.requests,
                 latency.events, routing.ask::apply, shared, clusterCommands(view, replicas, routing, services));
         node.onClose(administration::close);
@@ -175,7 +178,7 @@ final class NodeBuilder {
         node.onClose(listeners::close);
         node.onClose(services.backups()::close);
         node.serving(new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners::close));
-        shared.start();
+        replicated.follow(routing.metadata);
         openPorts(listeners, routing.tls);
         Durability.logWarnings(config, settings);
         settings.checkAllAreFollowed();

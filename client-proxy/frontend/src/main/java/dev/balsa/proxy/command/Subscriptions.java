@@ -286,7 +286,11 @@ public final class Subscriptions implements Subscriber {
     public void disconnect() {
         // No later message may follow the gap.
         end();
-        client.closeWhenAnswered();
+        if (client.waiting() == null) {
+            client.closeWhenAnswered();
+        } else {
+            client.kill();
+        }
     }
 
     @Override

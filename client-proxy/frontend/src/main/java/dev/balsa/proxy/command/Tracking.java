@@ -11,7 +11,6 @@ import dev.balsa.proxy.frontend.Waiting;
 import dev.balsa.proxy.tracking.Invalidations;
 import dev.balsa.proxy.tracking.LoopTable;
 import dev.balsa.proxy.tracking.Tracker;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's CLIENT TRACKING state. Owned by its event loop; CLIENT LIST reads the flags on other threads. */
 public final class Tracking implements Tracker {
-    private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(StandardCharsets.US_ASCII);
-
     /** The modes that a client may ask for. */
     public record Options(boolean bcast, boolean optin, boolean optout, boolean noloop, long redirect) {
         static final Options OFF = new Options(false, false, false, false, 0);
@@ -443,18 +440,9 @@ public final class Tracking implements Tracker {
         RespWriter out = new RespWriter(64).protocol(3);
         out.push(3);
         out.bulk("invalidate");
-        append(keys, out);
+        Invalidation.append(keys, out);
         out.integer(changer);
         return out.copy();
-    }
-
-    private static void append(@Nullable List<byte[]> keys, RespWriter out) {
-        if (keys == null) {
-            out.nil();
-            return;
-        }
-        out.array(keys.size());
-        keys.forEach(out::bulk);
     }
 
     /** As in Redis: one message per key, or with BCAST one message for all keys. */
@@ -469,6 +457,15 @@ public final class Tracking implements Tracker {
     /** @param keys null for all keys */
     private void invalidate(@Nullable List<byte[]> keys) {
         long redirect = options.redirect();
+        if (client.frontend().clients().isForeign(redirect)) {
+            // The target cannot be told of a lost invalidation, so the client that caches is disconnected.
+            var _ = Invalidation.sendElsewhere(client, redirect, keys).thenAccept(delivered -> {
+                if (!delivered) {
+                    client.kill();
+                }
+            });
+            return;
+        }
         Client target = redirect == 0 ? client : client.frontend().clients().find(redirect);
         if (target == null || target.leaves()) {
             brokenRedirect = true;
@@ -481,34 +478,7 @@ public final class Tracking implements Tracker {
             }
             return;
         }
-        int protocol = target.session().protocol();
-        RespWriter out = new RespWriter(64).protocol(protocol);
-        if (protocol > 2) {
-            out.push(2);
-            out.bulk("invalidate");
-        } else if (redirect != 0 && target.session().listens()) {
-            out.array(3);
-            out.bulk("message");
-            out.bulk(CHANNEL);
-        } else {
-            return;
-        }
-        // Redis encodes the nil in the protocol of the tracking client, not of the recipient.
-        append(keys, keys == null ? out.protocol(client.session().protocol()) : out);
-        if (redirect == 0) {
-            target.outbox().pushFromAnyThread(out.copy());
-        } else {
-            redirect(target, out.copy());
-        }
-    }
-
-    /** The target receives invalidations for its own writes after their replies. */
-    private static void redirect(Client target, byte[] message) {
-        if (target.loop().loop().inEventLoop()) {
-            target.outbox().pushInTurn(message);
-        } else {
-            target.loop().loop().execute(() -> target.outbox().pushInTurn(message));
-        }
+        Invalidation.send(target, redirect != 0, keys, client.session().protocol());
     }
 
     @Override

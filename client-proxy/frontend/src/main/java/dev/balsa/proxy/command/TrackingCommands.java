@@ -2,6 +2,7 @@ package dev.balsa.proxy.command;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.frontend.ClientRegistry;
 import dev.balsa.proxy.route.Pending;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class TrackingCommands {
     private static final String SWITCHED_BCAST = "ERR You can't switch BCAST mode on/off before disabling tracking for"
             + " this client, and then re-enabling it with a different mode.";
+    private static final String NO_TARGET = "ERR The client ID you want redirect to does not exist";
     private static final String SWITCHED_OPT = "ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for"
             + " this client, and then re-enabling it with a different mode.";
 
@@ -48,12 +50,25 @@ final class TrackingCommands {
             client.tracking().stop();
             reply.ok();
         } else {
-            client.tracking().start(request.options(), request.prefixes);
             client.outbox().alone(pending);
-            client.frontend().invalidations().source().whenEstablished(() -> answerLater(client, pending, "+OK\r\n"));
+            if (client.frontend().clients().isForeign(request.redirect)) {
+                var _ = Invalidation.existsElsewhere(client, request.redirect)
+                        .thenAcceptAsync(exists -> start(client, request, exists, pending), client.loop().loop());
+            } else {
+                start(client, request, true, pending);
+            }
             return;
         }
         pending.reply(reply.array(), 0, reply.length());
+    }
+
+    private static void start(Caller client, Request request, boolean targetExists, Pending pending) {
+        if (targetExists && !client.closed()) {
+            client.tracking().start(request.options(), request.prefixes);
+            client.frontend().invalidations().source().whenEstablished(() -> answerLater(client, pending, "+OK\r\n"));
+        } else {
+            answerLater(client, pending, "-" + NO_TARGET + "\r\n");
+        }
     }
 
     private static @Nullable String read(Caller client, Args args, Request request) {
@@ -67,8 +82,9 @@ final class TrackingCommands {
                 if (request.redirect == Long.MIN_VALUE) {
                     return SessionCommands.NOT_AN_INTEGER;
                 }
-                if (client.frontend().clients().find(request.redirect) == null) {
-                    return "ERR The client ID you want redirect to does not exist";
+                ClientRegistry clients = client.frontend().clients();
+                if (clients.find(request.redirect) == null && !clients.isForeign(request.redirect)) {
+                    return NO_TARGET;
                 }
             } else if (args.is(i, "BCAST")) {
                 request.bcast = true;

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 /** The client connections of a process, on all its loops and ports. Thread-safe. */
 public final class ClientRegistry {
     private final ConcurrentHashMap<Long, Client> clients = new ConcurrentHashMap<>();
+    private final long base;
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger blocked = new AtomicInteger();
 
     /** @param clustered whether the IDs must differ from those of other processes; they stay below 2^53 */
     ClientRegistry(boolean clustered) {
-        lastId.set(clustered ? new SecureRandom().nextLong(1, 1 << 20) << 32 : 0);
+        base = clustered ? new SecureRandom().nextLong(1, 1 << 20) << 32 : 0;
+        lastId.set(base);
     }
 
     public int count() {
@@ -107,6 +109,16 @@ public final class ClientRegistry {
 
     public @Nullable Client find(long id) {
         return clients.get(id);
+    }
+
+    /** Returns the clients in any order, without the links of other processes. */
+    public List<Client> applications() {
+        return clients.values().stream().filter(client -> !client.session().isFrontend()).toList();
+    }
+
+    /** Returns whether an ID is of the kind that another process of the cluster assigns. */
+    public boolean isForeign(long id) {
+        return base != 0 && id >> 32 > 0 && (id < base || id > lastId.get());
     }
 
     /** Returns the matching clients, sorted by ID. */

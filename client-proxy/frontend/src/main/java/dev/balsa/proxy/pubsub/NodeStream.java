@@ -45,6 +45,11 @@ public final class NodeStream {
         return last;
     }
 
+    /** Returns whether the node has been linked, and has neither exited nor been given up since. */
+    public boolean isRunning() {
+        return last.id() != 0 && !ended && !abandoned;
+    }
+
     /** Returns whether the node may have answered a PUBLISH whose message has not arrived here. */
     boolean mayLag() {
         return burst || uninformed || nanos.getAsLong() - leaseEndNanos > 0;

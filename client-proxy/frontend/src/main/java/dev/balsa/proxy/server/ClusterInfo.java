@@ -33,7 +33,7 @@ record ClusterInfo(Frontend frontend) {
 
     /** Returns this process's part of the sums, as an INFO text. It counts applications, not links. */
     String share() {
-        List<Client> clients = frontend.clients().select(client -> !client.session().isFrontend());
+        List<Client> clients = frontend.clients().applications();
         FrontendStats stats = frontend.stats();
         InfoText text = new InfoText();
         text.section("Clients");

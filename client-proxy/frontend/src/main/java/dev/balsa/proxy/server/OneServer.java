@@ -12,6 +12,7 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.command.AllClients;
+import dev.balsa.proxy.command.Invalidation;
 import dev.balsa.proxy.command.SessionCommands;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.ClientIdentity;
@@ -209,6 +210,8 @@ public final class OneServer implements Backend {
             frontend.monitors().lease();
         } else if (args.is(0, Monitors.LINE)) {
             frontend.monitors().received(args.copy(1));
+        } else if (args.is(0, Invalidation.QUERY) && Invalidation.answer(frontend, args, protocol)) {
+            return CompletableFuture.completedFuture(ReplyBytes.integer(1));
         } else if (entry != null && entry.kind() == CommandEntry.Kind.SESSION) {
             return AllClients.answer(frontend, entry.name(), args, protocol);
         } else if (entry != null && frontend.view().isNode()) {

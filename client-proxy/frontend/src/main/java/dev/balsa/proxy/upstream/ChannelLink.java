@@ -82,10 +82,6 @@ final class ChannelLink {
         return stream;
     }
 
-    boolean isDown() {
-        return down;
-    }
-
     boolean isLegacy() {
         return legacy;
     }

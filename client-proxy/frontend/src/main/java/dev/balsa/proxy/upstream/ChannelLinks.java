@@ -204,7 +204,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         allLegacy = relayLink == null && links.values().stream().anyMatch(ChannelLink::isLegacy);
         Map<String, Broker.Run> running = new HashMap<>();
         links.forEach((address, each) -> {
-            if (!each.isDown() && each.stream().run().id() != 0) {
+            if (each.stream().isRunning() && !each.isLegacy() || each.isOpen()) {
                 running.put(address, each.stream().run());
             }
         });

@@ -61,6 +61,7 @@ public final class EntryRunner {
     private Consumer<Request> onWaiting = request -> {};
     private BooleanSupplier activeExpiry = () -> false;
     private long appliedIndex;
+    private long reportedIndex;
     /** The number of writes applied before the last snapshot was installed. */
     private long earlierWrites;
     private final ApplyListeners listeners;
@@ -257,9 +258,15 @@ public final class EntryRunner {
                 && keyspace.nextExpiryMillis() <= logMillis();
     }
 
-    /** @param index may exceed that of the last applied entry by entries of Raft's own */
-    void reportApplied(long index) {
-        listeners.applied(Math.max(index, appliedIndex), !hasEventsDue());
+    /**
+     * Reports the highest index that is known to be applied, and returns it.
+     *
+     * @param index may exceed that of the last applied entry by entries of Raft's own
+     */
+    long reportApplied(long index) {
+        reportedIndex = Math.max(reportedIndex, Math.max(index, appliedIndex));
+        listeners.applied(reportedIndex, !hasEventsDue());
+        return reportedIndex;
     }
 
     /** Sets the source that tells whether expired keys are removed without being accessed. */

@@ -179,7 +179,22 @@ public final class Replica implements AutoCloseable {
     public void reportApplied() {
         if (isLeader()) {
             long index = raft.status().appliedIndex();
-            slots.applied().execute(() -> slots.runner().reportApplied(index));
+            slots.applied().execute(() -> {
+                if (slots.runner().reportApplied(0) < index) {
+                    // The status may run ahead of the entries in the queue. A read barrier does not.
+                    raft.readIndex(new RaftGroup.ReadDone() {
+                        @Override
+                        public void ready(long committed) {
+                            slots.applied().execute(() -> slots.runner().reportApplied(committed));
+                        }
+
+                        @Override
+                        public void failed(RaftFailure failure) {
+                            // The next call tries again.
+                        }
+                    });
+                }
+            });
         }
     }
 
