@@ -1,6 +1,7 @@
 package dev.balsa.proto.internal;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.util.List;
  *   to the coordinator    SETTLE, as CommitRequest shows it; SETTLEFREE if the command needs no memory
  *                           -> the command's reply, and (participant database key expireAt value) of each remote key
  *                              that it has changed; an empty value stands for a deletion
+ *                           -> an error, no changes, and a list of keys: a script needs other keys; nothing has run
  *   to each participant   RETURN id (database key expireAt value) ...     -> 1, or 0 if already released
  *   to the coordinator    OUTCOME id [began]           -> as SETTLE; nil: the command has not run and never will
  *                         SETTLED [UNHEARD] id ...     all participants have released their locks -> the log time
@@ -90,6 +92,35 @@ public final class TransactionMessages {
                         number(words.get(i + 3)), words.get(i + 4)));
             }
             return changes;
+        }
+    }
+
+    /**
+     * The reply to a commit that has not run, because a script needs keys that the transaction lacks. A frontend of an
+     * older release reads it as a commit without changes, and passes the error to the client.
+     *
+     * @param keys all keys that the command would have accessed, as far as they are known
+     */
+    public record MissingKeys(String errorLine, List<byte[]> keys) {
+
+        public static void encode(String errorLine, Collection<byte[]> keys, RespWriter to) {
+            to.array(3);
+            to.error(errorLine);
+            to.array(0);
+            to.array(keys.size());
+            keys.forEach(to::bulk);
+        }
+
+        /** Distinguishes this reply from that of a commit that has run. */
+        public static boolean isOne(byte[] reply) {
+            return reply[0] == '*' && reply[1] == '3';
+        }
+
+        public static MissingKeys decode(byte[] reply) {
+            int errorAt = ReplyBytes.lineEnd(reply, 0);
+            int keysAt = ReplyBytes.elementEnd(reply, ReplyBytes.elementEnd(reply, errorAt));
+            String errorLine = ReplyBytes.errorLine(ReplyBytes.at(reply, errorAt));
+            return new MissingKeys(errorLine, ReplyBytes.bulks(reply, keysAt));
         }
     }
 

@@ -45,6 +45,19 @@ public final class Slots {
         return crc16(key, offset, end) & (COUNT - 1);
     }
 
+    /** Returns whether only a part of a key determines its slot. */
+    public static boolean hasHashTag(Args args, int i) {
+        int open = -1;
+        for (int at = args.offset(i); at < args.offset(i) + args.length(i); at++) {
+            if (open < 0 && args.array()[at] == '{') {
+                open = at;
+            } else if (open >= 0 && args.array()[at] == '}') {
+                return at > open + 1;
+            }
+        }
+        return false;
+    }
+
     /** Formats slots as ranges, such as {@code 0-100,200}; empty for none. */
     public static String text(BitSet slots) {
         StringBuilder text = new StringBuilder();

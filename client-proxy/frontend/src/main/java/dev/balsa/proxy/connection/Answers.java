@@ -25,6 +25,7 @@ import dev.balsa.proxy.frontend.Waiting;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -238,8 +239,7 @@ final class Answers implements Outbox {
         }
         if (error) {
             frontend.stats().error(bytes, offset, length, client.session().isFrontend());
-            if (pending.script() != KnownScripts.NONE && bytes[offset + 1] == 'N') {
-                // Usually NOSCRIPT.
+            if (pending.script() != KnownScripts.NONE && ScriptReplies.outdates(bytes, offset, length)) {
                 loop.scripts().forget(pending.script());
             }
         }

@@ -67,7 +67,7 @@ final class RequestDispatcher implements Requests {
         this.router = crossGroup.router();
         this.answers = answers;
         this.submissions = answers.submissions();
-        this.scripts = new ScriptCalls(client);
+        this.scripts = new ScriptCalls(client, crossGroup::mayFetchKeys);
         this.functions = new ReadingFunctions(client, router);
         this.transactions = new Transactions(client, this, scripts, crossGroup);
         this.subscriptions = new Subscriptions(client, this);
@@ -215,6 +215,9 @@ final class RequestDispatcher implements Requests {
         if (!scripts.mayGo(entry, args, group)) {
             return false;
         }
+        if (scripts.mayNeedOtherGroups(entry, args)) {
+            return answers.unanswered() == 0 && runAcrossGroups(entry, args);
+        }
         Args reading = scripts.reading(entry, args);
         CommandEntry reads = reading == null ? null : frontend.commands().find(reading);
         CommandEntry as = reads == null ? entry : entry.as(reads.spec());
@@ -224,9 +227,11 @@ final class RequestDispatcher implements Requests {
 
     /** A script whose keys belong to several groups. */
     private boolean dispatchCrossGroupScript(CommandEntry entry, Args args) {
-        if (answers.unanswered() > 0 || !scripts.mayGo(entry, args, router.coordinatorGroup(args))) {
-            return false;
-        }
+        return answers.unanswered() == 0 && scripts.mayGo(entry, args, router.coordinatorGroup(args))
+                && runAcrossGroups(entry, args);
+    }
+
+    private boolean runAcrossGroups(CommandEntry entry, Args args) {
         if (!frontend.monitors().none()) {
             frontend.monitors().publish(client, entry, args, session.database());
         }

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.crossgroup;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
@@ -51,7 +52,16 @@ public final class CrossGroupRouter {
     private boolean staysWhole(CommandEntry entry, Args args) {
         boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : router.limits().splitsNothing()
                 && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
-        return wanted && router.spansGroups() && System.nanoTime() - unsupportedNanos >= UNSUPPORTED_NANOS
+        return wanted && mayRunTransaction(args);
+    }
+
+    /** Returns whether a script with these arguments should run as a transaction if it builds key names. */
+    public boolean mayFetchKeys(Args args) {
+        return router.slots().single() == SlotMap.NONE && !ScriptKeys.shareHashTag(args) && mayRunTransaction(args);
+    }
+
+    private boolean mayRunTransaction(Args args) {
+        return router.spansGroups() && System.nanoTime() - unsupportedNanos >= UNSUPPORTED_NANOS
                 && LongCommands.bytes(args) <= router.limits().crossGroupMaxBytes();
     }
 
@@ -131,6 +141,8 @@ public final class CrossGroupRouter {
         CommandEntry.Kind kind = command.entry().kind();
         if (kind == CommandEntry.Kind.SPLIT || kind == CommandEntry.Kind.ALL_GROUPS) {
             pending.notExecuted(new Request.Refusal.Migrating(0), command.args());
+        } else if (command.fitsOneGroup(router.slots())) {
+            router.submit(pending.target(command.coordinatorGroup(router.slots()), SlotMap.NONE), command.args());
         } else {
             router.fail(pending, crossSlot(command.entry(), command.args()));
         }

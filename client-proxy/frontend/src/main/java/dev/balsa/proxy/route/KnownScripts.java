@@ -1,6 +1,7 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.resp.Args;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntSupplier;
 
@@ -10,7 +11,26 @@ import java.util.function.IntSupplier;
  */
 public final class KnownScripts {
     /** The cached knowledge about a script in a group. */
-    public enum What { NOTHING, MAY_WRITE, ONLY_READS }
+    public enum What {
+
+        NOTHING, MAY_WRITE, ONLY_READS, MAY_WRITE_ANY_KEY, ONLY_READS_ANY_KEY;
+
+        public static What of(boolean onlyReads, boolean buildsKeys) {
+            if (buildsKeys) {
+                return onlyReads ? ONLY_READS_ANY_KEY : MAY_WRITE_ANY_KEY;
+            }
+            return onlyReads ? ONLY_READS : MAY_WRITE;
+        }
+
+        public boolean onlyReads() {
+            return this == ONLY_READS || this == ONLY_READS_ANY_KEY;
+        }
+
+        /** Returns whether the script may access keys that it does not declare. */
+        public boolean buildsKeys() {
+            return this == MAY_WRITE_ANY_KEY || this == ONLY_READS_ANY_KEY;
+        }
+    }
 
     /** The key for an argument that is not a SHA-1. */
     public static final long NONE = 0;
@@ -19,8 +39,10 @@ public final class KnownScripts {
     private static final int PLACES_BITS = 12;
     private static final int SHA_LENGTH = 40;
     private static final int DIGITS = 16;
-    private static final long WHAT = 3;
-
+    private static final long WHAT = 7;
+    /** Distinguishes the name of a function from a source with the same text. */
+    private static final long FUNCTION = 8;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
     private final IntSupplier allFlushes;
     /** Keys, with the {@link What} value in the lowest bits. */
     private long[] places = {};
@@ -32,7 +54,7 @@ public final class KnownScripts {
     }
 
     /**
-     * The first 62 bits of the SHA-1 in argument {@code at}, mixed with the group; {@link #NONE} if it is not a SHA-1.
+     * The first 61 bits of the SHA-1 in argument {@code at}, mixed with the group; {@link #NONE} if it is not a SHA-1.
      */
     public static long key(Args args, int at, int group) {
         if (args.count() <= at || args.length(at) != SHA_LENGTH) {
@@ -46,7 +68,27 @@ public final class KnownScripts {
             }
             bits = bits << 4 | digit;
         }
-        return (bits ^ group * 0x9E3779B97F4A7C15L) & ~WHAT;
+        return (bits ^ group * GOLDEN_RATIO) & ~WHAT;
+    }
+
+    /** The key for the name of a function in argument {@code at}, which is the same in all groups. */
+    public static long keyOfFunction(Args args, int at) {
+        return hash(args, at) | FUNCTION;
+    }
+
+    /** The key for the source of a script in argument {@code at}. Its entry says nothing about any group. */
+    public static long keyOfSource(Args args, int at) {
+        return hash(args, at) & ~FUNCTION;
+    }
+
+    private static long hash(Args args, int at) {
+        ByteBuffer bytes = ByteBuffer.wrap(args.array(), args.offset(at), args.length(at));
+        long hash = args.length(at);
+        while (bytes.hasRemaining()) {
+            long word = bytes.remaining() >= Long.BYTES ? bytes.getLong() : bytes.get();
+            hash = (Long.rotateLeft(hash, 29) ^ word) * GOLDEN_RATIO;
+        }
+        return hash & ~WHAT;
     }
 
     public What find(long key) {

@@ -330,10 +330,7 @@ public final class Router {
         int group = entry == null ? KEYLESS : groupOf(entry, args);
         if (entry != null && CrossGroupCommand.isTransaction(entry) && spansGroups()) {
             CrossGroupCommand all = new CrossGroupCommand(commands(), pending.database(), args);
-            int home = all.coordinatorGroup(slots());
-            boolean one = !all.needsAllGroups() && all.steps().stream().noneMatch(SortPatterns::hasAny)
-                    && all.keys().stream().allMatch(key -> slots().groupOf(key) == home);
-            group = one ? home : SEVERAL;
+            group = all.fitsOneGroup(slots()) ? all.coordinatorGroup(slots()) : SEVERAL;
         } else if (group == KEYLESS && (entry == null || entry.kind() == CommandEntry.Kind.ADMIN)) {
             // For example a transaction, whose keys are not visible here.
             group = view.slots().groupOf(why.slot());

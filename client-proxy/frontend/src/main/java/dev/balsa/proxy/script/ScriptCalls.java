@@ -1,6 +1,7 @@
 package dev.balsa.proxy.script;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.KnownScripts;
@@ -9,24 +10,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares a connection's scripts before they are sent to their group. EVALSHA waits until the group has the script
  * ({@link ScriptSearch}). A script flagged {@code no-writes} is sent as a read-only command, which bypasses the log.
- * Owned by the connection's event loop.
+ * A script that may build key names is recognized, so that it can run as a cross-group transaction. Owned by the
+ * connection's event loop.
  */
 public final class ScriptCalls {
     private static final int LINE_MAX = 256;
 
     private final Client client;
+    private final Predicate<Args> mayFetchKeys;
     private boolean searching;
     /** The key of a script that was just searched for without success. It is let through, so that the group replies. */
     private long passes = KnownScripts.NONE;
     private long sent = KnownScripts.NONE;
 
-    public ScriptCalls(Client client) {
+    /** @param mayFetchKeys whether the undeclared keys of a request would be fetched from other groups */
+    public ScriptCalls(Client client, Predicate<Args> mayFetchKeys) {
         this.client = client;
+        this.mayFetchKeys = mayFetchKeys;
     }
 
     /**
@@ -34,10 +40,11 @@ public final class ScriptCalls {
      * connection resumes afterwards.
      */
     public boolean mayGo(CommandEntry entry, Args args, int group) {
-        if (!entry.name().startsWith("evalsha")) {
+        boolean function = entry.name().startsWith("fcall") && mayFetchKeys.test(args);
+        if (!function && !entry.name().startsWith("evalsha")) {
             return true;
         }
-        long key = KnownScripts.key(args, 1, group);
+        long key = function ? KnownScripts.keyOfFunction(args, 1) : KnownScripts.key(args, 1, group);
         boolean known = key == KnownScripts.NONE || client.loop().scripts().find(key) != What.NOTHING;
         if (known || passes == key) {
             sent = known ? key : KnownScripts.NONE;
@@ -49,8 +56,32 @@ public final class ScriptCalls {
             return false;
         }
         searching = true;
-        new ScriptSearch(client, group, args.text(1), what -> found(key, what)).start();
+        ScriptSearch search = new ScriptSearch(client, group, args.text(1), what -> found(key, what));
+        if (function) {
+            search.startForFunction();
+        } else {
+            search.start();
+        }
         return !searching && mayGo(entry, args, group);
+    }
+
+    /** Returns whether a script that {@link #mayGo} has let through may need undeclared keys of other groups. */
+    public boolean mayNeedOtherGroups(CommandEntry entry, Args args) {
+        KnownScripts known = client.loop().scripts();
+        if (!entry.name().equals("eval") && !entry.name().equals("eval_ro")) {
+            return known.find(sent).buildsKeys() && mayFetchKeys.test(args);
+        }
+        if (!mayFetchKeys.test(args)) {
+            return false;
+        }
+        long key = KnownScripts.keyOfSource(args, 1);
+        if (known.find(key) == What.NOTHING) {
+            known.learn(key, What.of(false, ScriptKeys.mayBuildKeys(args.copy(1), false, request -> {
+                CommandEntry called = client.frontend().commands().find(request);
+                return called == null ? null : called.spec();
+            })));
+        }
+        return known.find(key).buildsKeys();
     }
 
     private void found(long key, What what) {
@@ -75,8 +106,9 @@ public final class ScriptCalls {
 
     /** Called when a command for all groups is submitted. */
     public void executed(CommandEntry entry) {
-        if (entry.name().equals("script|flush")) {
-            client.frontend().scriptsFlushed();
+        switch (entry.name()) {
+            case "script|flush", "function|load", "function|restore" -> client.frontend().scriptsFlushed();
+            default -> {}
         }
     }
 
@@ -84,7 +116,7 @@ public final class ScriptCalls {
     public @Nullable Args reading(CommandEntry entry, Args args) {
         boolean reads = switch (entry.name()) {
             case "eval" -> saysThatItReads(args);
-            case "evalsha" -> client.loop().scripts().find(sent) == What.ONLY_READS;
+            case "evalsha" -> client.loop().scripts().find(sent).onlyReads();
             default -> false;
         };
         if (!reads) {

@@ -2,6 +2,7 @@ package dev.balsa.proxy.script;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.ScriptRequests;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proxy.backend.Backend;
@@ -35,34 +36,39 @@ import java.util.function.Consumer;
 
 /** Ensures that a group has a script, if any group has it. Single use; owned by an event loop. */
 final class ScriptSearch implements ReplySink {
-    private static final int TEXT = 1;
-    private static final int STATE = 2;
-    private static final int ONLY_READS = 4;
-
     private enum Step { HERE, ELSEWHERE, FETCH, GIVE, DONE }
 
     private final Frontend frontend;
     private final LoopState loop;
     private final Router router;
     private final int target;
-    private final String sha;
+    private final String name;
     private final Consumer<What> done;
     private Step step = Step.HERE;
     private int awaited;
     private int source;
 
-    /** @param done called with the script's resulting state in the group */
-    ScriptSearch(Client client, int target, String sha, Consumer<What> done) {
+    /**
+     * @param name the SHA-1 of a script, or the name of a function
+     * @param done called with the script's resulting state in the group
+     */
+    ScriptSearch(Client client, int target, String name, Consumer<What> done) {
         this.frontend = client.frontend();
         this.loop = client.loop();
         this.router = loop.router(Mode.PLAIN);
         this.target = target;
-        this.sha = sha;
+        this.name = name;
         this.done = done;
     }
 
     void start() {
-        send(target, InternalCommand.GET_SCRIPT.args(sha));
+        send(target, InternalCommand.GET_SCRIPT.args(name));
+    }
+
+    /** Asks for the status of a function instead. Every group has all functions, so none is copied. */
+    void startForFunction() {
+        step = Step.GIVE;
+        send(target, InternalCommand.GET_SCRIPT.args(ScriptRequests.FUNCTION, name));
     }
 
     private void elsewhere() {
@@ -74,7 +80,7 @@ final class ScriptSearch implements ReplySink {
         }
         for (int i = 0; i < slots.count() && step == Step.ELSEWHERE; i++) {
             if (slots.group(i) != target) {
-                send(slots.group(i), InternalCommand.GET_SCRIPT.args(sha));
+                send(slots.group(i), InternalCommand.GET_SCRIPT.args(name));
             }
         }
     }
@@ -122,9 +128,9 @@ final class ScriptSearch implements ReplySink {
     private void answered(int group, int knows) {
         switch (step) {
             case HERE -> {
-                if ((knows & STATE) != 0) {
+                if ((knows & ScriptRequests.REPLICATED) != 0) {
                     end(what(knows));
-                } else if ((knows & TEXT) != 0) {
+                } else if ((knows & ScriptRequests.CACHED) != 0) {
                     fetch(group);
                 } else {
                     elsewhere();
@@ -132,7 +138,7 @@ final class ScriptSearch implements ReplySink {
             }
             case ELSEWHERE -> {
                 awaited--;
-                if ((knows & TEXT) != 0) {
+                if ((knows & ScriptRequests.CACHED) != 0) {
                     fetch(group);
                 } else if (awaited == 0) {
                     end(What.NOTHING);
@@ -145,7 +151,7 @@ final class ScriptSearch implements ReplySink {
             }
             case GIVE -> {
                 if (group == target) {
-                    end((knows & STATE) != 0 ? what(knows) : What.NOTHING);
+                    end((knows & ScriptRequests.REPLICATED) != 0 ? what(knows) : What.NOTHING);
                 }
             }
             case DONE -> {}
@@ -155,11 +161,11 @@ final class ScriptSearch implements ReplySink {
     private void fetch(int from) {
         step = Step.FETCH;
         source = from;
-        send(from, Args.of("SCRIPT", "SHOW", sha));
+        send(from, Args.of("SCRIPT", "SHOW", name));
     }
 
     private static What what(int knows) {
-        return (knows & ONLY_READS) != 0 ? What.ONLY_READS : What.MAY_WRITE;
+        return What.of((knows & ScriptRequests.READ_ONLY) != 0, (knows & ScriptRequests.BUILDS_KEYS) != 0);
     }
 
     private void end(What what) {

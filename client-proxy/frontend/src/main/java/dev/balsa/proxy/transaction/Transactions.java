@@ -78,7 +78,7 @@ public final class Transactions implements ReplySink {
     private final Set<Queued> lookedFor = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final WatchedKeys watched = new WatchedKeys();
     private boolean aborted;
-    /** True if the transaction's keys belong to several groups. */
+    /** True if the transaction's keys belong to several groups, or a script may build such keys. */
     private boolean crossGroup;
     private boolean closed;
     private int database;
@@ -143,6 +143,7 @@ public final class Transactions implements ReplySink {
         }
         int target = router.groupInTransaction(entry, args);
         boolean may = target < 0 || calls.mayGo(entry, args, target);
+        crossGroup |= may && target >= 0 && calls.mayNeedOtherGroups(entry, args);
         long script = calls.takeSent();
         if (script != KnownScripts.NONE) {
             scripts.add(script);

@@ -96,7 +96,14 @@ public final class CrossGroupCommand {
     public int coordinatorGroup(SlotMap slots) {
         IntStream groups = needsAllGroups() || steps.stream().anyMatch(SortPatterns::hasAny)
                 ? IntStream.range(0, slots.count()).map(slots::group) : keys.stream().mapToInt(slots::groupOf);
-        return groups.max().orElse(slots.groupOf(0));
+        return groups.max().orElse(slots.count() == 0 ? SlotMap.NONE : slots.group(0));
+    }
+
+    /** Returns whether the coordinator group has all keys that the command names, and needs no other group for them. */
+    public boolean fitsOneGroup(SlotMap slots) {
+        int home = coordinatorGroup(slots);
+        return !needsAllGroups() && steps.stream().noneMatch(SortPatterns::hasAny)
+                && keys.stream().allMatch(key -> slots.groupOf(key) == home);
     }
 
     /** Returns the number of watched keys that a group owns, followed by the database, key and mark of each. */

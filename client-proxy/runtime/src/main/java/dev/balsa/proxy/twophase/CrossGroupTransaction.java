@@ -1,10 +1,12 @@
 package dev.balsa.proxy.twophase;
 
+import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.TransactionMessages;
 import dev.balsa.proto.internal.TransactionMessages.Change;
+import dev.balsa.proto.internal.TransactionMessages.MissingKeys;
 import dev.balsa.proto.internal.TransactionMessages.Prepare;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proxy.backend.LongCommands;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -29,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * The fixed order of the locks prevents deadlocks. The transaction can abort at any time before the commit is sent. If
  * the commit gets no reply, the proxy asks the coordinator group for the outcome. If the proxy fails, the groups
  * recover the transaction themselves.
+ *
+ * If a script needs keys that it has not declared, the coordinator names them instead of committing, and the
+ * transaction starts again with them. Such repetitions run one at a time, because a concurrent script may change the
+ * counter or the queue from which the names are derived.
  */
 /**
  * The two-phase commit (Gray, "Notes on Data Base Operating Systems", 1978) of one command whose keys belong to several
@@ -40,7 +47,8 @@ final class CrossGroupTransaction {
     private static final int SMALL_BYTES = 1 << 20;
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int LARGE_TIMEOUT_MILLIS = 8_000;
-
+    /** How often the keys of a script may turn out to be different. */
+    private static final int DISCOVERIES_MAX = 500;
     private final TransactionCoordinator coordinator;
     private final GroupClient client;
     private final CrossGroupCommand command;
@@ -53,6 +61,12 @@ final class CrossGroupTransaction {
     private SlotMap slots;
     private @Nullable WholeDatabases databases;
     private boolean large;
+    private boolean hasTurn;
+    /** The keys that the last dry run of a script has accessed. */
+    private List<byte[]> discovered = List.of();
+    private int discoveries;
+    /** The groups that have the scripts of the command, starting with the first coordinator. */
+    private final List<Integer> scriptHolders = new ArrayList<>();
     private int coordinatorGroup;
     private long id;
     private long beganMillis;
@@ -88,9 +102,18 @@ final class CrossGroupTransaction {
     }
 
     private void restartAsLarge() {
-        release(null);
         large = true;
-        coordinator.awaitTurn(this::start);
+        restartInTurn();
+    }
+
+    private void restartInTurn() {
+        release(null);
+        if (hasTurn) {
+            start();
+        } else {
+            hasTurn = true;
+            coordinator.awaitTurn(this::start);
+        }
     }
 
     private void attempt() {
@@ -106,9 +129,10 @@ final class CrossGroupTransaction {
         for (int i = 0; databases != null && i < slots.count(); i++) {
             participants.put(slots.group(i), new TreeSet<>(Arrays::compare));
         }
-        keys.forEach(key ->
+        Stream.concat(keys.stream(), discovered.stream()).forEach(key ->
                 participants.computeIfAbsent(slots.groupOf(key), _ -> new TreeSet<>(Arrays::compare)).add(key));
-        coordinatorGroup = command.coordinatorGroup(slots);
+        coordinatorGroup = discovered.stream().mapToInt(slots::groupOf)
+                .reduce(command.coordinatorGroup(slots), Math::max);
         if (coordinatorGroup == SlotMap.NONE || participants.containsKey(SlotMap.NONE)) {
             failed(SlotMap.NOT_SERVED);
             return;
@@ -116,8 +140,23 @@ final class CrossGroupTransaction {
         participants.remove(coordinatorGroup);
         coordinator.time(client, coordinatorGroup, millis -> {
             beganMillis = millis;
-            prepareNext();
+            provideScripts();
         }, this::failed);
+    }
+
+    private void provideScripts() {
+        int group = coordinatorGroup;
+        if (scriptHolders.isEmpty()) {
+            scriptHolders.add(group);
+        }
+        if (scriptHolders.contains(group)) {
+            prepareNext();
+            return;
+        }
+        new ScriptCopies(client, command, scriptHolders.getFirst(), group, () -> {
+            scriptHolders.add(group);
+            prepareNext();
+        }, this::failed).next();
     }
 
     // -- phase one --------------------------------------------------------------------------------------------------
@@ -182,9 +221,24 @@ final class CrossGroupTransaction {
         } else if (aborted || ErrorCode.TRY_AGAIN.matches(line)) {
             retry(GroupClient.UNREACHABLE);
         } else if (ErrorCode.NO_TRANSACTIONS.matches(line) || ErrorCode.UNSUPPORTED.matches(line)) {
-            abort(new TransactionResult.Unsupported());
+            release(null);
+            // The caller may still send the command to that group alone.
+            end(command.fitsOneGroup(slots) ? command.coordinatorGroup(slots) : SlotMap.NONE,
+                    new TransactionResult.Unsupported());
         } else {
-            abort(new TransactionResult.Aborted(line.replaceFirst("^" + ErrorCode.TOO_LARGE.line(), "ERR")));
+            String code = discovered.isEmpty() ? "ERR" : "ERR " + ScriptKeys.NON_LOCAL + ":";
+            abort(new TransactionResult.Aborted(line.replaceFirst("^" + ErrorCode.TOO_LARGE.line(), code)));
+        }
+    }
+
+    private void onMissingKeys(MissingKeys missing) {
+        if (Arrays.deepEquals(missing.keys().toArray(), discovered.toArray())) {
+            retry(GroupClient.UNREACHABLE); // A slot of the coordinator is locked or has migrated.
+        } else if (++discoveries > DISCOVERIES_MAX) {
+            abort(new TransactionResult.Aborted(missing.errorLine()));
+        } else {
+            discovered = missing.keys();
+            restartInTurn();
         }
     }
 
@@ -220,6 +274,8 @@ final class CrossGroupTransaction {
         client.send(coordinatorGroup, message, response -> {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' -> failed(ReplyBytes.errorLine(reply));
+                case Response.Reply(byte[] reply) when MissingKeys.isOne(reply) ->
+                    onMissingKeys(MissingKeys.decode(reply));
                 case Response.Reply(byte[] reply) -> onCommitted(reply);
                 case Response.Refused(Refusal why, _) -> onRefused(why);
                 case Response.Unknown _ -> {
@@ -282,7 +338,7 @@ final class CrossGroupTransaction {
         prepared.clear();
     }
 
-    /** @param ranIn the group that has already removed the client's watches */
+    /** @param ranIn the group that removes the client's watches itself */
     private void end(int ranIn, TransactionResult result) {
         for (int i = 0; command.isTransaction() && i < slots.count(); i++) {
             List<byte[]> marks = command.marks(slots, slots.group(i));
@@ -290,7 +346,7 @@ final class CrossGroupTransaction {
                 client.ask(slots.group(i), InternalCommand.UNWATCH.words(marks.subList(1, marks.size())), _ -> {});
             }
         }
-        if (large) {
+        if (hasTurn) {
             coordinator.endTurn(client.clock());
         }
         then.accept(result);

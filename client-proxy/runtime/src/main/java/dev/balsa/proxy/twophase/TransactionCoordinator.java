@@ -23,8 +23,8 @@ public final class TransactionCoordinator {
 
     private final Map<Integer, ClockSample> times = new HashMap<>();
     private final Map<Integer, List<Long>> done = new HashMap<>();
-    /** The queue of commands with large values; the head is running. */
-    private final ArrayDeque<Runnable> large = new ArrayDeque<>();
+    /** The commands that run one at a time; the head is running. */
+    private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
     private long lastId;
 
     private record ClockSample(long millis, long atNanos) {}
@@ -53,18 +53,18 @@ public final class TransactionCoordinator {
         times.remove(group);
     }
 
-    /** Queues a command with large values. Such commands run one at a time, so that memory use stays bounded. */
+    /** Queues a command with large values, to bound memory use, or with undeclared keys, to limit conflicts. */
     void awaitTurn(Runnable command) {
-        large.add(command);
-        if (large.size() == 1) {
+        turns.add(command);
+        if (turns.size() == 1) {
             command.run();
         }
     }
 
     void endTurn(LoopClock clock) {
-        large.removeFirst();
-        if (!large.isEmpty()) {
-            clock.schedule(0, large.getFirst());
+        turns.removeFirst();
+        if (!turns.isEmpty()) {
+            clock.schedule(0, turns.getFirst());
         }
     }
 

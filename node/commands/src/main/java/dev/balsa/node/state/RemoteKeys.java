@@ -53,6 +53,11 @@ public final class RemoteKeys {
         participants.put(ByteBuffer.wrap(key), participant);
     }
 
+    /** Returns whether no key of a participant is registered. */
+    public boolean isEmpty() {
+        return participants.isEmpty();
+    }
+
     /** Returns the participant that owns the key, or null for a local key. */
     public @Nullable Integer participant(ByteBuffer key) {
         return participants.get(key);

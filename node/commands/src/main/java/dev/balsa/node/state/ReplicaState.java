@@ -6,6 +6,7 @@ import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.proto.log.Feature;
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of one group: a keyspace and the {@link StateSection}s beside it. Two replicas that have applied
@@ -22,7 +23,9 @@ public final class ReplicaState implements AutoCloseable {
     private final SourcePosition source = new SourcePosition();
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private final Scripts scripts;
+    private final UndeclaredKeyUses undeclaredKeyUses = new UndeclaredKeyUses();
     private final LongCommand longCommand;
+    private @Nullable ReplicaState scratch;
     private ClusterMetadata cluster = ClusterMetadata.NONE;
 
     /** Takes ownership of the keyspace, which must not belong to another state. */
@@ -81,6 +84,20 @@ public final class ReplicaState implements AutoCloseable {
         return scripts;
     }
 
+    public UndeclaredKeyUses undeclaredKeyUses() {
+        return undeclaredKeyUses;
+    }
+
+    /** Returns a second state for temporary copies of keys. It is not replicated, and its user leaves it empty. */
+    public ReplicaState scratch() {
+        if (scratch == null) {
+            scratch = new ReplicaState(keyspace.databases(), keyspace.slabs().memory().byteSize());
+        }
+        scratch.keyspace.time(keyspace.logMillis(), keyspace.nowMillis());
+        scratch.keyspace.limits(keyspace.limits());
+        return scratch;
+    }
+
     public LongCommand longCommand() {
         return longCommand;
     }
@@ -118,6 +135,9 @@ public final class ReplicaState implements AutoCloseable {
     @Override
     public void close() {
         keyspace.close();
+        if (scratch != null) {
+            scratch.close();
+        }
     }
 
     /** Invalidates watches, wakes blocked commands and records the writes of a cross-group command. */

@@ -64,6 +64,8 @@ record StateSection(
                     (state, field) -> state.transactions().restore(field)),
             of("balsa-scripts", state -> new Encoded(state.scripts().capture(), bytes -> bytes),
                     (state, field) -> state.scripts().restore(field)),
+            of("balsa-undeclared-keys", state -> digested(state.undeclaredKeyUses().toBytes(), bytes -> bytes),
+                    (state, field) -> state.undeclaredKeyUses().restore(field)),
             flag("balsa-as-7.2", Feature.REDIS_7_2_EFFECTS),
             flag("balsa-level-3", Feature.LEVEL_3),
             of("balsa-script-limits", state -> stored(text(state.scripts().limits().values())),

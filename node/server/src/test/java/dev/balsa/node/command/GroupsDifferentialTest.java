@@ -150,7 +150,7 @@ class GroupsDifferentialTest {
         return request.getFirst().toUpperCase(Locale.ROOT).startsWith("SORT");
     }
 
-    /** Runs the request in a script that declares its keys, as Redis requires. */
+    /** Runs the request in a script that declares all of its keys, or only some. */
     private void script(List<String> request, RespConnection ours, RespConnection redis) throws IOException {
         Args words = Args.of(request.toArray(String[]::new));
         Command command = Commands.TABLE.find(words);
@@ -160,6 +160,10 @@ class GroupsDifferentialTest {
                 || SpecTable.keys(command.spec(), words, at -> keys.add(words.text(at))) < 0) {
             compare(request, request, ours, redis);
             return;
+        }
+        if (random.nextBoolean()) {
+            // A script whose declared keys share a hash tag stays in their group.
+            keys.removeIf(key -> key.contains("{") || random.nextBoolean());
         }
         List<String> script = new ArrayList<>(List.of("EVAL", SCRIPT, String.valueOf(keys.size())));
         script.addAll(keys);

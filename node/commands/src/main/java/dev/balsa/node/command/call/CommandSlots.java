@@ -69,6 +69,26 @@ public final class CommandSlots {
         return slot == HERE ? lockedSlot(commands, args, state.transactions()) : slot;
     }
 
+    /** Returns whether a command may access keys that it does not name. */
+    public static boolean needsAll(CommandTable commands, Args args) {
+        boolean[] all = {false};
+        find(commands, args, new Sink() {
+            @Override
+            public void slot(int slot) {}
+
+            @Override
+            public void emptied() {
+                all[0] = true;
+            }
+
+            @Override
+            public void read(int slot) {
+                all[0] = true;
+            }
+        });
+        return all[0];
+    }
+
     /** Reports every slot that a command needs to the sink. */
     public static void find(CommandTable commands, Args args, Sink to) {
         Command command = commands.find(args);

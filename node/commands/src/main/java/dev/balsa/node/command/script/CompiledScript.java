@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A compiled script, or the error line of one that does not compile. It depends only on the script's text, so cached
  * results are safe to reuse. Immutable.
+ *
+ * @param buildsKeys whether the script may access keys that it does not declare
  */
-record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error) {
+record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error, boolean buildsKeys) {
     /** The limits for compilation. They are not configurable, because compiled scripts are cached. */
     private static final Limits LIMITS = new Limits(Long.MAX_VALUE, 512L << 20, 200, Integer.MAX_VALUE);
 
@@ -53,9 +55,13 @@ record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error) {
         return flags == null ? failed("ERR Invalid script shebang") : compile(body, end, flags);
     }
 
+    CompiledScript buildingKeys() {
+        return new CompiledScript(chunk, flags, error, true);
+    }
+
     private static CompiledScript compile(byte[] body, int from, ScriptFlags flags) {
         try {
-            return new CompiledScript(chunk(body, from, "@user_script"), flags, "");
+            return new CompiledScript(chunk(body, from, "@user_script"), flags, "", false);
         } catch (LuaError e) {
             return failed("ERR Error compiling script (new function): " + e.getMessage());
         } catch (LimitExceeded e) {
@@ -74,6 +80,6 @@ record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error) {
     }
 
     private static CompiledScript failed(String line) {
-        return new CompiledScript(null, ScriptFlags.PLAIN, line);
+        return new CompiledScript(null, ScriptFlags.PLAIN, line, false);
     }
 }

@@ -89,7 +89,10 @@ public final class FunctionCommands {
             return;
         }
         int keys = (int) call.number();
-        Scripting.of(call).run(call, function.name(), function.flags(), reads).function(function, keys);
+        boolean buildsKeys = index(call).mayBuildKeys(function, Scripting.of(call));
+        if (reads || function.flags().noWrites() || !buildsKeys || !DryRun.rejectIfKeyUnavailable(call)) {
+            Scripting.of(call).run(call, function.name(), function.flags(), reads).function(function, keys, buildsKeys);
+        }
     }
 
     private static FunctionIndex index(Call call) {

@@ -35,6 +35,8 @@ final class FunctionIndex {
     private SortedMap<String, byte[]> followed = new TreeMap<>();
     private final Map<String, Library> libraries = new LinkedHashMap<>();
     private final Map<String, Function> functions = new LinkedHashMap<>();
+    /** The cached results of {@link #mayBuildKeys}, by function. */
+    private final Map<String, Boolean> buildsKeys = new LinkedHashMap<>();
 
     /** A library with its functions, keyed by lower-case name, in registration order. Immutable. */
     @SuppressWarnings("ArrayRecordComponent") // libraries are never compared
@@ -71,6 +73,7 @@ final class FunctionIndex {
         Map<String, Library> before = new LinkedHashMap<>(libraries);
         libraries.clear();
         functions.clear();
+        buildsKeys.clear();
         now.forEach((name, code) -> {
             Library known = before.get(name);
             try {
@@ -98,6 +101,12 @@ final class FunctionIndex {
 
     @Nullable Function find(String name) {
         return functions.get(key(name));
+    }
+
+    /** Returns whether the library of a function may access keys that a call does not declare. */
+    boolean mayBuildKeys(Function function, Scripting scripting) {
+        return buildsKeys.computeIfAbsent(function.name(), name -> libraries.values().stream().anyMatch(
+                library -> library.functions().containsKey(key(name)) && scripting.mayBuildKeys(library.code(), true)));
     }
 
     int size() {

@@ -15,6 +15,7 @@ import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +99,7 @@ final class ScriptCall {
             return command.spec().name() + " command is not allowed with BLOCK option from scripts";
         }
         Scripting.Rights rights = run.scripting().rights();
-        String denied = rights == null ? null : denied(rights, args, run.scripting().isLevel3());
+        String denied = rights == null ? null : denied(rights, args, run.scripting());
         if (denied != null) {
             return denied;
         }
@@ -108,12 +109,19 @@ final class ScriptCall {
         if (command.spec().has(CommandFlag.DENYOOM) && run.scripting().memoryFull() && !run.mayTakeMemory()) {
             return "-OOM command not allowed when used memory > 'maxmemory'.";
         }
-        return keysElsewhere(run, command, args)
-                ? "Script attempted to access a non local key in a cluster node" : null;
+        if (run.scripting().surroundings().ownsAll() || run.scripting().dryRun() != null) {
+            return null;
+        }
+        byte[] key = firstKey(command, args, at ->
+                !RemoteKeyRules.isHere(run.state(), run.scripting(), args.array(), args.offset(at), args.length(at)));
+        return key == null ? null : run.nonLocal(key);
     }
 
-    private static @Nullable String denied(Scripting.Rights rights, Args args, boolean level3) {
-        String why = rights.denied(args, level3);
+    private static @Nullable String denied(Scripting.Rights rights, Args args, Scripting scripting) {
+        boolean level3 = scripting.isLevel3();
+        // A dry run must not write to the ACL log.
+        String why = scripting.dryRun() == null ? rights.denied(args, level3)
+                : rights.allows(args, level3) ? null : "no permission";
         if (why != null) {
             return "ACL failure in script: " + why;
         }
@@ -121,15 +129,15 @@ final class ScriptCall {
         return problem == null ? null : "-" + problem;
     }
 
-    private static boolean keysElsewhere(ScriptRun run, Command command, Args args) {
-        if (run.scripting().surroundings().ownsAll()) {
-            return false;
-        }
-        boolean[] elsewhere = new boolean[1];
-        int keys = SpecTable.keys(command.spec(), args, at -> elsewhere[0] |=
-                !RemoteKeyRules.isHere(run.state(), run.scripting(), args.array(), args.offset(at),
-                        args.length(at)));
-        return keys > 0 && elsewhere[0];
+    /** Returns the first key of a command whose position satisfies the condition, or null. */
+    static byte @Nullable [] firstKey(Command command, Args args, IntPredicate condition) {
+        int[] first = {0};
+        int keys = SpecTable.keys(command.spec(), args, at -> {
+            if (first[0] == 0 && condition.test(at)) {
+                first[0] = at;
+            }
+        });
+        return keys > 0 && first[0] > 0 ? args.copy(first[0]) : null;
     }
 
     /** Returns the cost of a command in instructions, excluding its reply. Commands on a whole database cost more. */

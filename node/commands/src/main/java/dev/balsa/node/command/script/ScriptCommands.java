@@ -20,8 +20,10 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.state.Scripts;
+import dev.balsa.node.state.UndeclaredKeyUses;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.ScriptRequests;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +36,7 @@ public final class ScriptCommands {
     static final String KEYS_ONLY_READ =
             "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS";
     private static final String OVER_GROUPS =
-            " Keys in other groups must be declared, and their values must fit the cross-group size limit.";
+            " The values of keys in other groups must fit the cross-group size limit.";
     static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
     public static final List<Command> TABLE = table(
@@ -92,9 +94,9 @@ public final class ScriptCommands {
     public static final Row KEEP = logged("keep", 3, ScriptCommands::keep, NOSCRIPT, NO_MULTI)
             .internal()
             .doc("7.2.0", "O(N), N = bytes", "Caches a script from another group as if it had been evaluated.");
-    public static final Row SCRIPT = read("script", 3, ScriptCommands::about, NOSCRIPT, NO_MULTI)
+    public static final Row SCRIPT = read("script", -3, ScriptCommands::about, NOSCRIPT, NO_MULTI)
             .group("scripting").acl("scripting").internal()
-            .doc("7.2.0", "O(1)", "Returns the status bits of a script: 1 = cached, 2 = replicated, 4 = read-only.");
+            .doc("7.2.0", "O(1)", "Returns the status of a script or function, or lists those with undeclared keys.");
 
     private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     private static final String NEGATIVE_KEYS = "ERR Number of keys can't be negative";
@@ -172,9 +174,18 @@ public final class ScriptCommands {
         call.reply().integer(about(call, sha));
     }
 
-    // BALSA SCRIPT sha1
+    // BALSA SCRIPT sha1 | FUNCTION name | UNDECLARED
     private static void about(Call call) {
-        call.reply().integer(about(call, sha(call.args(), 2)));
+        Args args = call.args();
+        if (args.count() == 4 && args.is(2, ScriptRequests.FUNCTION)) {
+            call.reply().integer(aboutFunction(call, args.text(3)));
+        } else if (args.count() > 3) {
+            call.reply().error(CommandError.SYNTAX);
+        } else if (args.is(2, ScriptRequests.UNDECLARED)) {
+            listUndeclared(call);
+        } else {
+            call.reply().integer(about(call, sha(args, 2)));
+        }
     }
 
     private static int about(Call call, String sha) {
@@ -182,8 +193,29 @@ public final class ScriptCommands {
         if (text == null) {
             return 0;
         }
-        int known = call.state().scripts().find(sha) == null ? 0 : 2;
-        return 1 + known + (Scripting.of(call).compiled(text).flags().noWrites() ? 4 : 0);
+        CompiledScript compiled = Scripting.of(call).compiled(text);
+        return ScriptRequests.CACHED | (call.state().scripts().find(sha) == null ? 0 : ScriptRequests.REPLICATED)
+                | (compiled.flags().noWrites() ? ScriptRequests.READ_ONLY : 0)
+                | (compiled.buildsKeys() ? ScriptRequests.BUILDS_KEYS : 0);
+    }
+
+    private static int aboutFunction(Call call, String name) {
+        Scripting scripting = Scripting.of(call);
+        FunctionIndex index = scripting.functions(call.state().scripts());
+        FunctionIndex.Function function = index.find(name);
+        return function == null ? 0 : ScriptRequests.REPLICATED
+                | (index.mayBuildKeys(function, scripting) ? ScriptRequests.BUILDS_KEYS : 0);
+    }
+
+    private static void listUndeclared(Call call) {
+        List<UndeclaredKeyUses.Use> uses = call.state().undeclaredKeyUses().recent(call.nowMillis());
+        call.reply().array(uses.size());
+        for (UndeclaredKeyUses.Use use : uses) {
+            call.reply().map(3);
+            call.reply().entry("script", use.script());
+            call.reply().entry("key", use.key());
+            call.reply().entry("age-millis", call.nowMillis() - use.logMillis());
+        }
     }
 
     private static boolean isOfClient(Command command) {
@@ -261,7 +293,24 @@ public final class ScriptCommands {
             call.reply().error(refusal);
             return;
         }
-        Scripting.of(call).run(call, script.sha(), compiled.flags(), reads).script(compiled, keys);
+        if (reads || compiled.flags().noWrites() || !compiled.buildsKeys() || !DryRun.rejectIfKeyUnavailable(call)) {
+            Scripting.of(call).run(call, script.sha(), compiled.flags(), reads).script(compiled, keys);
+        }
+    }
+
+    /** Returns the name of the replicated script or function that a request calls if it may build keys, or null. */
+    static @Nullable String nameIfBuildsKeys(Call call, Args request) {
+        Scripting scripting = Scripting.of(call);
+        if (request.is(0, "FCALL") || request.is(0, "FCALL_RO")) {
+            FunctionIndex index = scripting.functions(call.state().scripts());
+            FunctionIndex.Function function = index.find(request.text(1));
+            return function != null && index.mayBuildKeys(function, scripting) ? function.name() : null;
+        }
+        Scripts.Script script = request.is(0, "EVAL") || request.is(0, "EVAL_RO")
+                ? new Scripts.Script(Scripts.shaOf(request.array(), request.offset(1), request.length(1)),
+                        request.copy(1))
+                : call.state().scripts().find(sha(request, 1));
+        return script != null && scripting.compiled(script).buildsKeys() ? script.sha() : null;
     }
 
     /** Parses the number of keys in argument 2 into {@link Call#number()}; returns false after an error reply. */
@@ -305,6 +354,7 @@ public final class ScriptCommands {
             return;
         }
         call.state().scripts().flush();
+        call.state().undeclaredKeyUses().clear();
         Scripting.of(call).forgetRead();
         call.reply().ok();
     }

@@ -16,9 +16,13 @@ import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.ScriptLimits;
+import dev.balsa.proto.command.ScriptKeys;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +61,13 @@ final class ScriptRun implements RunningScript {
     private boolean function;
     /** The number of times the script has requested more memory. */
     private long grown;
-
+    private int declaredKeys;
+    /** True until the run has accessed a key outside the slots of its declared keys, if that is to be recorded. */
+    private boolean watchesKeys;
+    /** The slots of the declared keys; filled on demand. */
+    private final BitSet declaredSlots = new BitSet();
+    /** The last key that the script could not reach. */
+    private byte @Nullable [] nonLocalKey;
     ScriptRun(Call call) {
         this.call = call;
     }
@@ -71,6 +81,7 @@ final class ScriptRun implements RunningScript {
         wrote = false;
         database = of.databaseIndex();
         calls = 0;
+        nonLocalKey = null;
         reply.protocol(2);
         return this;
     }
@@ -93,6 +104,7 @@ final class ScriptRun implements RunningScript {
     /** Runs a script and writes the reply. */
     void script(CompiledScript script, int keys) {
         function = false;
+        watchKeys(keys, script.buildsKeys());
         ScriptGlobals globals = Scripting.of(call).globals();
         run(globals, x -> {
             globals.arguments(array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()), x);
@@ -101,13 +113,22 @@ final class ScriptRun implements RunningScript {
     }
 
     /** Runs a function and writes the reply. */
-    void function(FunctionIndex.Function called, int keys) {
+    void function(FunctionIndex.Function called, int keys, boolean buildsKeys) {
         function = true;
+        watchKeys(keys, buildsKeys);
         ScriptGlobals globals = Scripting.of(call).functionGlobals();
         run(globals, x -> {
             LuaFunction body = called.open(globals, x);
             return x.call(body, array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()));
         });
+    }
+
+    /** Except in a dry run, a read-only script may be outside the log, and must not change the replicated record. */
+    private void watchKeys(int keys, boolean buildsKeys) {
+        declaredKeys = keys;
+        declaredSlots.clear();
+        watchesKeys = buildsKeys && (!readOnly || scripting().dryRun() != null)
+                && call.state().features().contains(Feature.LEVEL_3);
     }
 
     private interface Work {
@@ -116,7 +137,9 @@ final class ScriptRun implements RunningScript {
 
     private void run(ScriptGlobals globals, Work work) {
         ScriptLimits most = call.state().scripts().limits();
-        Limits limits = new Limits(most.instructions(), most.memoryBytes(), CALL_DEPTH_MAX, STRING_BYTES_MAX);
+        DryRun dryRun = scripting().dryRun();
+        long instructions = Math.min(most.instructions(), dryRun == null ? Long.MAX_VALUE : DryRun.INSTRUCTIONS_MAX);
+        Limits limits = new Limits(instructions, most.memoryBytes(), CALL_DEPTH_MAX, STRING_BYTES_MAX);
         double seconds = call.nowMillis() / MILLIS_A_SECOND;
         long seed = call.seed();
         LuaState x = new LuaState(globals.environment(), limits, seed ^ seed >>> 32, () -> seconds);
@@ -141,6 +164,9 @@ final class ScriptRun implements RunningScript {
             call.reply().error(line(e));
             replyKnownError(e.value(), from);
         } catch (LimitExceeded e) {
+            if (dryRun != null) {
+                dryRun.giveUp("the script needs too much time or memory to find its other keys in advance");
+            }
             call.reply().truncate(from);
             call.reply().error("ERR " + e.getMessage() + " script: " + name);
         } catch (LuaReply.TooLong e) {
@@ -175,6 +201,9 @@ final class ScriptRun implements RunningScript {
         String source = error.source().isEmpty() ? "" : shownSource(error.source());
         String line = error.source().isEmpty() ? "" : Integer.toString(error.line());
         String message = message(error.value());
+        if (nonLocalKey != null && message.endsWith(ScriptKeys.NON_LOCAL)) {
+            message = "ERR " + ScriptKeys.nonLocal(nonLocalKey);
+        }
         if (error.value() instanceof LuaTable table && error.source().isEmpty()) {
             source = LuaReply.isText(table.get(SOURCE)) ? LuaReply.text(table.get(SOURCE)) : "";
             line = LuaReply.isText(table.get(LINE)) ? LuaReply.text(table.get(LINE)) : "";
@@ -227,15 +256,18 @@ final class ScriptRun implements RunningScript {
         if (problem != null) {
             return ReplyValues.failure(x, problem);
         }
-        Call on = inner();
-        on.next(database, Transaction.seedOf(call.seed(), ++calls));
+        calls++;
         Command command = scripting().commands().find(args);
         String refusal = ScriptCall.refusal(this, command, args);
+        if (watchesKeys && command != null && (refusal == null || nonLocalKey != null)) {
+            noteUndeclared(command);
+        }
         if (command == null || refusal != null) {
             String line = refusal == null ? "" : refusal;
             scripting().surroundings().refused(args, line.startsWith("-") ? line : "-ERR " + line);
             return ReplyValues.refusal(x, line);
         }
+        Call on = inner(command).next(database, Transaction.seedOf(call.seed(), calls));
         x.budget().step(ScriptCall.cost(on, command));
         if (!wrote && command.spec().isWrite()) {
             scripting().surroundings().willWrite(this);
@@ -256,13 +288,43 @@ final class ScriptRun implements RunningScript {
         return new ReplyValues(x).read(reply);
     }
 
-    private Call inner() {
+    private Call inner(Command command) {
+        DryRun dryRun = scripting().dryRun();
+        ReplicaState state = dryRun == null ? call.state() : dryRun.stateFor(command, args);
+        if (state == null) {
+            throw new LimitExceeded("the dry run is inconclusive");
+        }
         Call on = inner;
-        if (on == null || on.keyspace() != call.keyspace()) {
-            on = new Call(call.state(), args, reply, call.context());
+        if (on == null || on.keyspace() != state.keyspace()) {
+            on = new Call(state, args, reply, call.context());
             inner = on;
         }
-        return on;
+        return on.touches(dryRun == null);
+    }
+
+    /** Records the first key of the run that is outside the slots of the declared keys. */
+    private void noteUndeclared(Command command) {
+        if (declaredSlots.isEmpty()) {
+            for (int i = 0; i < declaredKeys; i++) {
+                declaredSlots.set(Slots.slot(call.args(), 3 + i));
+            }
+        }
+        byte[] key = ScriptCall.firstKey(command, args, at -> !declaredSlots.get(Slots.slot(args, at)));
+        if (key == null) {
+            return;
+        }
+        watchesKeys = false;
+        call.state().undeclaredKeyUses().record(name, key, call.keyspace().logMillis());
+        DryRun dryRun = scripting().dryRun();
+        if (dryRun != null) {
+            dryRun.sawUndeclared(key);
+        }
+    }
+
+    /** Returns the error for a key of another group. Below cluster version 3, only the client sees the details. */
+    String nonLocal(byte[] key) {
+        nonLocalKey = key;
+        return scripting().isLevel3() ? ScriptKeys.nonLocal(key) : ScriptKeys.NON_LOCAL;
     }
 
     ReplicaState state() {

@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
 import dev.balsa.node.state.Scripts;
+import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ public final class Scripting implements CommandContext {
     private static final int READ_MAX = 500;
 
     private final CommandTable commands;
-    private final Surroundings surroundings;
+    private final Surroundings real;
     private final LinkedHashMap<String, CompiledScript> compiled = new LinkedHashMap<>();
     private final FunctionIndex functions = new FunctionIndex();
     private final @Nullable ScriptGlobals[] globals = new ScriptGlobals[2];
@@ -36,7 +37,8 @@ public final class Scripting implements CommandContext {
     private boolean inScript;
     private @Nullable Rights rights;
     private @Nullable ChangeRecorder recorder;
-
+    private @Nullable DryRun dryRun;
+    private Surroundings surroundings;
     /** The environment of scripts apart from the keyspace. */
     public interface Surroundings {
         /** Owns all slots, and has no subscribers and no users. */
@@ -118,6 +120,7 @@ public final class Scripting implements CommandContext {
 
     public Scripting(CommandTable commands, Surroundings surroundings) {
         this.commands = commands;
+        this.real = surroundings;
         this.surroundings = surroundings;
     }
 
@@ -147,7 +150,7 @@ public final class Scripting implements CommandContext {
 
     @Override
     public @Nullable ChangeRecorder recorder() {
-        return recorder;
+        return dryRun == null ? recorder : null;
     }
 
     /** Sets the recorder of command effects; null for none. */
@@ -180,12 +183,33 @@ public final class Scripting implements CommandContext {
         return surroundings;
     }
 
+    /** The dry run in progress, if any. */
+    @Nullable DryRun dryRun() {
+        return dryRun;
+    }
+
+    void dryRun(@Nullable DryRun started) {
+        dryRun = started;
+        surroundings = started == null ? real : started.inert(real);
+    }
+
+    /** See {@link ScriptKeys#mayBuildKeys}. */
+    boolean mayBuildKeys(byte[] source, boolean library) {
+        return ScriptKeys.mayBuildKeys(source, library, args -> {
+            Command command = commands.find(args);
+            return command == null ? null : command.spec();
+        });
+    }
+
     CompiledScript compiled(Scripts.Script script) {
         CompiledScript known = compiled.get(script.sha());
         if (known != null) {
             return known;
         }
         CompiledScript made = CompiledScript.of(script.body());
+        if (made.error().isEmpty() && mayBuildKeys(script.body(), false)) {
+            made = made.buildingKeys();
+        }
         if (compiled.size() >= COMPILED_MAX || compiledBytes + script.body().length > COMPILED_BYTES_MAX) {
             compiled.clear();
             compiledBytes = 0;
@@ -197,7 +221,7 @@ public final class Scripting implements CommandContext {
 
     /** Returns a script recently run on this replica by EVAL_RO, which does not change the replicated state. */
     Scripts.@Nullable Script read(String sha) {
-        return readScripts.get(sha);
+        return dryRun == null ? readScripts.get(sha) : null; // A dry run must be the same on every replica.
     }
 
     /** Caches a script that EVAL_RO ran. */

@@ -8,6 +8,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.command.script.DryRun;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
@@ -16,9 +17,11 @@ import dev.balsa.node.state.RemoteKeys;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.TransactionMessages.Change;
+import dev.balsa.proto.internal.TransactionMessages.MissingKeys;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
@@ -41,8 +44,7 @@ final class CrossGroupExecution {
     private final ReplicaState state;
     private final RemoteKeys remoteKeys;
     private final BitSet wholes;
-    private final int replyAt;
-
+    private int replyAt;
     CrossGroupExecution(Call call, CommitRequest commitRequest) {
         this.call = call;
         this.commitRequest = commitRequest;
@@ -50,11 +52,10 @@ final class CrossGroupExecution {
         state = call.state();
         remoteKeys = state.transactions().remoteKeys();
         wholes = commitRequest.wholes();
-        replyAt = call.reply().length();
     }
 
-    /** Writes the command's reply. */
-    Outcome run() {
+    /** Writes the reply to the commit message. Returns null if the command has not run. */
+    @Nullable Outcome run() {
         TreeSet<Integer> participants = new TreeSet<>();
         wholes.stream().forEach(participants::add);
         for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
@@ -62,13 +63,17 @@ final class CrossGroupExecution {
             remoteKeys.add(args.copy(at), (int) args.number(at - 1));
         }
         List<Change> changed = runWithRemoteKeys();
+        if (changed == null) {
+            return null;
+        }
         RespWriter reply = call.reply();
         boolean kept = !reply.isLost() && reply.length() - replyAt <= TransactionTable.REPLY_MAX_BYTES;
-        return new Outcome(List.copyOf(participants), changed,
-                kept ? Arrays.copyOfRange(reply.array(), replyAt, reply.length()) : null);
+        byte[] own = kept ? Arrays.copyOfRange(reply.array(), replyAt, reply.length()) : null;
+        Change.encode(changed, reply);
+        return new Outcome(List.copyOf(participants), changed, own);
     }
 
-    private List<Change> runWithRemoteKeys() {
+    private @Nullable List<Change> runWithRemoteKeys() {
         KeyChanges noted = state.keyspace().changes();
         state.keyspace().changes(null); // Inserting and removing remote keys must not emit events.
         if (!wholes.isEmpty()) {
@@ -83,6 +88,11 @@ final class CrossGroupExecution {
             state.keyspace().changes(noted);
             remoteKeys.begin();
             remoteKeys.limit(commitRequest.mostBytes());
+            if (rejectIfKeysUnavailable()) {
+                return null;
+            }
+            call.reply().array(2);
+            replyAt = call.reply().length();
             noteExpired();
             List<Change> changed = repeated();
             runInside(commitRequest.command());
@@ -97,6 +107,21 @@ final class CrossGroupExecution {
             state.slots().visited(new BitSet());
             state.keyspace().changes(noted);
         }
+    }
+
+    /** Replies and returns true if a script would fail at an undeclared key, or if that cannot be ruled out. */
+    private boolean rejectIfKeysUnavailable() {
+        DryRun dryRun = DryRun.of(call.with(commitRequest.command()), commitRequest.mostBytes());
+        byte[] key = dryRun.unavailableKey();
+        if (key != null) {
+            MissingKeys.encode("ERR " + ScriptKeys.nonLocal(key), dryRun.keys(), call.reply());
+            return true;
+        }
+        String refusal = dryRun.refusal();
+        if (refusal != null) {
+            call.reply().error(refusal);
+        }
+        return refusal != null;
     }
 
     /** A key that has expired by this group's time stays expired, even if the participant's time is behind. */

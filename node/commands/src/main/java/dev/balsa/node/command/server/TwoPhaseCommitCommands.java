@@ -70,6 +70,8 @@ final class TwoPhaseCommitCommands {
             .doc("7.2.0", "O(N), N = commands",
                     "Discards the records of transactions that all participants have released.");
 
+    private static final String FOLLOWING = ErrorCode.NO_TRANSACTIONS.line("the cluster follows another server");
+
     private TwoPhaseCommitCommands() {}
 
     private static void run(Call call, Command.Body body) {
@@ -95,7 +97,7 @@ final class TwoPhaseCommitCommands {
             throw new IllegalArgumentException("malformed loan");
         }
         if (state.source().isFollowed()) {
-            call.reply().error(ErrorCode.NO_TRANSACTIONS.line("the cluster follows another server"));
+            call.reply().error(FOLLOWING);
             return;
         }
         if (!areUnchanged(args, from, state)) {
@@ -213,18 +215,22 @@ final class TwoPhaseCommitCommands {
         CommitRequest commitRequest = CommitRequest.of(args, state.keyspace().databases());
         long began = number(args, 3, Long.MAX_VALUE);
         int protocol = (int) number(args, 4, 3);
+        if (state.source().isFollowed()) {
+            call.reply().error(FOLLOWING);
+            return;
+        }
         // Keys that are being imported could not be distinguished from the remote keys of their slot.
         boolean mixed = !commitRequest.wholes().isEmpty()
                 && state.slots().coming().intersects(commitRequest.slots());
-        if (mixed || state.source().isFollowed() || state.slots().isEnded()
-                || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
+        if (mixed || state.slots().isEnded() || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
             call.reply().error(ErrorCode.ABORTED.line("the keys were given back"));
             return;
         }
-        call.reply().protocol(protocol).array(2);
+        call.reply().protocol(protocol);
         Outcome outcome = new CrossGroupExecution(call, commitRequest).run();
-        transactions.commit(id, outcome);
-        Change.encode(outcome.changes(), call.reply());
+        if (outcome != null) {
+            transactions.commit(id, outcome);
+        }
     }
 
     private static void outcome(Call call) {

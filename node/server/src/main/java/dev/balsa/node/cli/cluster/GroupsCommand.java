@@ -42,6 +42,9 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Show the resharding plan, without changing anything.")
     private boolean dryRun;
 
+    @Option(names = "--force", description = "Add groups even if scripts access keys that they do not declare.")
+    private boolean force;
+
     @Mixin
     private final AnyNode cluster = new AnyNode();
 
@@ -49,10 +52,15 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
         GroupCount groups = new GroupCount(() -> cluster.again(access), access);
+        String warning = force ? "" : groups.scriptWarning(count);
         if (dryRun) {
             List<String> plan = groups.plan(count);
             (plan.isEmpty() ? List.of("nothing to do") : plan).forEach(this::say);
+            warning.lines().forEach(this::say);
             return 0;
+        }
+        if (!warning.isEmpty()) {
+            throw new UserError(warning + " To add groups nevertheless, use --force.");
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         if (!groups.setDesired(count)) {

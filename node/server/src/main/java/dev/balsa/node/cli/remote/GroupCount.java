@@ -8,6 +8,10 @@ import dev.balsa.node.cluster.SlotSpread;
 import dev.balsa.node.cluster.SpecChange;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.internal.ScriptRequests;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
@@ -15,8 +19,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Requests a number of groups, and follows the progress of the controller that carries the request out. Used by one
@@ -31,11 +37,13 @@ public final class GroupCount {
     private static final String DESIRED = "groups-wished";
 
     private final Supplier<ClusterReport> reports;
+    private final ConnectOptions access;
     private final SlotRequests orders;
     private final MetadataClient metadata;
 
     public GroupCount(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
+        this.access = access;
         this.orders = new SlotRequests(reports, access);
         this.metadata = new MetadataClient(reports, access);
     }
@@ -53,6 +61,31 @@ public final class GroupCount {
         }
         var _ = metadata.apply(new SpecChange.SetGroupCount(count), false);
         return true;
+    }
+
+    /**
+     * Returns a warning if the only group is about to be split although scripts use undeclared keys; otherwise an empty
+     * string.
+     */
+    public String scriptWarning(int count) throws IOException, InterruptedException {
+        requirePossible(count);
+        ClusterReport report = reports.get();
+        if (count == 1 || report.map().groups().size() > 1 || desired(report) == count) {
+            return "";
+        }
+        RespReply reply = new GroupLeader(able().map().groups().getFirst().id(), reports, access)
+                .ask(InternalCommand.GET_SCRIPT.array(ScriptRequests.UNDECLARED));
+        // An older release replies with a number.
+        if (!(reply instanceof RespReply.Array(List<RespReply> uses)) || uses.isEmpty()) {
+            return "";
+        }
+        return uses.stream().map(NodeReport::of)
+                .map(use -> "  " + use.text("script") + " used '" + use.text("key") + "' "
+                        + TimeUnit.MILLISECONDS.toMinutes(use.number("age-millis")) + " min ago\n")
+                .collect(Collectors.joining("", "these scripts or functions access keys that they do not declare:\n",
+                        "With several groups they are much slower, and can fail. Give all keys of each script the same"
+                        + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a script, and"
+                        + " SCRIPT FLUSH clears this list."));
     }
 
     /** Describes the change that {@link #cancel} would stop; empty if there is none. */
