@@ -37,7 +37,7 @@ public final class TransactionMessages {
     public enum Scope {
         /** The slots of the keys, and their values. */
         VALUES,
-        /** The slots of the keys; the command needs no value. */
+        /** The slots of the keys, and a placeholder for each value, because the command overwrites them all. */
         NAMES,
         /** The whole group, and the values of the keys. */
         ALL

@@ -71,6 +71,7 @@ final class TwoPhaseCommitCommands {
                     "Discards the records of transactions that all participants have released.");
 
     private static final String FOLLOWING = ErrorCode.NO_TRANSACTIONS.line("the cluster follows another server");
+    private static final byte[] PLACEHOLDER = DumpPayload.ofEmptyString();
 
     private TwoPhaseCommitCommands() {}
 
@@ -112,9 +113,29 @@ final class TwoPhaseCommitCommands {
         var terms = new TransactionTable.Terms(prepare.coordinator(), prepare.timeoutMillis());
         if (!state.transactions().prepare(prepare.id(), terms, slots)) {
             call.reply().error("TRYAGAIN the keys are lent");
+        } else if (prepare.scope() == Scope.NAMES) {
+            replyPlaceholders(call, from);
         } else {
-            replyValues(call, prepare.scope() == Scope.NAMES ? args.count() : from, prepare.maxBytes());
+            replyValues(call, from, prepare.maxBytes());
         }
+    }
+
+    /** The command overwrites the keys, but its keyspace events depend on which of them exist. */
+    private static void replyPlaceholders(Call call, int from) {
+        Args args = call.args();
+        RespWriter reply = call.reply();
+        int mark = reply.arrayLater();
+        int words = 0;
+        for (int i = from; i < args.count(); i++) {
+            if (call.peek(i) != Keyspace.MISSING) {
+                reply.bulk(call.databaseIndex());
+                reply.bulk(args, i);
+                reply.bulk(0);
+                reply.bulk(PLACEHOLDER);
+                words += VALUE_WORDS;
+            }
+        }
+        reply.arrayLength(mark, words);
     }
 
     private static void replyValues(Call call, int from, int most) {

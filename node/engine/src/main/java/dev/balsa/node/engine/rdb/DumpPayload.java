@@ -54,6 +54,11 @@ public final class DumpPayload {
         return payload(code, out -> ValueFormat.write(entry, code, out));
     }
 
+    /** The payload of a string without bytes. */
+    public static byte[] ofEmptyString() {
+        return payload(RdbFormat.TYPE_STRING, out -> out.writeByte(0));
+    }
+
     /** The payload of an empty stream with the consumer groups of the given stream. */
     public static byte[] dumpGroups(Stream stream) {
         int code = StreamFormat.wholeCode(stream);
