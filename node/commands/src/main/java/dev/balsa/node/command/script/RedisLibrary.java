@@ -12,8 +12,6 @@ import dev.balsa.node.state.Scripts;
 
 /** The Lua library {@code redis}, with Redis' error messages. Owned by the engine thread. */
 final class RedisLibrary {
-    private static final String VERSION = "7.2.0";
-    private static final double VERSION_NUMBER = 0x00070200;
     private static final int REPLICATION_ALL = 3;
     private static final int LEVEL_MAX = 3;
 
@@ -58,8 +56,10 @@ final class RedisLibrary {
         redis.set("LOG_VERBOSE", 1.0);
         redis.set("LOG_NOTICE", 2.0);
         redis.set("LOG_WARNING", 3.0);
-        redis.set("REDIS_VERSION_NUM", VERSION_NUMBER);
-        redis.set("REDIS_VERSION", LuaString.of(VERSION));
+        // Replicas of earlier releases report 7.2, and all replicas must agree.
+        int minor = globals.isLevel3() ? 4 : 2;
+        redis.set("REDIS_VERSION_NUM", (double) (7 << 16 | minor << 8));
+        redis.set("REDIS_VERSION", LuaString.of("7." + minor + ".0"));
     }
 
     private static LuaError raised(LuaState x, String text) {

@@ -92,6 +92,10 @@ final class ScriptGlobals {
         return made;
     }
 
+    boolean isLevel3() {
+        return level3.getAsBoolean();
+    }
+
     LuaState.Environment environment() {
         return environment;
     }

@@ -25,8 +25,8 @@ public final class Scripting implements CommandContext {
     private final Surroundings real;
     private final LinkedHashMap<String, CompiledScript> compiled = new LinkedHashMap<>();
     private final FunctionIndex functions = new FunctionIndex();
-    private final @Nullable ScriptGlobals[] globals = new ScriptGlobals[2];
-    private final @Nullable ScriptGlobals[] functionGlobals = new ScriptGlobals[2];
+    private final @Nullable ScriptGlobals[] globals = new ScriptGlobals[4];
+    private final @Nullable ScriptGlobals[] functionGlobals = new ScriptGlobals[4];
     private final LinkedHashMap<String, Scripts.Script> readScripts = new LinkedHashMap<>();
     private @Nullable ScriptRun run;
     private long compiledBytes;
@@ -266,8 +266,13 @@ public final class Scripting implements CommandContext {
         return of.libraries().isEmpty() ? 0 : functions(of).size();
     }
 
+    /** Numbers the variants of the globals, which depend on the semantics. */
+    private int form() {
+        return (as72 ? 1 : 0) + (level3 ? 2 : 0);
+    }
+
     ScriptGlobals globals() {
-        int form = as72 ? 1 : 0;
+        int form = form();
         ScriptGlobals made = globals[form];
         if (made == null) {
             made = ScriptGlobals.forScripts(as72, this::isLevel3);
@@ -277,7 +282,7 @@ public final class Scripting implements CommandContext {
     }
 
     ScriptGlobals functionGlobals() {
-        int form = as72 ? 1 : 0;
+        int form = form();
         ScriptGlobals made = functionGlobals[form];
         if (made == null) {
             made = ScriptGlobals.forFunctions(as72, this::isLevel3);
