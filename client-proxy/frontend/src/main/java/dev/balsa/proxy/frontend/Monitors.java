@@ -50,7 +50,9 @@ public final class Monitors {
         if (!frontend.isClustered() || client.session().mode() != Mode.PLAIN || !monitors.contains(client)) {
             return CompletableFuture.completedFuture(List.of());
         }
-        var _ = client.loop().loop().schedule(() -> renew(client), RENEW_SECONDS, TimeUnit.SECONDS);
+        var _ = client.loop().loop().schedule(() -> {
+            var _ = renew(client);
+        }, RENEW_SECONDS, TimeUnit.SECONDS);
         return frontend.askOthers(2, RequestBytes.words(LEASE), true);
     }
 

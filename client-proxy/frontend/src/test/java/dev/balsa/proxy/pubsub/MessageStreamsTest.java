@@ -71,7 +71,7 @@ class MessageStreamsTest {
         final List<Integer> replies = new ArrayList<>();
         final ByteArrayOutputStream inTransit = new ByteArrayOutputStream();
         Broker broker = new Broker(new Broker.Run(1, 0, 0, 0), () -> now);
-        Peer peer;
+        Peer peer = new Peer(broker, this);
 
         @Override
         public EventLoop loop() {
@@ -87,7 +87,7 @@ class MessageStreamsTest {
         public void close() {}
 
         void link() {
-            peer = broker.accept(this);
+            peer = new Peer(broker, this);
             peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "news", 1));
             send(out -> stream.writeOpen(out, 5));
             transfer();

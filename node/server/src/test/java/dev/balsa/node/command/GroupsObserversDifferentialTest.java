@@ -105,7 +105,7 @@ class GroupsObserversDifferentialTest {
     }
 
     private String key(String type) {
-        return pick(KEYS.get(type.equals("*") ? pick(TYPES) : type));
+        return pick(KEYS.getOrDefault(type.equals("*") ? pick(TYPES) : type, List.of()));
     }
 
     private String pick(List<String> all) {
