@@ -81,6 +81,7 @@ public final class ReplyBytes {
     }
 
     public static byte[] integer(long value) {
-        return (":" + value + "\r\n").getBytes(StandardCharsets.US_ASCII);
+        return value >= 0 && value <= 9 ? new byte[] {':', (byte) ('0' + value), '\r', '\n'}
+                : (":" + value + "\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -275,14 +276,33 @@ public final class Broker {
     }
 
     private void relay(Peer peer, Args args) {
-        long sequence = args.number(4);
-        publish(args.number(3), sequence, PeerProtocol.publications(args, 5), receivers -> {
-            synchronized (this) {
-                if (peer.linked) {
-                    peer.send(Event.RELAYED, 0, sequence, receivers);
+        long publisher = args.number(3);
+        long first = args.number(4);
+        List<Publication> messages = PeerProtocol.publications(args, 5);
+        if (messages.isEmpty()) {
+            publish(publisher, 0, messages, _ -> {});
+            return;
+        }
+        int[] receivers = new int[messages.size()];
+        AtomicInteger left = new AtomicInteger(messages.size());
+        for (int i = 0; i < receivers.length; i++) {
+            int at = i;
+            publish(publisher, first + i, List.of(messages.get(i)), count -> {
+                receivers[at] = count;
+                if (left.decrementAndGet() == 0) {
+                    relayed(peer, first, receivers);
                 }
+            });
+        }
+    }
+
+    private synchronized void relayed(Peer peer, long first, int[] receivers) {
+        if (peer.linked) {
+            RespWriter event = peer.send(Event.RELAYED, receivers.length, first);
+            for (int count : receivers) {
+                event.bulk(count);
             }
-        });
+        }
     }
 
     private synchronized void forget(Peer peer, List<Peer.Unconfirmed> done) {

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *   SYNC position (group index)...                  report the positions, and renew the lease
  *       SYNCED position burst (group index exact)...
  *   ACK position                                    confirm the node's stream up to the position
- *   RELAY publisher sequence [shard channel text]   publish for a proxy; without a message: the proxy has changed nodes
- *       RELAYED sequence receivers
+ *   RELAY publisher sequence (shard channel text)...
+ *                                                   publish for a proxy; without messages: the proxy has changed nodes
+ *       RELAYED sequence receivers...               the replies, from this sequence number on
  *   ASK id word...                                  send a query to the node and all its other peers
  *       ANSWERS id reply...
  *       QUERY id word...                            id 0 needs no answer

@@ -5,11 +5,12 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.ReplyChannel;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.pubsub.PeerProtocol.Verb;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the messages of a proxy's clients through one node. The messages are numbered and kept until they are
@@ -17,15 +18,20 @@ import org.jspecify.annotations.Nullable;
  * already has. Owned by the loop of the links.
  */
 public final class Relay {
+    private static final int BATCH_MESSAGES = 256;
+    private static final int BATCH_BYTES = 64 << 10;
+
     private final long publisher;
     private final LongSupplier timeoutMillis;
     private final LinkedHashMap<Long, Unanswered> unanswered = new LinkedHashMap<>();
+    private final List<Publication> unsent = new ArrayList<>();
     private long lastSequence;
     private boolean connected;
     /** The highest sequence number that has been sent to any node. */
     private long sent;
     private long disconnectedNanos;
 
+    /** @param sinceNanos the time of arrival, or 0 if there was a link */
     private record Unanswered(Publication message, ReplyChannel client, long sinceNanos) {}
 
     /** @param timeoutMillis how long a message waits for a node */
@@ -35,19 +41,32 @@ public final class Relay {
         disconnectedNanos = System.nanoTime();
     }
 
-    /** @param link the output of the current node's link, or null if there is none */
-    public void publish(Publication message, ReplyChannel client, @Nullable RespWriter link) {
-        unanswered.put(++lastSequence, new Unanswered(message, client, link == null ? System.nanoTime() : 0));
-        if (link != null) {
-            write(lastSequence, message, link);
-        }
+    /** Queues a message. Returns true if the caller must schedule {@link #send}. */
+    public boolean publish(Publication message, ReplyChannel client) {
+        unanswered.put(++lastSequence, new Unanswered(message, client, connected ? 0 : System.nanoTime()));
+        return connected && unsent.add(message) && unsent.size() == 1;
     }
 
-    private void write(long sequence, Publication message, RespWriter link) {
-        Verb.RELAY.begin(link, 2 + Publication.WORDS).bulk(publisher);
-        link.bulk(sequence);
-        message.write(link);
-        sent = sequence;
+    /** Writes the queued messages to the current link. */
+    public void send(RespWriter link) {
+        write(lastSequence - unsent.size() + 1, unsent, link);
+        unsent.clear();
+    }
+
+    private void write(long first, List<Publication> messages, RespWriter link) {
+        int to = 0;
+        while (to < messages.size()) {
+            int from = to;
+            long bytes = messages.get(to++).bytes();
+            while (to < messages.size() && to - from < BATCH_MESSAGES
+                    && bytes + messages.get(to).bytes() <= BATCH_BYTES) {
+                bytes += messages.get(to++).bytes();
+            }
+            Verb.RELAY.begin(link, 2 + (long) Publication.WORDS * (to - from)).bulk(publisher);
+            link.bulk(first + from);
+            messages.subList(from, to).forEach(message -> message.write(link));
+            sent = first + to - 1;
+        }
     }
 
     /** Sends the unanswered messages on a new link. */
@@ -57,12 +76,13 @@ public final class Relay {
             Verb.RELAY.begin(link, 2).bulk(publisher);
             link.bulk(0);
         }
-        unanswered.forEach((sequence, one) -> write(sequence, one.message, link));
+        unanswered.forEach((sequence, one) -> write(sequence, List.of(one.message), link));
     }
 
     public void disconnected() {
         connected = false;
         disconnectedNanos = System.nanoTime();
+        unsent.clear();
     }
 
     public void relayed(long sequence, long receivers) {
@@ -78,12 +98,12 @@ public final class Relay {
         long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis.getAsLong());
         while (!connected && !unanswered.isEmpty()) {
             Map.Entry<Long, Unanswered> first = unanswered.firstEntry();
-            boolean unknown = first.getKey() <= sent;
-            if (nowNanos - (unknown ? disconnectedNanos : first.getValue().sinceNanos) < timeout) {
+            long since = first.getValue().sinceNanos;
+            if (nowNanos - disconnectedNanos < timeout || since != 0 && nowNanos - since < timeout) {
                 return;
             }
             unanswered.remove(first.getKey());
-            if (unknown) {
+            if (first.getKey() <= sent) {
                 first.getValue().client.outcomeUnknown("no node is reachable");
             } else {
                 byte[] reply = ReplyBytes.error(new Request.Refusal.NotLeader("").errorLine());

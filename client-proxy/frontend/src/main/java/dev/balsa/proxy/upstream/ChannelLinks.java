@@ -141,10 +141,14 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
 
     @Override
     public void relay(Publication message, ReplyChannel client) {
-        if (loop.inEventLoop()) {
-            relay.publish(message, client, relayLink == null ? null : relayLink.output());
-        } else {
+        if (!loop.inEventLoop()) {
             onLoop(() -> relay(message, client));
+        } else if (relay.publish(message, client)) {
+            onLoop(() -> {
+                if (relayLink != null) {
+                    relay.send(relayLink.output());
+                }
+            });
         }
     }
 
@@ -173,7 +177,9 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     void receive(ChannelLink link, Event event, Args args) {
         long id = args.number(1);
         if (event == Event.RELAYED) {
-            relay.relayed(id, args.number(2));
+            for (int at = 2; at < args.count(); at++) {
+                relay.relayed(id + at - 2, args.number(at));
+            }
         } else if (event == Event.ANSWERS) {
             asked.getOrDefault(id, new CompletableFuture<>())
                     .complete(RequestBytes.words(RequestBytes.slice(args, 2, args.count())));
