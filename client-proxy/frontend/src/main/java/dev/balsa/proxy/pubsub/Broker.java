@@ -34,6 +34,9 @@ public final class Broker {
     /** The time after the start in which PUBLISH waits for the other processes to link. They retry twice as often. */
     private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The time for which messages without known subscribers are retained for a process that may come back. */
+    private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /**
      * One run of a node's process.
      *
@@ -52,11 +55,15 @@ public final class Broker {
     private final LongSupplier nanos;
     private final MessageLog log = new MessageLog();
     private final Map<Integer, GroupStream> groups = new TreeMap<>();
-    /** The linked processes, and those that have lost their link but still have a lease. */
+    /** The linked processes, and those that have lost their link within {@link #RETURN_NANOS}. */
     private final List<Peer> peers = new ArrayList<>();
     /** The replies that wait for the end of {@link #START_NANOS}. */
     private final List<Peer.Unconfirmed> early = new ArrayList<>();
     private long end;
+    /** The position of the last message that was not retained, because it had no subscribers in other processes. */
+    private long skipped;
+    /** True while a process without a link may have subscriptions that this node does not know. */
+    private boolean retainsAll = true;
     private long startedNanos;
     private boolean starting;
     private boolean mayBurst = true;
@@ -73,6 +80,7 @@ public final class Broker {
         this.inbox = new Inbox(channels);
         this.run = run;
         this.nanos = nanos;
+        this.startedNanos = nanos.getAsLong();
     }
 
     public Channels channels() {
@@ -109,7 +117,7 @@ public final class Broker {
                 return; // The publisher's connection is being closed.
             }
             MessageLog.Entry entry = new MessageLog.Entry(++end, publisher, sequence, messages);
-            log.append(entry);
+            boolean retained = retainsAll;
             Peer.Unconfirmed waiting = null;
             for (int i = 0; i < peers.size(); i++) {
                 Peer peer = peers.get(i);
@@ -117,11 +125,17 @@ public final class Broker {
                 if (theirs > 0 || messages.isEmpty()) {
                     peer.published(entry, mayBurst);
                     receivers += peer.linked ? theirs : 0;
+                    retained = true;
                 }
                 if (theirs > 0 && peer.mustConfirm() && peer.hasLease(nanos.getAsLong())) {
                     waiting = waiting == null ? new Peer.Unconfirmed(end, reply) : waiting;
                     peer.await(waiting);
                 }
+            }
+            if (retained) {
+                log.append(entry);
+            } else {
+                skipped = end;
             }
             if (waiting == null && starting) {
                 waiting = new Peer.Unconfirmed(end, reply);
@@ -234,8 +248,10 @@ public final class Broker {
             return;
         }
         peer.process = args.number(3);
+        boolean known = peer.interest.isEmpty();
         for (Peer earlier : List.copyOf(peers)) {
             if (earlier.process == peer.process) {
+                known |= earlier.interest.covers(peer.interest);
                 peer.succeed(earlier);
                 earlier.close();
                 peers.remove(earlier);
@@ -245,8 +261,8 @@ public final class Broker {
         peer.linked = true;
         peer.positions = PeerProtocol.positions(args, 6);
         long from = args.number(5) == PeerProtocol.NOW ? end : args.number(4) == own.id ? args.number(5) : 0;
-        peer.send(Event.OPENED, 0, own.id, own.previous, own.tlsPort, own.sentinelPort,
-                PeerProtocol.flag(from >= log.start()));
+        boolean complete = from >= log.start() && (from >= skipped || known);
+        peer.send(Event.OPENED, 0, own.id, own.previous, own.tlsPort, own.sentinelPort, PeerProtocol.flag(complete));
         for (MessageLog.Entry entry : log.after(from)) {
             if (entry.messages().isEmpty() || peer.interest.receivers(entry.messages().getFirst()) > 0) {
                 peer.published(entry, false);
@@ -314,6 +330,7 @@ public final class Broker {
         synchronized (this) {
             peer.linked = false;
             peer.endBurst(false);
+            retainsAll = true;
         }
         queries.disconnected(peer);
     }
@@ -330,6 +347,7 @@ public final class Broker {
     public synchronized void awaitLinks() {
         starting = true;
         startedNanos = nanos.getAsLong();
+        retainsAll = true;
     }
 
     /** Expires the leases, and ends the bursts. */
@@ -345,7 +363,9 @@ public final class Broker {
                     peer.release(Long.MAX_VALUE, done);
                 }
             }
-            peers.removeIf(peer -> !peer.linked && !peer.hasLease(now));
+            peers.removeIf(peer -> !peer.linked && peer.silentNanos(now) > RETURN_NANOS);
+            retainsAll = now - startedNanos < RETURN_NANOS
+                    || peers.stream().anyMatch(peer -> !peer.linked || !peer.hasLease(now));
             if (starting && now - startedNanos > START_NANOS) {
                 starting = false;
                 done.addAll(early);

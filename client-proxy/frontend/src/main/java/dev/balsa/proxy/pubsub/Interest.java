@@ -1,5 +1,6 @@
 package dev.balsa.proxy.pubsub;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,6 +30,12 @@ final class Interest {
         return channels.isEmpty() && patterns.isEmpty() && shards.isEmpty();
     }
 
+    /** Returns whether this has subscribers of every name that the other has. */
+    boolean covers(Interest other) {
+        return Arrays.stream(ChannelKind.values())
+                .allMatch(kind -> of(kind).keySet().containsAll(other.of(kind).keySet()));
+    }
+
     void clear() {
         channels.clear();
         patterns.clear();
@@ -37,6 +44,9 @@ final class Interest {
 
     /** Returns the number of subscriptions that receive the message. */
     int receivers(Publication message) {
+        if (isEmpty()) {
+            return 0;
+        }
         int receivers = of(message.kind()).getOrDefault(message.channel(), 0);
         if (message.kind() == ChannelKind.CHANNEL && !patterns.isEmpty()) {
             for (Map.Entry<ChannelName, Integer> pattern : patterns.entrySet()) {

@@ -193,7 +193,11 @@ public final class Peer {
     }
 
     boolean hasLease(long nowNanos) {
-        return nowNanos - renewedNanos < PeerProtocol.LEASE_NANOS;
+        return silentNanos(nowNanos) < PeerProtocol.LEASE_NANOS;
+    }
+
+    long silentNanos(long nowNanos) {
+        return nowNanos - renewedNanos;
     }
 
     /** Ends the burst if the rate has dropped or {@code mayBurst} is false. Returns whether it has ended one. */

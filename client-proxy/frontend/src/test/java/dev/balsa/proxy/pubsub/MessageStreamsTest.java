@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,8 +87,11 @@ class MessageStreamsTest {
         @Override
         public void close() {}
 
-        void link() {
+        void link(String... moreChannels) {
             peer = new Peer(broker, this);
+            for (String name : moreChannels) {
+                peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", name, 1));
+            }
             peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "news", 1));
             send(out -> stream.writeOpen(out, 5));
             transfer();
@@ -233,6 +237,18 @@ class MessageStreamsTest {
         first.publish("x".repeat(3 << 20));
         first.link();
         assertThat(disconnected).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_message_without_subscribers_is_a_gap_only_for_a_subscription_that_the_node_did_not_know(boolean known) {
+        now += TimeUnit.MINUTES.toNanos(1);
+        first.send(first.stream::writeSync);
+        first.broker.tick();
+        first.broker.publish(new Publication(false, bytes("other"), bytes("unwanted")), first.replies::add);
+        first.cut();
+        first.link(known ? "news" : "other");
+        assertThat(disconnected).isEqualTo(!known);
     }
 
     @Test
