@@ -86,8 +86,7 @@ public final class Subscriptions implements Subscriber {
             case "sunsubscribe" -> unsubscribe(ChannelKind.SHARD, entry, args);
             case "publish" -> publish(ChannelKind.CHANNEL, entry, args);
             case "spublish" -> publish(ChannelKind.SHARD, entry, args);
-            case String name when InternalCommand.PEER.is(name) -> peer(entry, args);
-            default -> report(entry, args);
+            default -> InternalCommand.PEER.is(entry.name()) ? peer(entry, args) : report(entry, args);
         };
     }
 
