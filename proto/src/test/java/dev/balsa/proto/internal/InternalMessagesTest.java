@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The bytes of each internal message, as commit 76dff068 sends them. A difference breaks rolling upgrades. */
 class InternalMessagesTest {
     private static final byte[] KEY = {'k'};
+    private static final Set<InternalCommand> UNRELEASED =
+            Set.of(InternalCommand.CONFIG, InternalCommand.PEER, InternalCommand.SET_CONFIG);
 
     private static String text(List<byte[]> words) {
         return String.join(" ", words.stream().map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
@@ -40,6 +42,7 @@ class InternalMessagesTest {
     @Test
     void every_subcommand_has_its_released_name() {
         assertThat(String.join(" ", Arrays.stream(InternalCommand.values())
+                .filter(command -> !UNRELEASED.contains(command))
                 .map(command -> command.name().equals(command.word()) ? command.word()
                         : command.name() + "=" + command.word()).toList()))
                 .isEqualTo("AT BACKUP BACKUPS DIGEST EVENTS FEEDS HELP HISTORY KEYS LEVEL MAP SLOW STATUS GROUP FROM"
