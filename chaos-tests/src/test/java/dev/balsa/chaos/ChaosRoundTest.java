@@ -95,6 +95,7 @@ class ChaosRoundTest {
         assertThat(result.caught()).as(result.plan().command()).isTrue();
     }
 
+    @Nightly
     @Test
     void writes_that_wait_for_no_disk_are_caught() throws Exception {
         Prerequisites.require(BlockDisk.available(), "root, for disks that lose power");

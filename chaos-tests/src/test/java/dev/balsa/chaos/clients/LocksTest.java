@@ -4,7 +4,7 @@ import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +32,7 @@ import org.redisson.config.Config;
  * keep making progress. A semaphore without leases is exempt from progress, because a permit leaks if the connection
  * closes before the reply arrives.
  */
-@Integration
+@Nightly
 class LocksTest {
     private static final int CLIENTS = 3;
     private static final int THREADS = 3;

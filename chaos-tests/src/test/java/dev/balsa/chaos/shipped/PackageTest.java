@@ -10,6 +10,7 @@ import dev.balsa.chaos.shipped.Installation.Server;
 import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import dev.balsa.testkit.RedisServer;
@@ -209,6 +210,7 @@ class PackageTest {
         }
     }
 
+    @Nightly
     @Test
     void the_rocksdb_log_works_in_the_package_that_has_it_and_is_refused_in_the_other() throws Exception {
         Process refused = installed.command(NO_VARIABLES, "server", "--raft-log", "rocksdb",

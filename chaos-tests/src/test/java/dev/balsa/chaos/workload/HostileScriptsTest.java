@@ -6,7 +6,7 @@ import dev.balsa.chaos.Until;
 import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +20,7 @@ class HostileScriptsTest {
 
     /** A chaos run reaches these scripts only by chance, and on three replicas that share a machine. */
     @Test
-    @Integration
+    @Nightly
     void each_endless_one_ends_in_a_third_of_the_time_that_a_client_waits(@TempDir Path directory) throws Exception {
         Workload workload = new ScriptsWorkload();
         try (TestCluster cluster = TestCluster.create(directory, 1, 1, workload.directives().toArray(String[]::new))) {

@@ -66,7 +66,7 @@ class AtNodesTest extends ScriptedNodes {
             assertThat(client.call("BALSA AT n0 INFO")).isEqualTo("$5 node0");
             assertThat(client.call("BALSA AT * " + "BALSA AT * ".repeat(20_000) + "INFO"))
                     .startsWith("-ERR BALSA AT supports only");
-            assertThat(client.call("INFO")).startsWith("$5 node");
+            assertThat(client.call("INFO")).as("the user may also ask the proxy").startsWith("$");
         }
     }
 }

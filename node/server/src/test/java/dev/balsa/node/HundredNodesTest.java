@@ -13,7 +13,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  * message takes one millisecond, and a node sends one gigabit per second.
  * Prints the numbers in docs/design/controllers.md.
  */
-@Integration
+@Nightly
 class HundredNodesTest {
     private static final int NODES = 100;
     private static final int GROUPS = 1_000;

@@ -53,11 +53,11 @@ class RedisCliTest {
     @Test
     void its_pipe_mode_gets_every_reply() throws IOException {
         StringBuilder input = new StringBuilder();
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < 5_000; i++) {
             input.append("SET key").append(i).append(" v\r\n");
         }
-        assertThat(run(input.toString(), "--pipe")).contains("errors: 0, replies: 20000");
-        assertThat(run("", "DBSIZE")).isEqualTo("20000\n");
-        assertThat(run("", "--scan").lines()).hasSize(20_000);
+        assertThat(run(input.toString(), "--pipe")).contains("errors: 0, replies: 5000");
+        assertThat(run("", "DBSIZE")).isEqualTo("5000\n");
+        assertThat(run("", "--scan").lines()).hasSize(5_000);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.lua.parse.LuaSource;
 import dev.balsa.node.lua.value.LuaString;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.lang.ref.WeakReference;
 import java.util.Objects;
@@ -93,7 +93,7 @@ class CompiledTest {
     }
 
     @Test
-    @Integration
+    @Nightly
     void every_function_of_usual_length_is_compiled() {
         for (int i = 0; i < PROGRAMS; i++) {
             Random random = new Random(SEED + i);

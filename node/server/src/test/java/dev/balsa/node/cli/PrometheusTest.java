@@ -59,6 +59,7 @@ class PrometheusTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Integer> ports = new ArrayList<>();
+    private final List<Integer> clusterPorts = new ArrayList<>();
     private final List<Integer> httpPorts = new ArrayList<>();
     private final List<CompletableFuture<Integer>> nodes = new ArrayList<>();
 
@@ -67,9 +68,10 @@ class PrometheusTest {
         List<String> members = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             ports.add(Ports.free());
+            clusterPorts.add(Ports.free());
             httpPorts.add(Ports.free());
             members.addAll(List.of("--cluster-node", Integer.toString(i).repeat(40), "127.0.0.1", "" + ports.getLast(),
-                    "" + Ports.free(), "" + Ports.free()));
+                    "" + clusterPorts.getLast(), "" + Ports.free()));
         }
         for (int i = 1; i <= 3; i++) {
             List<String> arguments = new ArrayList<>(members);
@@ -130,7 +132,7 @@ class PrometheusTest {
 
     private void metricsAreThoseRecorded() throws Exception {
         for (int i = 0; i < ports.size(); i++) {
-            try (RespClient client = connect(ports.get(i))) {
+            try (RespClient client = connect(clusterPorts.get(i))) {
                 if (info(client, "replication").contains("role:master")) {
                     metricsAreThoseRecorded(client, httpPorts.get(i));
                 } else {

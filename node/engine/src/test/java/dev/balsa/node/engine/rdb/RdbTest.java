@@ -8,7 +8,7 @@ import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -83,7 +83,7 @@ class RdbTest {
     }
 
     @Test
-    @Integration
+    @Nightly
     void a_file_with_one_changed_byte_is_refused_with_its_offset() throws IOException {
         byte[] good = smallFile(false);
         for (int i = 0; i < good.length; i++) {
