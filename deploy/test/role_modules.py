@@ -7,6 +7,7 @@ import importlib.util
 import sys
 import unittest
 from pathlib import Path
+from unittest import mock
 
 ROLE = Path(__file__).resolve().parent.parent / "ansible/roles/balsa"
 
@@ -40,6 +41,7 @@ class Module:
 class Node(balsa_set.Node):  # type: ignore[name-defined]
     """Answers as a node does."""
 
+    replicates = True
     def __init__(self, password: str) -> None:
         self.password = password
         self.values: dict[str, str] = {}
@@ -47,7 +49,10 @@ class Node(balsa_set.Node):  # type: ignore[name-defined]
     def call(self, *words: str) -> str:
         if words[0] == "AUTH":
             return "+OK" if words[1] == self.password else "-WRONGPASS invalid username-password pair or user is disabled."
-        pairs = list(zip(words[2::2], words[3::2]))
+        if words[0] == "BALSA" and not self.replicates:
+            return "-ERR unknown subcommand 'CONFIG'. Try BALSA HELP."
+        first = 3 if words[0] == "BALSA" else 2
+        pairs = list(zip(words[first::2], words[first + 1::2]))
         for at, (name, value) in enumerate(pairs):
             said = {"hz": "it has no effect here: there is no timer", "databases": "can't set immutable config"}.get(name)
             said = "argument must be a memory value" if value == "lots" else said
@@ -56,6 +61,7 @@ class Node(balsa_set.Node):  # type: ignore[name-defined]
                 return "-ERR Unknown option or number of arguments for CONFIG SET - 'maxmemroy'"
             if said:
                 return f"-ERR CONFIG SET failed (possibly related to argument '{name}') - {said}"
+        assert words[0] == "BALSA" or not self.replicates, "CONFIG SET would change all nodes"
         self.values.update(pairs)
         return "+OK"
 
@@ -71,6 +77,10 @@ class RoleModules(unittest.TestCase):
     def test_sets_what_can_be_set(self) -> None:
         self.assertEqual((False, {"maxmemory": "2gb"}), self.change("maxmemory 1gb", "maxmemory 2gb\nhz 20"))
         self.assertEqual((False, {"save": ""}), self.change("", 'save ""'))
+
+    def test_an_older_release_gets_config_set(self) -> None:
+        with mock.patch.object(Node, "replicates", False):
+            self.assertEqual((False, {"maxmemory": "2gb"}), self.change("", "maxmemory 2gb"))
 
     def test_restarts_for_the_rest_and_sets_nothing_before(self) -> None:
         self.assertEqual((True, {}), self.change("", "maxmemory 2gb\ndatabases 20"))

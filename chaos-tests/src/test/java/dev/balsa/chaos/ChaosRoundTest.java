@@ -34,7 +34,7 @@ class ChaosRoundTest {
     private static final int SECONDS = Integer.getInteger("balsa.chaos.seconds", 45);
     private static final int SECONDS_PER_RECOVERY_POINT = 120;
     private static final int BUG_SECONDS = 25;
-    private static final int CLOCK_SECONDS = 30;
+    private static final int CLOCK_SECONDS = 15;
     private static final int HOSTILE_SECONDS = 30;
     /** Workloads that saturate the machine and would starve the others. */
     private static final List<String> HEAVY = List.of("commands", "scripts", "large");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RawClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All groups of a node share {@code maxmemory}. */
-@Integration
+@Nightly
 class GroupEvictionTest {
     private static final int PIPELINE = 50;
 

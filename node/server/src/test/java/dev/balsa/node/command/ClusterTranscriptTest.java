@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ class ClusterTranscriptTest {
                 .isEmpty();
     }
 
+    @Nightly
     @Test
     void transcripts_are_the_same_through_a_node_that_does_not_lead() throws IOException {
         assertThat(cluster.underOneLeader(UpCluster::follower, follower -> played(follower, "balsa-"))).isEmpty();
