@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * and skips nodes that refuse them. It also records the connections that a node ended. Thread-safe.
  */
 final class ServiceAddress implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
     private final Deque<NodeProcess> rotation;
     private final List<NodeProcess> fallback;
     private final Set<Integer> used = ConcurrentHashMap.newKeySet();

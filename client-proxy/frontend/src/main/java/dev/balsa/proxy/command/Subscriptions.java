@@ -313,6 +313,10 @@ public final class Subscriptions implements Subscriber {
             requests.answer(entry, reply -> reply.error(refusal));
             return true;
         }
+        if (!relayed && client.frontend().broker().trySkip()) {
+            requests.answer(entry, reply -> reply.integer(0));
+            return true;
+        }
         Publication message = new Publication(kind, ChannelName.of(args, 1), args.copy(2));
         Pending pending = requests.later(entry);
         if (relayed) {

@@ -64,6 +64,10 @@ public final class Broker {
     private long skipped;
     /** True while a process without a link may have subscriptions that this node does not know. */
     private boolean retainsAll = true;
+    /** True if no other process needs any message. It is cleared at once, and set by the next tick. */
+    private volatile boolean idle;
+    /** True if {@link #trySkip} has skipped messages that {@link #skipped} does not cover yet. */
+    private volatile boolean skips;
     private long startedNanos;
     private boolean starting;
     private boolean mayBurst = true;
@@ -80,6 +84,7 @@ public final class Broker {
         this.inbox = new Inbox(channels);
         this.run = run;
         this.nanos = nanos;
+        this.idle = run == null;
         this.startedNanos = nanos.getAsLong();
     }
 
@@ -100,6 +105,26 @@ public final class Broker {
     }
 
     // -- the node's stream ------------------------------------------------------------------------------------------
+
+    /** Returns true if the cluster has no subscriptions, so that a message counts as published without being read. */
+    public boolean trySkip() {
+        if (!idle || !channels.isEmpty()) {
+            return false;
+        }
+        if (!skips) {
+            skips = true;
+        }
+        // A link that opens meanwhile either sees the flag or is seen here.
+        return idle;
+    }
+
+    /** Gives the skipped messages a position. */
+    private void numberSkipped() {
+        if (skips) {
+            skips = false;
+            skipped = ++end;
+        }
+    }
 
     /** Publishes a message. {@code reply} receives the number of subscribers, on any thread and possibly at once. */
     public void publish(Publication message, IntConsumer reply) {
@@ -233,6 +258,7 @@ public final class Broker {
     }
 
     private synchronized void count(Peer peer, Args args) {
+        idle = false;
         for (int at = 3; at + 2 < args.count(); at += 3) {
             ChannelKind kind = PeerProtocol.find(ChannelKind.values(), args, at);
             if (kind != null) {
@@ -247,6 +273,8 @@ public final class Broker {
             peer.close();
             return;
         }
+        idle = false;
+        numberSkipped();
         peer.process = args.number(3);
         boolean known = peer.interest.isEmpty();
         for (Peer earlier : List.copyOf(peers)) {
@@ -282,6 +310,7 @@ public final class Broker {
     }
 
     private void synced(Peer peer) {
+        numberSkipped();
         List<GroupStream> led = groups.values().stream().filter(stream -> stream.leads).toList();
         RespWriter event = peer.send(Event.SYNCED, 3L * led.size(), end, PeerProtocol.flag(peer.isInBurst()));
         for (GroupStream stream : led) {
@@ -331,6 +360,7 @@ public final class Broker {
             peer.linked = false;
             peer.endBurst(false);
             retainsAll = true;
+            idle = false;
         }
         queries.disconnected(peer);
     }
@@ -348,6 +378,7 @@ public final class Broker {
         starting = true;
         startedNanos = nanos.getAsLong();
         retainsAll = true;
+        idle = false;
     }
 
     /** Expires the leases, and ends the bursts. */
@@ -366,6 +397,7 @@ public final class Broker {
             peers.removeIf(peer -> !peer.linked && peer.silentNanos(now) > RETURN_NANOS);
             retainsAll = now - startedNanos < RETURN_NANOS
                     || peers.stream().anyMatch(peer -> !peer.linked || !peer.hasLease(now));
+            idle = !retainsAll && peers.stream().allMatch(peer -> peer.interest.isEmpty());
             if (starting && now - startedNanos > START_NANOS) {
                 starting = false;
                 done.addAll(early);

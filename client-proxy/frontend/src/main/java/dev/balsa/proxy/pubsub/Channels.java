@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -25,6 +26,7 @@ public final class Channels {
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
+    private final AtomicInteger subscriptions = new AtomicInteger();
     private final LongAdder gaps = new LongAdder();
     private volatile MessageSource source = MessageSource.NONE;
 
@@ -55,6 +57,7 @@ public final class Channels {
 
     /** Announces a subscription that {@link #add} makes effective when it is established everywhere. */
     public void want(ChannelKind kind, ChannelName name, boolean frontend) {
+        subscriptions.incrementAndGet();
         of(kind).compute(name, (_, count) -> {
             Count now = count == null ? NOBODY : count;
             if (!frontend) {
@@ -66,6 +69,7 @@ public final class Channels {
 
     /** Reverts {@link #want}. */
     public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
+        subscriptions.decrementAndGet();
         of(kind).computeIfPresent(name, (_, count) -> {
             if (!frontend) {
                 source.counted(kind, name, count.clients - 1);
@@ -147,6 +151,10 @@ public final class Channels {
     /** The number of times that the subscribers were disconnected because messages may have been lost. */
     public long gaps() {
         return gaps.sum();
+    }
+
+    boolean isEmpty() {
+        return subscriptions.get() == 0;
     }
 
     public boolean hasClients() {

@@ -252,6 +252,21 @@ class MessageStreamsTest {
     }
 
     @Test
+    void a_node_skips_messages_only_without_subscriptions_and_reports_them_to_a_link_that_had_some() {
+        now += TimeUnit.MINUTES.toNanos(1);
+        first.send(first.stream::writeSync);
+        first.broker.tick();
+        assertThat(first.broker.trySkip()).isFalse();
+        first.peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "news", 0));
+        first.broker.tick();
+        assertThat(first.broker.trySkip()).isTrue();
+        first.cut();
+        first.link();
+        assertThat(first.broker.trySkip()).isFalse();
+        assertThat(disconnected).isTrue();
+    }
+
+    @Test
     void a_new_leader_sends_the_events_that_the_old_one_has_not_sent_and_none_twice() {
         GroupStream old = first.broker.group(0);
         GroupStream next = second.broker.group(0);
