@@ -116,7 +116,11 @@ class ChaosRoundTest {
     @Test
     void gaps_that_subscribers_cannot_see_are_caught() throws Exception {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
-        Result result = run(List.of("pubsub"), Faults.named(List.of("partition-leader")), 2 * BUG_SECONDS, "hides-gaps");
+        // Enough clients that some subscribe on a node: a partition does not affect the proxy.
+        Plan plan = new Plan(3, 2, 2 * BUG_SECONDS, List.of("pubsub"), Faults.named(List.of("partition-leader")), false,
+                0, 18, 12, 1, SEED, "hides-gaps", directory, List.of(), null, null);
+        Result result = new Runner(plan, System.out::println).run();
+        System.out.println(result.parts().getFirst().verdict().summary());
         assertThat(result.caught()).as(result.plan().command()).isTrue();
     }
 
