@@ -42,6 +42,7 @@ class Node(balsa_set.Node):  # type: ignore[name-defined]
     """Answers as a node does."""
 
     replicates = True
+
     def __init__(self, password: str) -> None:
         self.password = password
         self.values: dict[str, str] = {}
