@@ -139,8 +139,10 @@ class OneServerTest {
                 .contains("redis_mode:cluster", "cluster_enabled:1");
         RawClient client = connect(1);
         assertThat(client.call("CONFIG SET info-cluster-enabled yes")).isEqualTo("+OK");
-        assertThat(field(client, "cluster_enabled")).isEqualTo("1");
-        assertThat(client.call("CONFIG SET info-cluster-enabled no")).isEqualTo("+OK");
+        for (int process : ALL) {
+            assertThat(field(connect(process), "cluster_enabled")).as("process " + process).isEqualTo("1");
+        }
+        assertThat(client.call("BALSA CONFIG RESET info-cluster-enabled")).isEqualTo("+OK");
     }
 
     @Test

@@ -64,9 +64,7 @@ class FrameworksTest {
 
     private Stream<DynamicTest> killLeaderUnderLoad(int groups) throws Exception {
         System.setProperty("io.lettuce.core.iouring", "false");
-        // On a busy machine, the default election timeout would cause elections besides the intended one.
-        TestCluster cluster = TestCluster.create(directory, 3, groups, "spread-leaders-after-millis 0",
-                "election-timeout-millis 1000");
+        TestCluster cluster = TestCluster.create(directory, 3, groups, "spread-leaders-after-millis 0");
         started = cluster;
         cluster.startAll();
         NodePackages.install();

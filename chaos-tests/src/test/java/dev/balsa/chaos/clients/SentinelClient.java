@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisSentinelClient;
@@ -57,10 +56,8 @@ final class SentinelClient extends Application {
     }
 
     private void jedis() {
-        // The default timeout of two seconds is shorter than a failover on a busy machine.
         try (RedisSentinelClient client = RedisSentinelClient.builder().masterName(MASTER)
-                .sentinels(sentinels().stream().map(HostAndPort::from).collect(Collectors.toSet()))
-                .clientConfig(DefaultJedisClientConfig.builder().socketTimeoutMillis(30_000).build()).build()) {
+                .sentinels(sentinels().stream().map(HostAndPort::from).collect(Collectors.toSet())).build()) {
             exposed.repeat(n -> {
                 try {
                     client.rpush(key, Integer.toString(n));

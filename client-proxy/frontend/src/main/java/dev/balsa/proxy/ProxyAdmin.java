@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * Thread-safe: per-request state is confined to the request's event loop.
  */
 final class ProxyAdmin implements Backend {
-    private static final String DOWN = "CLUSTERDOWN The cluster is down";
+    private static final String DOWN = Request.Refusal.CLUSTER_DOWN;
 
     private final Topology topology;
     private final AtNodes atNodes;

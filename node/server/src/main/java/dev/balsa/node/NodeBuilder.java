@@ -361,7 +361,7 @@ final class NodeBuilder {
         frontend.complete(made);
         notifications.serve(made);
         scripts.serve(made);
-        OneServer.install(made, new GroupsShare(registry, config.databases()));
+        OneServer.install(made, new GroupsShare(registry));
         administration.start(loops.next());
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));

@@ -71,6 +71,7 @@ class LevelTest {
         assertThat(flags() & ~FIRST_FLAGS).isNotZero();
         assertThat(flags() & LEVEL_3_FLAG).isZero();
         node = startAndWrite();
+        assertSeedsClusterClients(node);
         assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("all nodes are at cluster version 3");
         assertThat(Tool.at(node.port(), "status")).doesNotContain("upgrade", "cluster version");
         try (RawClient client = RawClient.connect(node.port())) {
@@ -78,6 +79,17 @@ class LevelTest {
             assertThat(client.call("DELIFEQ n 1")).isEqualTo(":1");
         }
         node.stop();
+
+        node = startAndWrite();
+        assertSeedsClusterClients(node);
+        node.stop();
+    }
+
+    /** The cluster client of redis-py 4 requires this field of its seed. */
+    private static void assertSeedsClusterClients(LocalNode node) throws IOException {
+        try (RawClient client = RawClient.connect(node.port())) {
+            assertThat(client.call("INFO")).contains("redis_mode:standalone", "cluster_enabled:1");
+        }
     }
 
     @Test

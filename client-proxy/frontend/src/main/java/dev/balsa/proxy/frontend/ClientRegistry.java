@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The client connections of a process, on all its loops and ports. Thread-safe. */
@@ -57,11 +56,6 @@ public final class ClientRegistry {
             }
         }
         return keys.size();
-    }
-
-    /** The lines of CLIENT LIST, sorted by ID. */
-    public String list() {
-        return select(_ -> true).stream().map(Client::info).collect(Collectors.joining());
     }
 
     /** Applies {@code make} to a connection's {@code host:port} and name. Returns null if it is closed. */

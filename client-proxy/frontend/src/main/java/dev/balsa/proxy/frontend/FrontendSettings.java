@@ -16,7 +16,6 @@ public final class FrontendSettings implements RouteLimits {
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
     private volatile String aclFile = "";
-    private volatile boolean infoClusterEnabled;
     private volatile List<String> sentinelNames = List.of("mymaster");
     private volatile int databases = 16;
     private volatile int maxclients = 10_000;
@@ -84,11 +83,6 @@ public final class FrontendSettings implements RouteLimits {
     public FrontendSettings aclFile(String file) {
         aclFile = file;
         return this;
-    }
-
-    /** True if INFO reports cluster support to non-cluster clients. */
-    public boolean infoClusterEnabled() {
-        return infoClusterEnabled;
     }
 
     /** The master names that Sentinel clients may ask for. */
@@ -173,7 +167,6 @@ public final class FrontendSettings implements RouteLimits {
     /** Applies {@code settings} now and after every CONFIG SET. */
     public void follow(Settings settings) {
         sentinelNames = List.of(settings.value("sentinel-master-names").split(" ", -1));
-        settings.follow("info-cluster-enabled", value -> infoClusterEnabled = value.equals("yes"));
         settings.follow("protected-mode", value -> protectedMode = value.equals("yes"));
         settings.follow("cross-group-commands", value -> spansGroups = value.equals("yes"));
         settings.follow("write-recovery-timeout-millis", value -> resumeWritesMillis = Long.parseLong(value));

@@ -81,7 +81,11 @@ record ClusterInfo(Frontend frontend) {
     void identify(InfoFields info) {
         info.section("Server").replace("redis_version", Frontend.REDIS_VERSION);
         info.section("Server").replace("redis_mode", "standalone");
-        info.section("Cluster").replace("cluster_enabled", frontend.settings().infoClusterEnabled() ? "1" : "0");
+        // A node of an earlier release lacks the field, and its clients rely on its own answer.
+        String enabled = info.section("Cluster").remove(OneServer.PORT_CLUSTER_ENABLED);
+        if (enabled != null) {
+            info.section("Cluster").replace("cluster_enabled", enabled);
+        }
         Map<String, String> replication = info.section("Replication");
         if (!"slave".equals(replication.get("role"))) {
             return;

@@ -30,7 +30,7 @@ final class InfoFields {
         return sections.getOrDefault(title, new LinkedHashMap<>());
     }
 
-    /** Adds the numbers of another text, also those in lines such as {@code db0:keys=1,expires=0}. */
+    /** Adds the numbers of another text, also those in lines such as {@code db0:keys=1}. Means are weighted. */
     InfoFields plus(InfoFields other) {
         other.sections.forEach((title, fields) -> fields.forEach((name, value) ->
                 sections.computeIfAbsent(title, _ -> new LinkedHashMap<>()).merge(name, value, InfoFields::sum)));
@@ -42,8 +42,17 @@ final class InfoFields {
             return Long.toString(Long.parseLong(left) + Long.parseLong(right));
         }
         Map<String, String> parts = parts(left);
-        parts(right).forEach((name, value) -> parts.merge(name, value, InfoFields::sum));
+        Map<String, String> more = parts(right);
+        double ttls = sumOfTtls(parts) + sumOfTtls(more);
+        more.forEach((name, value) -> parts.merge(name, value, InfoFields::sum));
+        parts.computeIfPresent("avg_ttl", (_, _) ->
+                Long.toString(Math.round(ttls / Math.max(1, Double.parseDouble(parts.getOrDefault("expires", "0"))))));
         return line(parts);
+    }
+
+    private static double sumOfTtls(Map<String, String> database) {
+        return Double.parseDouble(database.getOrDefault("avg_ttl", "0"))
+                * Double.parseDouble(database.getOrDefault("expires", "0"));
     }
 
     static Map<String, String> parts(String line) {

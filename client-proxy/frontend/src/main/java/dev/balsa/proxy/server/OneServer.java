@@ -34,6 +34,11 @@ import java.util.stream.Stream;
  * alone would differ. It also answers their queries. Thread-safe.
  */
 public final class OneServer implements Backend {
+    /** The field in which a node's INFO names the value of {@code cluster_enabled} for non-cluster clients. */
+    public static final String PORT_CLUSTER_ENABLED = "balsa_port_cluster_enabled";
+    /** Redis' error for FAILOVER on a node that leads no group. */
+    public static final String NOT_A_PRIMARY = "ERR FAILOVER is not valid when server is a replica.";
+
     /** The query for a process's {@link ClusterInfo#share}. */
     private static final String SHARE = "INFO";
     private static final byte[] NOTHING = {};
@@ -170,7 +175,7 @@ public final class OneServer implements Backend {
     /** Only a leader can transfer its leadership. */
     private CompletableFuture<byte[]> failover(Request request, Args args) {
         return local(request, args).thenCompose(own -> own[0] != '-'
-                || !ReplyBytes.errorLine(own).endsWith("is a replica.") ? CompletableFuture.completedFuture(own)
+                || !ReplyBytes.errorLine(own).equals(NOT_A_PRIMARY) ? CompletableFuture.completedFuture(own)
                 : frontend.askOthers(2, RequestBytes.words(args), true).thenApply(
                         others -> others.stream().filter(reply -> reply[0] != '-').findAny().orElse(own)));
     }

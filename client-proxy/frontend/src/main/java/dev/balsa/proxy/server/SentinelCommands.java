@@ -3,6 +3,7 @@ package dev.balsa.proxy.server;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.frontend.Frontend;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -39,7 +40,7 @@ public record SentinelCommands(Frontend frontend, SocketAddress local, boolean t
         } else if (named && !names.contains(args.text(2))) {
             reply.error(NO_MASTER);
         } else if (master == null) {
-            reply.error("CLUSTERDOWN The cluster is down");
+            reply.error(Request.Refusal.CLUSTER_DOWN);
         } else {
             answer(verb, named ? List.of(args.text(2)) : names, master, reply);
         }

@@ -62,7 +62,7 @@ public final class ReplicaTunnels {
         if (tunnel == null) {
             String address = node.get();
             if (address.isEmpty()) {
-                fail(request, "CLUSTERDOWN The cluster is down");
+                fail(request, Request.Refusal.CLUSTER_DOWN);
                 return;
             }
             tunnel = new Tunnel(channel, address);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proxy.FakeCluster;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.tls.Tls;
 import java.io.ByteArrayOutputStream;
@@ -128,7 +129,8 @@ class ConsoleTest {
         send(socket.sendBinary(bytes(set.substring(60)), false));
         send(socket.sendBinary(bytes("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), true));
         heard.await("+OK\r\n" + value);
-        assertThat(cluster.frontend.clients().list()).contains(" cmd=get ").containsOnlyOnce(" addr=127.0.0.1:");
+        assertThat(cluster.frontend.clients().select(_ -> true)).map(Client::info).singleElement().asString()
+                .contains(" cmd=get ", " addr=127.0.0.1:");
         send(socket.sendClose(WebSocket.NORMAL_CLOSURE, ""));
         awaitNobody();
     }

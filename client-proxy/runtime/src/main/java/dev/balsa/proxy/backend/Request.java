@@ -63,6 +63,9 @@ public interface Request extends RequestContext, ReplyChannel {
     }
 
     sealed interface Refusal {
+        /** The error, without its minus, for a request that has found no leader in time. */
+        String CLUSTER_DOWN = "CLUSTERDOWN The cluster is down";
+
         /**
          * This replica is not the leader; {@code leader} is the leader's cluster address {@code host:port}, or empty.
          */
@@ -86,7 +89,7 @@ public interface Request extends RequestContext, ReplyChannel {
         /** Returns the error, without its minus, for a request that is not retried. */
         default String errorLine() {
             return switch (this) {
-                case NotLeader _ -> "CLUSTERDOWN The cluster is down";
+                case NotLeader _ -> CLUSTER_DOWN;
                 case Busy(String reason) -> ErrorCode.TRY_AGAIN.line(reason);
                 case Migrating(int slot) -> ErrorCode.slotMigrating(slot);
                 case Unavailable(String line) -> line;

@@ -35,9 +35,6 @@ public final class ConnectionDirectives {
                     "Atomicity of MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL across groups: split is"
                             + " atomic within each group and faster; atomic is atomic across all groups.")
                     .formerly("several-groups"),
-            live("info-cluster-enabled", new Flag(), "no",
-                    "Report cluster_enabled:1 in INFO on port, which the cluster clients of redis-py 4.1 to 5.0.7"
-                            + " require of their seed."),
             start("sentinel-master-names", new Words(), "mymaster",
                     "Names under which Sentinel clients find the cluster."),
             start("sentinel-port", new Whole(0, 65_535), "0",

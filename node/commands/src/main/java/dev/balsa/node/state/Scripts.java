@@ -34,6 +34,7 @@ public final class Scripts {
     private final FunctionLibraries libraries;
     private ScriptLimits limits = ScriptLimits.DEFAULT;
     private long bytes;
+    private long evicted;
 
     Scripts(FunctionLibraries libraries) {
         this.libraries = libraries;
@@ -123,7 +124,17 @@ public final class Scripts {
         while (evaluated.size() > limits.evaluatedMax()) {
             Script oldest = evaluated.pollFirstEntry().getValue();
             bytes -= oldest.bytes();
+            evicted++;
         }
+    }
+
+    /** Returns the number of scripts that the LRU cache has evicted. The count is not replicated. */
+    public long evicted() {
+        return evicted;
+    }
+
+    public void resetEvicted() {
+        evicted = 0;
     }
 
     /** Removes all scripts, but not the libraries. */

@@ -179,6 +179,7 @@ public final class EntryRunner {
 
     void resetCounts() {
         removals.resetCounts();
+        state.scripts().resetEvicted();
         hits = 0;
         misses = 0;
     }

@@ -45,7 +45,21 @@ public record GroupStats(
      * @param meanExpiryMillis an estimate of the mean expiry time of the keys that have one
      */
     public record Keys(long count, long withExpiry, long withFieldExpiry, long meanExpiryMillis) {
-        private static final Keys NONE = new Keys(0, 0, 0, 0);
+        public static final Keys NONE = new Keys(0, 0, 0, 0);
+
+        /** Combines the counts of two groups. */
+        public Keys plus(Keys other) {
+            long expiring = withExpiry + other.withExpiry;
+            double sum = (double) withExpiry * (double) meanExpiryMillis
+                    + (double) other.withExpiry * (double) other.meanExpiryMillis;
+            return new Keys(count + other.count, expiring, withFieldExpiry + other.withFieldExpiry,
+                    expiring == 0 ? 0 : Math.round(sum / (double) expiring));
+        }
+
+        /** Returns an estimate of the mean TTL of the keys that have one. */
+        public long meanTtlMillis(long nowMillis) {
+            return withExpiry == 0 ? 0 : Math.max(0, meanExpiryMillis - nowMillis);
+        }
     }
 
     public Keys keys(int database) {
@@ -65,7 +79,7 @@ public record GroupStats(
      *
      * @param bytes the approximate size of their source code
      */
-    public record Scripts(long cached, long libraries, long functions, long bytes) {}
+    public record Scripts(long cached, long libraries, long functions, long bytes, long evicted) {}
 
     static GroupStats of(EntryRunner runner) {
         ReplicaState state = runner.state();
@@ -92,7 +106,7 @@ public record GroupStats(
                 runner.removals().failures(),
                 state.marks().size(),
                 new Scripts(state.scripts().size(), state.scripts().libraries().size(), runner.functions(),
-                        state.scripts().bytes() + state.keyspace().libraries().bytes()),
+                        state.scripts().bytes() + state.keyspace().libraries().bytes(), state.scripts().evicted()),
                 state.slots().version());
     }
 }

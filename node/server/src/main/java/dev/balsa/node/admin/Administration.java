@@ -78,6 +78,7 @@ public final class Administration implements AutoCloseable {
         settings.follow("slowlog-max-len", value -> slowLog.lengthMax(Integer.parseInt(value)));
         settings.followNumber("slow-request-millis", slow::thresholdMillis);
         settings.onChange("metrics-prefixes", _ -> null); // Read at each scrape.
+        settings.onChange("info-cluster-enabled", _ -> null); // Read at each INFO.
         if (!settings.value("trace-endpoint").isEmpty()) {
             slow.spans(new SpanExport(settings.value("trace-endpoint"), node.nodeId()));
         }

@@ -7,6 +7,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.server.OneServer;
 import dev.balsa.raft.GroupStatus;
 import java.util.HashMap;
 import java.util.List;
@@ -209,7 +210,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
         if (node.map().nodes().size() == 1) {
             call.reply().error("ERR FAILOVER requires connected replicas.");
         } else if (!node.leaders().leadsAny(node.nodeId())) {
-            call.reply().error("ERR FAILOVER is not valid when server is a replica.");
+            call.reply().error(OneServer.NOT_A_PRIMARY);
         } else {
             var _ = node.transferAll(target).whenComplete((done, failure) -> {
                 if (failure != null || !done) {

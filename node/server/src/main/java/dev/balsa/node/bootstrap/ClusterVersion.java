@@ -25,11 +25,13 @@ public final class ClusterVersion {
     public static final int NEWEST = REDIS_8;
 
     private final NumberFile file;
+    private final boolean startedUnfinalized;
     private volatile int level;
 
     private ClusterVersion(NumberFile file, int level) {
         this.file = file;
         this.level = level;
+        this.startedUnfinalized = isUnfinalized();
     }
 
     /**
@@ -67,6 +69,11 @@ public final class ClusterVersion {
     /** Returns whether the cluster version is below the highest that this release supports. */
     public boolean isUnfinalized() {
         return level < NEWEST;
+    }
+
+    /** Returns whether this process has started on a directory of an earlier release. */
+    public boolean startedUnfinalized() {
+        return startedUnfinalized;
     }
 
     /** @throws IllegalArgumentException if the version is lower than the current one, or unknown */

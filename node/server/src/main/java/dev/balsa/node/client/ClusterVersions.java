@@ -1,7 +1,9 @@
 package dev.balsa.node.client;
 
 import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.List;
 public final class ClusterVersions {
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final String LEVEL = "level";
+    private static final String CLUSTER_ENABLED = "info-cluster-enabled";
 
     private ClusterVersions() {}
 
@@ -69,6 +72,28 @@ public final class ClusterVersions {
             try (RespClient client = RespClient.open(ClusterReport.addressOf(answer.node()), access, TIMEOUT_MILLIS)) {
                 client.ask(InternalCommand.LEVEL.array(level));
             }
+        }
+    }
+
+    /**
+     * Replicates the value that {@code info-cluster-enabled auto} has in an upgraded cluster, because a node that
+     * starts after the finalization cannot tell such a cluster from a new one. Returns false if nothing is changed.
+     */
+    public static boolean keepClusterEnabled(ClusterReport report, ConnectOptions access) throws IOException {
+        ClusterMap.Node node = report.answers().getFirst().node();
+        if (node.clusterPort() == 0) {
+            return false;
+        }
+        try (RespClient client = RespClient.open(ClusterReport.addressOf(node), access, 3 * TIMEOUT_MILLIS)) {
+            if (!(client.ask("CONFIG", "GET", CLUSTER_ENABLED) instanceof RespReply.Array(List<RespReply> pair))
+                    || !(pair.getLast() instanceof RespReply.Bulk value) || !value.text().equals("auto")) {
+                return false;
+            }
+            client.ask(InternalCommand.CONFIG.array("SET", CLUSTER_ENABLED, "yes"));
+            return true;
+        } catch (IOException | UserError e) {
+            throw new UserError("the upgrade is finalized, but older cluster clients may be unable to connect after the"
+                    + " next restart (" + e.getMessage() + "): run CONFIG SET " + CLUSTER_ENABLED + " yes");
         }
     }
 

@@ -104,6 +104,10 @@ public final class Directives {
                             + " disables them."),
             live("tracking-table-max-keys", new Whole(0, Long.MAX_VALUE), "1000000",
                     "Maximum number of keys tracked for client-side caching (CLIENT TRACKING)."),
+            live("info-cluster-enabled", new Choice(List.of("auto", "yes", "no")), "auto",
+                    "Report cluster_enabled:1 in INFO on port, which the cluster clients of redis-py 4.1 to 5.0.7"
+                            + " require of their seed. With auto, only a cluster that an earlier release has created"
+                            + " does so."),
             live("client-unanswered-max", new Whole(1, 1 << 20), "4096",
                     "Maximum number of commands in flight on one connection. At the limit, the server stops reading"
                             + " from it."),

@@ -1,5 +1,6 @@
 package dev.balsa.node.metrics;
 
+import dev.balsa.node.replica.GroupStats;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.frontend.FrontendStats;
 import dev.balsa.proxy.metrics.Jvm;
@@ -28,7 +29,7 @@ public final class History {
             new Row("input-bytes", true, reading -> reading.frontend().stats().netInputBytes()),
             new Row("output-bytes", true, reading -> reading.frontend().stats().netOutputBytes()),
             new Row("clients", false, reading -> reading.frontend().clients().count()),
-            new Row("keys", false, reading -> reading.databases().stream().mapToLong(NodeSample.Database::keys).sum()),
+            new Row("keys", false, reading -> reading.sum(GroupStats::keyCount)),
             new Row("used-bytes", false, NodeSample::usedBytes),
             new Row("resident-bytes", false, NodeSample::residentBytes),
             new Row("heap-bytes", false, _ -> Jvm.now().heapUsedBytes()),

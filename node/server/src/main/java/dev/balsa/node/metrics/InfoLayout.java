@@ -160,6 +160,7 @@ public final class InfoLayout {
             expire_cycle_cpu_milliseconds:0
             evicted_keys:
             evicted_clients:
+            evicted_scripts:
             total_eviction_exceeded_time:0
             current_eviction_exceeded_time:0
             keyspace_hits:

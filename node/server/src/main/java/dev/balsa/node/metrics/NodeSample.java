@@ -5,7 +5,6 @@ import dev.balsa.node.replica.GroupStats;
 import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -23,15 +22,6 @@ public final class NodeSample {
      */
     public record Sources(NodeState node, Settings settings, CommandStats stats, SlowLog slowLog, LatencyEvents events,
             Sampler sampler) {}
-
-    /**
-     * One database, over all groups.
-     *
-     * @param expiring the number of keys with a TTL
-     * @param fieldsExpiring the number of hashes with field TTLs
-     * @param meanTtlMillis an estimate of the mean TTL of the keys that have one
-     */
-    record Database(String name, long keys, long expiring, long fieldsExpiring, long meanTtlMillis) {}
 
     /** A lazily computed value. */
     private static final class Once<T> {
@@ -175,27 +165,7 @@ public final class NodeSample {
     }
 
     /** Returns the non-empty databases. */
-    List<Database> databases() {
-        List<Database> found = new ArrayList<>();
-        for (int i = 0; i < sources.node.config().databases(); i++) {
-            int database = i;
-            long keys = sum(group -> group.keys(database).count());
-            if (keys > 0) {
-                found.add(new Database("db" + i, keys, sum(group -> group.keys(database).withExpiry()),
-                        sum(group -> group.keys(database).withFieldExpiry()), meanTtlMillis(database)));
-            }
-        }
-        return found;
-    }
-
-    private long meanTtlMillis(int database) {
-        double sum = 0;
-        long count = 0;
-        for (GroupState group : groups()) {
-            GroupStats.Keys keys = group.data().keys(database);
-            sum += (double) keys.withExpiry() * (double) Math.max(0, keys.meanExpiryMillis() - millis);
-            count += keys.withExpiry();
-        }
-        return count == 0 ? 0 : Math.round(sum / (double) count);
+    List<DatabaseStats> databases() {
+        return DatabaseStats.of(groups().stream().map(GroupState::data).toList(), millis);
     }
 }

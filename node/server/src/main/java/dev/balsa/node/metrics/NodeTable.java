@@ -15,6 +15,7 @@ import dev.balsa.proxy.metrics.InfoText;
 import dev.balsa.proxy.metrics.Jvm;
 import dev.balsa.proxy.metrics.Metric;
 import dev.balsa.proxy.metrics.MetricsText;
+import dev.balsa.proxy.server.OneServer;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.GroupStatus;
 import io.netty.buffer.ByteBufAllocator;
@@ -41,13 +42,13 @@ public final class NodeTable {
     private static final List<String> IDENTITY = List.of("role", "redis_version", "redis_build_id", "redis_mode", "os",
             "maxmemory_policy", "tcp_port", "run_id", "process_id", "master_replid");
 
-    private static final List<Metric<NodeSample.Database>> DATABASE = List.of(
-            new InfoName<NodeSample.Database>("", "keys").number(NodeSample.Database::keys)
+    private static final List<Metric<DatabaseStats>> DATABASE = List.of(
+            new InfoName<DatabaseStats>("", "keys").number(of -> of.keys().count())
                     .gauge("redis_db_keys", "Number of keys, by database."),
-            new InfoName<NodeSample.Database>("", "expires").number(NodeSample.Database::expiring)
+            new InfoName<DatabaseStats>("", "expires").number(of -> of.keys().withExpiry())
                     .gauge("redis_db_keys_expiring", "Number of keys with a TTL, by database."),
-            new InfoName<NodeSample.Database>("", "avg_ttl").number(NodeSample.Database::meanTtlMillis),
-            new InfoName<NodeSample.Database>("", "subexpiry").number(NodeSample.Database::fieldsExpiring));
+            new InfoName<DatabaseStats>("", "avg_ttl").number(DatabaseStats::meanTtlMillis),
+            new InfoName<DatabaseStats>("", "subexpiry").number(of -> of.keys().withFieldExpiry()));
 
     public static final List<Metric<NodeSample>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
@@ -163,6 +164,7 @@ public final class NodeTable {
                     .counter("redis_expired_keys_total", "Number of keys removed because their TTL expired."),
             stats("evicted_keys").number(now -> now.sum(GroupStats::evictedKeys))
                     .counter("redis_evicted_keys_total", "Number of keys evicted because memory was full."),
+            stats("evicted_scripts").number(now -> now.most(GroupStats.Scripts::evicted)),
             stats("keyspace_hits").number(now -> now.sum(GroupStats::hits))
                     .counter("redis_keyspace_hits_total", "Number of key lookups that found the key."),
             stats("keyspace_misses").number(now -> now.sum(GroupStats::misses))
@@ -214,6 +216,7 @@ public final class NodeTable {
 
             new InfoName<NodeSample>("Cluster", "cluster_enabled").flag(now -> now.node().clusterEnabled())
                     .gauge("redis_cluster_enabled", "1 if cluster-port is open for cluster-aware clients."),
+            new InfoName<NodeSample>("Cluster", OneServer.PORT_CLUSTER_ENABLED).flag(NodeTable::isClusterOnPort),
             gauge("redis_cluster_state", "1 if every assigned slot belongs to a group that has a leader.",
                     cluster(of -> of.slots() == of.servedSlots())),
             gauge("redis_cluster_slots_assigned", "Number of slots assigned to a group.", cluster(ClusterStats::slots)),
@@ -228,7 +231,7 @@ public final class NodeTable {
                     "Number of nodes that lead at least one group.", cluster(ClusterStats::leaders)),
 
             new InfoName<NodeSample>("Keyspace", "")
-                    .each(NodeSample::databases, "db", NodeSample.Database::name, DATABASE),
+                    .each(NodeSample::databases, "db", DatabaseStats::name, DATABASE),
             gauge("redis_slowlog_length", "Number of entries in SLOWLOG.", now -> now.slowLog().length()),
             gauges("balsa_info", "Always 1; the labels give the Balsa version, node id and Java version.", (now,
                     text) -> text.sample(1, "version", Versions.BALSA,
@@ -316,6 +319,12 @@ public final class NodeTable {
                 .filter(figure -> IDENTITY.contains(figure.name().field()))
                 .collect(Collectors.toMap(figure -> figure.name().field(), figure -> figure.text(now)));
         text.sample(1, IDENTITY.stream().flatMap(name -> Stream.of(name, values.get(name))).toArray(String[]::new));
+    }
+
+    private static boolean isClusterOnPort(NodeSample now) {
+        String setting = now.setting("info-cluster-enabled");
+        return now.node().clusterEnabled()
+                && (setting.equals("auto") ? now.node().level().startedUnfinalized() : setting.equals("yes"));
     }
 
     private static long tcpPort(NodeSample now) {

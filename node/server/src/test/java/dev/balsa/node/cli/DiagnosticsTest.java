@@ -156,6 +156,19 @@ class DiagnosticsTest {
     }
 
     @Test
+    void scripts_that_the_cache_evicts_are_counted() throws IOException {
+        client.call("SCRIPT FLUSH");
+        client.call("CONFIG SET script-cache-max-scripts 2");
+        for (int i = 0; i < 5; i++) {
+            client.call("EVAL redis.call('SET',KEYS[1]," + i + ") 1 a");
+        }
+        awaitInfo("evicted_scripts", "3");
+        client.call("CONFIG SET script-cache-max-scripts 500");
+        client.call("CONFIG RESETSTAT");
+        awaitInfo("evicted_scripts", "0");
+    }
+
+    @Test
     void the_unused_space_of_pages_is_reported_as_fragmentation() throws IOException {
         client.call("SET a 1");
 

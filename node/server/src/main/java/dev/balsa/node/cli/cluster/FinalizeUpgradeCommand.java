@@ -59,6 +59,9 @@ final class FinalizeUpgradeCommand extends Subcommand implements Callable<Intege
         } else {
             ClusterVersions.raise(report, target, access);
             say("all nodes are at cluster version " + target + "; a rollback is no longer possible");
+            if (target >= ClusterVersion.REDIS_8 && ClusterVersions.keepClusterEnabled(report, access)) {
+                say("info-cluster-enabled is now yes, so that cluster clients that are seeded at port keep working");
+            }
         }
         return 0;
     }
