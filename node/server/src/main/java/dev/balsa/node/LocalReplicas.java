@@ -10,6 +10,7 @@ import dev.balsa.node.files.Directories;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.SlotGroupConfig;
+import dev.balsa.node.replica.Window;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -120,7 +121,8 @@ final class LocalReplicas implements AutoCloseable {
                 initialMembers,
                 new RaftConfig.Elections(config.electionTimeoutMillis(), config.electionSpreadMillis()),
                 new RaftConfig.Log(config.raftLog(), settings::syncsEachBatch, config.logMemoryMaxBytes()),
-                RaftLimits.of(Math.max(64, config.entriesInFlightMax() * 4), config.diskReserveBytes()));
+                RaftLimits.of(4 * Math.max(Window.ENTRIES_MAX, config.entriesInFlightMax()),
+                        config.diskReserveBytes()));
         Replica replica = new Replica(identity.firstSlots().of(group), limits(), loops.next(), shared,
                 self.raftAddress(), new SecureRandom().nextLong());
         replica.open(raft.start(raftConfig.withTimes(replica.times()), replica.machine()));

@@ -65,12 +65,14 @@ import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsLinks;
 import dev.balsa.proxy.upstream.ChannelLinks;
 import dev.balsa.proxy.upstream.UpstreamSettings;
+import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.jraft.JRaftHost;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.log.DiskSync;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -242,11 +244,22 @@ final class NodeBuilder {
         if (identity.level().number() > ClusterVersion.FIRST) {
             host.shareLog(config.dir());
         }
+        followLeasePolicy(host);
         host.memberIds(LocalReplicas.ids(identity.map()));
         if (config.membersByName()) {
             host.requireOwnName(self.raftAddress());
         }
         return host;
+    }
+
+    private void followLeasePolicy(JRaftHost host) {
+        Settings.JointApplier apply = values -> {
+            String mode = values.apply("read-consistency").toUpperCase(Locale.ROOT).replace('-', '_');
+            host.leasePolicy(new LeasePolicy(LeasePolicy.Mode.valueOf(mode), Kind.toInt(values.apply("lease-millis"))));
+            return null;
+        };
+        var _ = apply.apply(settings::value);
+        settings.onAnyChange(List.of("read-consistency", "lease-millis"), apply);
     }
 
     private void onLeader(int group, long term, String raftAddress) {

@@ -10,6 +10,7 @@ import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.LeaderSource;
+import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.backend.SlotMap;
@@ -108,6 +109,12 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     public String leaderAddress(int group) {
         ClusterMap.Node leader = leaders.leader(group);
         return leader == null ? "" : leader.clusterAddress();
+    }
+
+    @Override
+    public ReadQuorum.Witness witness(int group) {
+        Backend here = local.apply(group);
+        return here == null ? ReadQuorum.Witness.NONE : here.readQuorum().witness();
     }
 
     /** Returns the tracker for groups without a local replica. Local replicas learn their leaders from Raft. */

@@ -55,7 +55,7 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
     }
 
     /** Of the commands that scripts may not call, only script and function calls have a key count argument. */
-    private static boolean runsScript(CommandSpec spec) {
+    public static boolean runsScript(CommandSpec spec) {
         return spec.has(CommandFlag.NOSCRIPT) && spec.has(CommandFlag.MOVABLEKEYS)
                 && !InternalCommand.isInternal(spec.name());
     }

@@ -113,6 +113,15 @@ public record CommandSpec(
         return has(CommandFlag.READONLY);
     }
 
+    /**
+     * Returns whether a follower with a lease gives the same reply as the leader: the command reads the keys that it
+     * names, and depends neither on the leader's clock nor on its access statistics.
+     */
+    public boolean isLeasable() {
+        return isReadOnly() && !keySpecs.isEmpty() && !has(CommandFlag.BLOCKING) && !has(CommandFlag.NOSCRIPT)
+                && !has(CommandFlag.PUBSUB) && !tips.contains("nondeterministic_output") && !name.equals("touch");
+    }
+
     /** Returns whether a request may block, waiting for another client. */
     public boolean mayWait(Args args) {
         return has(CommandFlag.BLOCKING) && (!name.startsWith("xread") || hasBlock(args));

@@ -17,6 +17,8 @@ public enum InternalCommand {
     // Envelopes around a client's command.
     GROUP, FROM, AS_USER("AS"), AS_USER_READ("ASREAD"), WITHOUT_MEMORY("FULL"),
 
+    // The term of a follower that forwards reads.
+    WITNESS,
     // MULTI, WATCH, scripts, tracking and blocking.
     EXEC, EXEC_FREE("EXECFREE"), EXEC_READ("EXECREAD"), WATCH, UNWATCH, GET_SCRIPT("SCRIPT"), PUT_SCRIPT("KEEP"), TRACK,
     AWAIT, STREAM_IDS("XFROM"),

@@ -33,6 +33,15 @@ public interface RaftGroup extends AutoCloseable {
         return false;
     }
 
+    default LocalReads localReads() {
+        return LocalReads.NONE;
+    }
+
+    /** On the leader: returns the shortest recent round-trip time to a quorum, or 0 if it is unknown. Cheap. */
+    default long roundTripNanos() {
+        return 0;
+    }
+
     /** The callback of a read barrier. Called once, on any thread; must not block or throw. */
     interface ReadDone {
         void ready(long index);

@@ -3,6 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.GroupEnvelope;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.LongCommands;
@@ -54,6 +55,8 @@ final class RequestDispatcher implements Requests {
     private final ReadingFunctions functions;
     private final QueuedCommands queue = new QueuedCommands();
     private final InboundSession numbers = new InboundSession();
+    /** Null unless the connection is the link of a follower. */
+    private @Nullable InboundWitness witness;
     private volatile boolean postponed;
     /** The sink for replies while a command of a transaction executes. */
     private @Nullable ReplySink within;
@@ -207,7 +210,21 @@ final class RequestDispatcher implements Requests {
         if (session.mode() == Mode.CLUSTER && GroupEnvelope.hasOrigin(args)) {
             return ofOrigin(args);
         }
+        if (InternalCommand.WITNESS.is(entry.name())) {
+            return witness(entry, args);
+        }
         return dispatchCrossGroup(entry, args, Router.KEYLESS);
+    }
+
+    private boolean witness(CommandEntry entry, Args args) {
+        if (!session.isFrontend() || session.mode() != Mode.CLUSTER) {
+            answerError(entry, "ERR only a node of the cluster may send BALSA WITNESS");
+            return true;
+        }
+        witness = witness == null ? new InboundWitness() : witness;
+        witness.record(args);
+        answer(entry, RespWriter::ok);
+        return true;
     }
 
     private boolean script(CommandEntry entry, Args args, int group) {
@@ -421,7 +438,13 @@ final class RequestDispatcher implements Requests {
         if (submissions.mustWait(entry, group) || (waits || isLong) && answers.unanswered() > 0) {
             return false;
         }
-        Pending pending = take(entry, counted(entry, sink)).target(group, slot);
+        InboundWitness.Verdict verdict = witness == null || entry.writes() ? InboundWitness.Verdict.UNCONFIRMED
+                : witness.check(group, router, answers.unanswered() == 0);
+        if (verdict == InboundWitness.Verdict.WAIT) {
+            return false;
+        }
+        Pending pending = take(entry, counted(entry, sink)).target(group, slot)
+                .confirmed(verdict == InboundWitness.Verdict.CONFIRMED);
         if (entry.runsScript()) {
             pending.script(scripts.takeSent());
             if (!frontend.monitors().none()) {

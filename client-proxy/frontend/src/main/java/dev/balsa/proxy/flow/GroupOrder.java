@@ -14,6 +14,8 @@ final class GroupOrder {
 
     private int[] writes = NOTHING;
     private int[] freeReads = NOTHING;
+    /** The part of the free reads that the local follower serves. */
+    private int[] leasedReads = NOTHING;
     private int inFlight;
 
     /** The number of requests in flight, over all groups. */
@@ -25,9 +27,22 @@ final class GroupOrder {
         return writes.length > 0 && writes[place(group)] > 0;
     }
 
+    boolean hasReads(int group) {
+        return freeReads.length > 0 && freeReads[place(group)] > 0;
+    }
+
+    boolean hasLeasedReads(int group) {
+        return leasedReads.length > 0 && leasedReads[place(group)] > 0;
+    }
+
+    /** Returns whether requests are on their way to the leader, which a read at the local follower would overtake. */
+    boolean hasLeaderRequests(int group) {
+        return hasWrites(group) || hasReads(group) && !hasLeasedReads(group);
+    }
+
     /** Returns whether the command must wait for earlier requests of this connection. */
     boolean mustWait(CommandEntry entry, int group) {
-        return entry.writes() && freeReads.length > 0 && freeReads[place(group)] > 0;
+        return entry.writes() && hasReads(group);
     }
 
     /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
@@ -57,6 +72,10 @@ final class GroupOrder {
         } else if (!pending.followsWrite()) {
             freeReads[place(pending.group())] += n;
         }
+        if (pending.isLeased()) {
+            leasedReads = leasedReads.length == 0 ? new int[PLACES] : leasedReads;
+            leasedReads[place(pending.group())] += n;
+        }
     }
 
     /** Releases the counters if nothing is in flight. */
@@ -64,6 +83,7 @@ final class GroupOrder {
         if (inFlight == 0) {
             writes = NOTHING;
             freeReads = NOTHING;
+            leasedReads = NOTHING;
         }
     }
 

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * connection has nothing in flight. Owned by the connection's event loop.
  */
 public final class Submissions implements Split.Owner {
+    /**
+     * A read follows earlier requests to the leader even if the local follower could serve it. After this many such
+     * reads the connection drains once, because a busy one would otherwise never return to the follower.
+     */
+    private static final int DETOURS_MAX = 1_000;
+
     private final Router router;
     private final CrossGroupRouter crossGroupRouter;
     private final Session session;
@@ -28,6 +34,7 @@ public final class Submissions implements Split.Owner {
     private final ReplyRing ring;
     private final GroupOrder order = new GroupOrder();
     private int refused;
+    private int detours;
     private SlotMap routedBy;
     /** A refused request whose keys span several groups after a migration. No request may overtake it. */
     private @Nullable Pending crossGroup;
@@ -55,7 +62,9 @@ public final class Submissions implements Split.Owner {
             routedBy = router.slots();
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
-        return routedBy != router.slots() || order.mustWait(entry, group);
+        return routedBy != router.slots() || order.mustWait(entry, group)
+                || order.hasLeasedReads(group) && !router.isLeasable(entry, group)
+                || detours > DETOURS_MAX && !order.hasWrites(group) && order.hasLeaderRequests(group);
     }
 
     /** Like {@link #mustWait(CommandEntry, int)}, for every part. */
@@ -75,13 +84,22 @@ public final class Submissions implements Split.Owner {
 
     public void submit(Pending pending, Args args) {
         boolean followerMayServe = session.readOnly() && !pending.entry().writes();
-        pending.ordering(followerMayServe, order.hasWrites(pending.group()));
+        pending.ordering(followerMayServe, order.hasWrites(pending.group()))
+                .readOrdering(order.hasReads(pending.group()), tryLease(pending));
         order.submitted(pending);
         if (session.isFrontend()) {
             router.submitHere(pending, args);
         } else {
             router.submit(pending, args);
         }
+    }
+
+    /** Returns whether the local follower gets the request. One that it has refused goes to the leader. */
+    private boolean tryLease(Pending pending) {
+        boolean leasable = pending.deadlineNanos() == 0 && router.isLeasable(pending.entry(), pending.group());
+        boolean follows = order.hasLeaderRequests(pending.group());
+        detours = !follows ? 0 : leasable ? detours + 1 : detours;
+        return leasable && !follows;
     }
 
     /** Submits the parts, whose merged replies answer {@code whole}. */

@@ -47,6 +47,9 @@ public final class Pending implements Request {
     private int slot;
     private boolean followerMayServe;
     private boolean followsWrite;
+    private boolean followsRead;
+    private boolean confirmed;
+    private boolean leased;
 
     private boolean passedOn;
 
@@ -81,6 +84,9 @@ public final class Pending implements Request {
         slot = SlotMap.NONE;
         followerMayServe = false;
         followsWrite = false;
+        followsRead = false;
+        confirmed = false;
+        leased = false;
         passedOn = false;
         split = null;
         servedBy = null;
@@ -140,7 +146,29 @@ public final class Pending implements Request {
     public Pending target(int group, int slot) {
         this.group = group;
         this.slot = slot;
+        confirmed = false;
         return this;
+    }
+
+    /** Sets {@link #isConfirmed()}, which holds only for the current target. */
+    public Pending confirmed(boolean value) {
+        confirmed = value;
+        return this;
+    }
+
+    /**
+     * Sets {@link #followsRead()}.
+     *
+     * @param underLease whether the read goes to the local follower instead of the leader
+     */
+    public Pending readOrdering(boolean afterRead, boolean underLease) {
+        followsRead = afterRead;
+        leased = underLease;
+        return this;
+    }
+
+    public boolean isLeased() {
+        return leased;
     }
 
     /** Marks a request whose slot has migrated, so that it is forwarded to its group's leader on any node. */
@@ -392,7 +420,17 @@ public final class Pending implements Request {
 
     @Override
     public boolean followerMayServe() {
-        return followerMayServe;
+        return followerMayServe || leased;
+    }
+
+    @Override
+    public boolean followsRead() {
+        return followsRead;
+    }
+
+    @Override
+    public boolean isConfirmed() {
+        return confirmed;
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.Keys;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.RouteLimits;
@@ -189,7 +190,10 @@ public final class Router {
             return;
         }
         int group = pending.group();
-        Backend backend = group == SlotMap.NONE ? null : passesOn ? view.backend(group) : backendOf(group);
+        Backend backend = pending.isLeased() ? view.local(group) : null;
+        if (backend == null && group != SlotMap.NONE) {
+            backend = passesOn ? view.backend(group) : backendOf(group);
+        }
         if (backend != null) {
             pending.servedBy(backend);
             // A cluster-aware client or a frontend is better off retrying on another node.
@@ -403,6 +407,18 @@ public final class Router {
         } else {
             backend.submit(part, args);
         }
+    }
+
+    /** Returns the read quorum of the group's replica in this process. */
+    public ReadQuorum readQuorum(int group) {
+        Backend backend = group < 0 ? null : view.local(group);
+        return backend == null ? ReadQuorum.NONE : backend.readQuorum();
+    }
+
+    /** Returns whether the local follower can serve a non-cluster client's command under its lease. */
+    public boolean isLeasable(CommandEntry entry, int group) {
+        return mode == Mode.PLAIN && !entry.writes() && readQuorum(group).hasReplicaLease()
+                && entry.spec().isLeasable();
     }
 
     public boolean leadsHere(int group) {

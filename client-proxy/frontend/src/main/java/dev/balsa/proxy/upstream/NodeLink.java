@@ -60,6 +60,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final RespReplyDecoder replyDecoder = new RespReplyDecoder();
     private final Runnable flush = this::flush;
     private final OutboundSession numbers;
+    private final OutboundWitness witness = new OutboundWitness();
     private final LongReply longReply = new LongReply(this::readOn, this::unwanted);
 
     private State state = State.IDLE;
@@ -134,6 +135,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (state == State.IDLE && !connect()) {
             refuse(request, group, args);
             return;
+        }
+        if (key.lane() == Lane.READS && group >= 0) {
+            witness.precede(group, leaders.witness(group), this, loop);
         }
         InFlightRequest entry = free.isEmpty() ? new InFlightRequest() : free.removeLast();
         entry.request = request;
@@ -330,7 +334,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             boolean enveloped = entry.envelopeWords > 0;
             Args args = requests.giveBack(entry);
             recycle(entry);
-            other.submit(request, args, group, enveloped);
+            if (!OutboundWitness.isOne(request)) {
+                other.submit(request, args, group, enveloped);
+            }
         }
         inFlight.addFirst(first);
     }
@@ -512,6 +518,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         attempt++;
         replies.clear();
         replyDecoder.reset();
+        witness.reset();
         longReply.end();
         alone = false;
         owesReplies = false;

@@ -22,6 +22,10 @@ public interface Backend {
         return false;
     }
 
+    default ReadQuorum readQuorum() {
+        return ReadQuorum.NONE;
+    }
+
     /**
      * Unblocks a request that may be blocked; {@link Request#unblocked} is already set. The request completes as usual,
      * with the awaited data if that arrived first. Called on the request's event loop.

@@ -10,6 +10,11 @@ public interface LeaderSource {
         return false;
     }
 
+    /** Returns the statement of the group's local follower, for the reads that it forwards. */
+    default ReadQuorum.Witness witness(int group) {
+        return ReadQuorum.Witness.NONE;
+    }
+
     /** Reports a MOVED reply that names {@code address} as the group's leader. */
     void moved(int group, String address);
 

@@ -39,13 +39,23 @@ public interface RequestContext {
         return 0;
     }
 
-    /** True if a follower may serve the request: a read in a {@code READONLY} session. */
+    /** True if a follower may serve the request: a read in a {@code READONLY} session, or under a lease. */
     default boolean followerMayServe() {
         return false;
     }
 
     /** True if an earlier write of the connection to this group may be in flight; a read must not overtake it. */
     default boolean followsWrite() {
+        return false;
+    }
+
+    /** True if an earlier read of the connection to this group may be in flight. */
+    default boolean followsRead() {
+        return false;
+    }
+
+    /** True if a quorum has confirmed the local leader of the group after the request arrived. */
+    default boolean isConfirmed() {
         return false;
     }
 

@@ -3,6 +3,8 @@ package dev.balsa.node.state;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.slot.Slots;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -48,6 +50,7 @@ public final class Waiters {
     private long nextId = 1;
     private long term;
     private long bytes;
+    private int moves;
     private long recheckMillis = Long.MAX_VALUE;
 
     /** The kind of data that a command waits for. Snapshots store the ordinals. */
@@ -94,6 +97,12 @@ public final class Waiters {
      */
     @SuppressWarnings("ArrayRecordComponent") // only passed along, never compared
     public record Waiter(long id, int database, Topic topic, long deadlineMillis, List<Key> keys, byte[] command) {
+        private boolean isMove() {
+            Args words = new Args();
+            return topic.kind == Kind.LIST && RespArrays.decode(command, 0, command.length, words) > 0
+                    && Waiters.isMove(words);
+        }
+
         private int bytes() {
             int sum = command.length;
             for (Key key : keys) {
@@ -147,6 +156,16 @@ public final class Waiters {
         return all.size();
     }
 
+    /** Returns whether a command can block, and then writes a key other than the one that unblocks it. */
+    public static boolean isMove(Args command) {
+        return command.is(0, "BLMOVE") || command.is(0, "BRPOPLPUSH");
+    }
+
+    /** Returns whether such a command is blocked. */
+    public boolean hasMoves() {
+        return moves > 0;
+    }
+
     /** The total size of the waiters' commands and keys. */
     public long bytes() {
         return bytes;
@@ -166,6 +185,7 @@ public final class Waiters {
 
     private void place(Waiter waiter) {
         all.put(waiter.id, waiter);
+        moves += waiter.isMove() ? 1 : 0;
         bytes += waiter.bytes();
         if (waiter.deadlineMillis != 0) {
             deadlines.add(waiter);
@@ -182,6 +202,7 @@ public final class Waiters {
         if (all.remove(waiter.id) == null) {
             return;
         }
+        moves -= waiter.isMove() ? 1 : 0;
         bytes -= waiter.bytes();
         deadlines.remove(waiter);
         for (Key key : waiter.keys) {

@@ -18,6 +18,7 @@ final class GroupContext {
     final LogClock clock;
     final SeedSequence seeds;
     final Batch.Pool batches = new Batch.Pool();
+    final UnappliedWrites unapplied = new UnappliedWrites();
     final ApplyQueue applied;
     final Refusals refusals;
     final ScriptWatch scripts;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ProposalQueue {
     private final GroupContext group;
     private final FeatureGate features;
+    private final ReadRunner reader;
     private final ReadRounds reads;
     private final InFlightProposals inFlight;
     private final LongWrites longWrites;
@@ -31,7 +32,8 @@ final class ProposalQueue {
     ProposalQueue(GroupContext group, FeatureGate features) {
         this.group = group;
         this.features = features;
-        reads = new ReadRounds(group, this::retryAfterTick, this::scheduleFlushIfNeeded);
+        reader = new ReadRunner(group, this::retryAfterTick);
+        reads = new ReadRounds(group, reader, this::scheduleFlushIfNeeded);
         inFlight = new InFlightProposals(group, this::onAbandoned, this::onFailed);
         longWrites = new LongWrites(group, features, this);
     }
@@ -39,6 +41,10 @@ final class ProposalQueue {
     /** Returns the reads that share the flush of this queue, and that its entries may answer. */
     ReadRounds reads() {
         return reads;
+    }
+
+    ReadRunner reader() {
+        return reader;
     }
 
     boolean hasCapacity(int bytes) {
@@ -96,7 +102,7 @@ final class ProposalQueue {
     }
 
     void scheduleFlushIfNeeded() {
-        if (!waiting.isEmpty() || reads.hasWaiting()) {
+        if (!waiting.isEmpty() || reads.wantsRound()) {
             scheduleFlush();
         }
     }
@@ -114,7 +120,9 @@ final class ProposalQueue {
         if (group.raft == null || group.scripts.isRunning()) {
             return; // Opening the log, or the end of the script's entry, schedules the next flush.
         }
-        while (mayPropose() && inFlight.size() < group.config.entriesInFlightMax() && !waiting.isEmpty()) {
+        int window = group.config.entriesInFlightMax() > 0 ? group.config.entriesInFlightMax()
+                : Window.ofEntries(group.log().roundTripNanos());
+        while (mayPropose() && inFlight.size() < window && !waiting.isEmpty()) {
             propose(waiting.remove());
         }
         reads.startIfPossible(group.log());

@@ -1,9 +1,15 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.raft.LeasePolicy;
+import dev.balsa.raft.LocalReads;
 
-/** Chooses how a linearizable read runs: inside a batch of writes, immediately, or after a ReadIndex round. */
+/**
+ * Chooses how a linearizable read runs: inside a batch of writes, at a read index that is known without a round trip,
+ * or after a ReadIndex round.
+ */
 record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, Housekeeping housekeeping) {
     void accept(Request request, Args args) {
         boolean leads = group.leads();
@@ -12,15 +18,64 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             proposals.addRead(request, args);
         } else if (leads && group.log().leadsAlone()) {
             // In a group of one, every acknowledged write has been applied.
-            proposals.reads().runNow(request, args, group.clock.recentMillis(group.runner.starts(request.readNanos())));
-            housekeeping.hasRead();
+            runNow(request, args);
         } else if (!leads && !request.followerMayServe()) {
             group.refuseNotLeader(request, args);
         } else if (proposals.reads().waitingBytes() > group.config.waitingMaxBytes()) {
             request.notExecuted(new Request.Refusal.Busy("too many reads are waiting"), args);
         } else {
-            proposals.reads().add(request, args);
+            acceptAt(leads ? leaderIndex(request) : followerIndex(request, args), request, args);
+        }
+    }
+
+    private void acceptAt(long index, Request request, Args args) {
+        ReadRounds reads = proposals.reads();
+        if (index == ReadRound.NO_INDEX) {
+            reads.add(request, args);
             proposals.scheduleFlush();
+        } else if (index > group.runner.appliedIndex() || request.followsRead() && reads.hasIndexed()
+                || ScriptReach.mayTakeLong(request.spec())) {
+            reads.add(request, args, index);
+        } else {
+            runNow(request, args);
+        }
+    }
+
+    private void runNow(Request request, Args args) {
+        proposals.reader().runNow(request, args);
+        housekeeping.hasRead();
+    }
+
+    private long leaderIndex(Request request) {
+        LocalReads log = group.log().localReads();
+        if (leaseTerm(log, true) == 0) {
+            return request.isConfirmed() ? log.commitIndex() : ReadRound.NO_INDEX;
+        }
+        long index = log.commitIndex();
+        includeWaitingReads(index);
+        return index;
+    }
+
+    private long followerIndex(Request request, Args args) {
+        LocalReads log = group.log().localReads();
+        long term = request.spec().isLeasable() ? leaseTerm(log, false) : 0;
+        if (term == 0 || !group.unapplied.update(log, term)) {
+            return ReadRound.NO_INDEX;
+        }
+        includeWaitingReads(group.unapplied.lastIndex());
+        return group.unapplied.lastIndex(args, group.runner.state(), group.runner.appliedIndex());
+    }
+
+    /** A leader of an earlier release would not wait for a lease. */
+    private long leaseTerm(LocalReads log, boolean asLeader) {
+        return log.mode() != LeasePolicy.Mode.QUORUM && group.runner.state().features().contains(Feature.LEVEL_3)
+                ? log.leaseTerm(asLeader) : 0;
+    }
+
+    /** A lease also covers the reads that wait for a round, which must not be overtaken. */
+    private void includeWaitingReads(long index) {
+        if (index != ReadRound.NO_INDEX && proposals.reads().hasUnindexed()) {
+            proposals.reads().setIndex(index);
         }
     }
 }

@@ -1,15 +1,21 @@
 package dev.balsa.node.replica;
 
 /**
- * Reads that share one barrier. They are answered once, by whichever comes first: their ReadIndex round, or the commit
- * of an entry that was proposed after they arrived, which equally proves that this replica was still the leader. The
- * second case preserves a connection's order: a write never overtakes an earlier read. Owned by the group's loop.
+ * Reads that share one barrier. They are answered once, by whichever comes first: a ReadIndex round that started after
+ * they arrived, the read index that they already have, or the commit of an entry that was proposed after they arrived,
+ * which equally proves that this replica was still the leader. The last case preserves a connection's order: a write
+ * never overtakes an earlier read. Owned by the group's loop.
  */
 final class ReadRound {
+    static final long NO_INDEX = Long.MAX_VALUE;
+
     final Batch reads;
     /** True if no ReadIndex round is pending for these reads, so that only an entry in flight can confirm them. */
     final boolean leftToEntry;
-
+    /** The position in the order of arrival. */
+    long number;
+    /** The read index, if a lease or a forwarding follower has provided it without a round. */
+    long index = NO_INDEX;
     boolean answered;
 
     ReadRound(Batch reads, boolean leftToEntry) {

@@ -1,57 +1,55 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.command.call.Lookahead;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.BiConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads by ReadIndex (Raft thesis, section 6.4). Reads that arrive while a ReadIndex round is in flight
- * wait for the next round and share it. A read joins only a round that starts after it arrived. Owned by the group's
- * loop.
+ * The reads that wait for a barrier, in their order of arrival. Most wait for a ReadIndex round (Raft thesis, section
+ * 6.4), which confirms every read that arrived before it started. Others have their read index already, and wait only
+ * until it is applied. Owned by the group's loop.
  *
- * <p>A round starts as soon as the previous round and the loop iteration have ended. Waiting for the clients that were
- * just answered would make rounds larger and save CPU, but is slower, because the node is idle during the wait.
+ * <p>A round starts at the end of each loop iteration with new reads, unless the {@link Window} is full. Waiting for
+ * the clients that were just answered would make rounds larger and save CPU, but is slower, because the node is idle
+ * during the wait.
  */
 final class ReadRounds {
-    private static final Logger LOG = LoggerFactory.getLogger(ReadRounds.class);
+    /** A read index that is not applied within this time may never be: its entry can have been truncated. */
+    private static final long INDEX_WAIT_MILLIS = 250;
 
     private final GroupContext group;
-    private final EntryRunner runner;
-    private final Batch.Pool batches;
-    private final BiConsumer<Request, Args> onExpiredKey;
-    private final Runnable onRoundEnd;
-    private final Lookahead lookahead = new Lookahead();
+    private final ReadRunner reader;
+    private final Runnable onRoundWanted;
+    private final ArrayDeque<ReadRound> pending = new ArrayDeque<>();
+    /** The reads that need a round and are not in {@link #pending} yet. */
     private Batch waiting;
-    /** Reads that arrived before an entry was proposed and are not yet in a round. */
-    private List<ReadRound> sealed = new ArrayList<>();
-    /** The reads of the round in flight; empty if there is none. */
-    private List<ReadRound> out = new ArrayList<>();
-    private boolean roundOut;
+    /** The last {@link ReadRound#number} that was assigned, that needs a round, and that a round covers. */
+    private long numbered;
+    private long wanted;
+    private long covered;
+    private int roundsInFlight;
+    /** The pending reads that have a read index: their parts, their size, and the highest index. */
+    private int indexed;
+    private long indexedBytes;
+    private long lastIndex;
+    private boolean drainScheduled;
+    private boolean timerSet;
 
-    /**
-     * @param onExpiredKey receives a read that found a key which has expired by the clock but not by the log time
-     * @param onRoundEnd called when the next round may start
-     */
-    ReadRounds(GroupContext group, BiConsumer<Request, Args> onExpiredKey, Runnable onRoundEnd) {
+    /** @param onRoundWanted called when a round may have become possible or necessary */
+    ReadRounds(GroupContext group, ReadRunner reader, Runnable onRoundWanted) {
         this.group = group;
-        this.runner = group.runner;
-        this.batches = group.batches;
-        this.onExpiredKey = onExpiredKey;
-        this.onRoundEnd = onRoundEnd;
-        this.waiting = batches.take();
+        this.reader = reader;
+        this.onRoundWanted = onRoundWanted;
+        this.waiting = group.batches.take();
     }
 
-    /** Runs a read without a round, which only the sole member of a group may do. */
-    void runNow(Request request, Args args, long nowMillis) {
-        runner.beginReads(nowMillis);
-        answer(request, args, true);
+    void add(Request request, Args args) {
+        waiting.addRead(request, args);
     }
 
     /** Takes a batch of reads whose preceding writes have all been answered. */
@@ -61,164 +59,208 @@ final class ReadRounds {
         for (int i = 0; i < batch.size(); i++) {
             at = batch.readFrom(at, i, args);
             if (group.log().leadsAlone()) {
-                runNow(batch.request(i), args, group.clock.nowMillis());
+                reader.begin();
+                reader.answer(batch.request(i), args, true);
             } else {
                 add(batch.request(i), args);
             }
         }
-        batches.giveBack(batch);
+        group.batches.giveBack(batch);
     }
 
-    void refuse(ReadRound round, RaftFailure failure) {
-        if (!round.answered) {
-            round.answered = true;
-            group.refusals.all(round.reads, null, failure);
-            batches.giveBack(round.reads);
+    long waitingBytes() {
+        return waiting.bytes() + indexedBytes;
+    }
+
+    boolean wantsRound() {
+        return !waiting.isEmpty() || wanted > covered;
+    }
+
+    // -- reads with a read index ------------------------------------------------------------------------------------
+
+    boolean hasIndexed() {
+        return indexed > 0;
+    }
+
+    /** Returns whether any read waits for a round. */
+    boolean hasUnindexed() {
+        return !waiting.isEmpty() || pending.size() > indexed;
+    }
+
+    /** Adds a read that may run when {@code index} is applied, and after the earlier reads of this kind. */
+    void add(Request request, Args args, long index) {
+        ReadRound last = pending.peekLast();
+        long effective = hasIndexed() ? Math.max(index, lastIndex) : index;
+        if (last == null || last.index != effective || last.number <= covered) {
+            last = append(group.batches.take());
+            setIndex(last, effective);
+        }
+        indexedBytes -= last.reads.bytes();
+        last.reads.addRead(request, args);
+        indexedBytes += last.reads.bytes();
+        onApplied();
+    }
+
+    /** Gives all waiting reads a read index, which a lease has provided after they arrived. */
+    void setIndex(long index) {
+        seal();
+        long effective = hasIndexed() ? Math.max(index, lastIndex) : index;
+        for (ReadRound part : pending) {
+            if (part.index == ReadRound.NO_INDEX) {
+                setIndex(part, effective);
+            }
+        }
+        wanted = covered;
+        onApplied();
+    }
+
+    private void setIndex(ReadRound part, long index) {
+        part.index = index;
+        indexed++;
+        indexedBytes += part.reads.bytes();
+        lastIndex = index;
+        setTimer();
+    }
+
+    /** Called after each entry. */
+    void onApplied() {
+        if (hasIndexed() && !drainScheduled && isApplied(firstIndexed())) {
+            drainScheduled = true;
+            group.applied.execute(this::drain);
         }
     }
 
-    void add(Request request, Args args) {
-        waiting.addRead(request, args);
+    private @Nullable ReadRound firstIndexed() {
+        for (ReadRound part : pending) {
+            if (part.index != ReadRound.NO_INDEX) {
+                return part;
+            }
+        }
+        return null;
     }
 
-    int waitingBytes() {
-        return waiting.bytes();
+    private boolean isApplied(@Nullable ReadRound part) {
+        return part != null && part.index <= group.runner.appliedIndex();
     }
 
-    boolean hasWaiting() {
-        return !waiting.isEmpty() || !sealed.isEmpty();
+    private void drain() {
+        drainScheduled = false;
+        reader.begin();
+        for (ReadRound part = firstIndexed(); part != null && isApplied(part); part = firstIndexed()) {
+            answer(part, group.leads());
+        }
     }
 
-    /** Starts a round for all waiting reads, unless one is in flight. */
+    private void setTimer() {
+        if (!timerSet && hasIndexed()) {
+            timerSet = true;
+            long newest = numbered;
+            var _ = group.loop.schedule(() -> {
+                timerSet = false;
+                ReadRound oldest = firstIndexed();
+                if (oldest != null && oldest.number <= newest) {
+                    wanted = numbered;
+                    onRoundWanted.run();
+                }
+                setTimer();
+            }, INDEX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    // -- rounds -----------------------------------------------------------------------------------------------------
+
+    private void seal() {
+        if (!waiting.isEmpty()) {
+            wanted = append(waiting).number;
+            waiting = group.batches.take();
+        }
+    }
+
+    private ReadRound append(Batch reads) {
+        ReadRound part = new ReadRound(reads, false);
+        part.number = ++numbered;
+        pending.add(part);
+        return part;
+    }
+
+    /** Starts a round for all waiting reads, unless too many are in flight. */
     void startIfPossible(RaftGroup raft) {
-        if (roundOut) {
+        if (!wantsRound() || roundsInFlight >= Window.ofReadRounds(raft.roundTripNanos())) {
             return;
         }
         seal();
-        // An entry that was committed in the meantime has confirmed these.
-        sealed.removeIf(round -> round.answered);
-        if (sealed.isEmpty()) {
+        long until = numbered;
+        covered = until;
+        // An entry that was committed in the meantime may have confirmed the reads.
+        if (pending.isEmpty()) {
             return;
         }
-        List<ReadRound> round = sealed;
-        sealed = new ArrayList<>(2);
-        out = round;
-        roundOut = true;
+        roundsInFlight++;
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
-                group.applied.execute(() -> roundReady(round));
+                group.applied.execute(() -> roundEnded(until, null));
             }
 
             @Override
             public void failed(RaftFailure failure) {
-                group.applied.execute(() -> roundFailed(round, failure));
+                group.applied.execute(() -> roundEnded(until, failure));
             }
         });
     }
 
+    private void roundEnded(long until, @Nullable RaftFailure failure) {
+        reader.begin();
+        for (ReadRound part = pending.peek(); part != null && part.number <= until; part = pending.peek()) {
+            if (failure == null) {
+                // If this replica has stepped down, reads that require the leader are redirected.
+                answer(part, group.leads());
+            } else {
+                refuse(part, failure);
+            }
+        }
+        roundsInFlight--;
+        onRoundWanted.run();
+    }
+
+    // -- confirmation by an entry -----------------------------------------------------------------------------------
+
     /** Returns all unanswered reads. The commit of an entry that is proposed now can confirm them. */
     List<ReadRound> unanswered() {
         seal();
-        if (sealed.isEmpty() && out.isEmpty()) {
-            return List.of();
-        }
-        List<ReadRound> all = new ArrayList<>(out.size() + sealed.size());
-        for (ReadRound round : out) {
-            if (!round.answered) {
-                all.add(round);
-            }
-        }
-        all.addAll(sealed);
-        return all;
+        return pending.isEmpty() ? List.of() : List.copyOf(pending);
     }
 
     /** Executes reads on the current state. The caller has set the time and confirmed leadership. */
-    void answer(List<ReadRound> rounds) {
-        for (ReadRound round : rounds) {
-            if (!round.answered) {
-                round.answered = true;
-                run(round.reads, true);
-            }
+    void answer(List<ReadRound> parts) {
+        for (ReadRound part : parts) {
+            answer(part, true);
         }
     }
 
-    private void seal() {
-        if (!waiting.isEmpty()) {
-            sealed.add(new ReadRound(waiting, false));
-            waiting = batches.take();
+    private void answer(ReadRound part, boolean all) {
+        if (tryEnd(part)) {
+            reader.run(part.reads, all);
         }
     }
 
-    private void roundReady(List<ReadRound> round) {
-        // A follower reads at the log time, because only the leader can advance it when a key has expired by the clock.
-        // So if this replica has stepped down, reads that require the leader are redirected.
-        boolean leads = group.leads();
-        runner.beginReads(leads ? group.clock.nowMillis() : runner.logMillis());
-        for (ReadRound part : round) {
-            if (!part.answered) {
-                part.answered = true;
-                run(part.reads, leads);
-            }
-        }
-        roundOver();
-    }
-
-    private void roundFailed(List<ReadRound> round, RaftFailure failure) {
-        round.forEach(part -> refuse(part, failure));
-        roundOver();
-    }
-
-    private void roundOver() {
-        roundOut = false;
-        out = List.of();
-        onRoundEnd.run();
-    }
-
-    /** @param all false to execute only the reads that a follower may serve */
-    private void run(Batch reads, boolean all) {
-        lookAhead(reads);
-        runner.starts(0);
-        Args args = runner.args();
-        int at = 0;
-        for (int i = 0; i < reads.size(); i++) {
-            at = reads.readFrom(at, i, args);
-            Request request = reads.request(i);
-            try {
-                answer(request, args, all);
-            } catch (RuntimeException | Error bug) {
-                // The remaining reads must still be answered.
-                LOG.error("a read failed: {}", request.spec().name(), bug);
-                giveUp(request);
-            }
-        }
-        batches.giveBack(reads);
-    }
-
-    private void lookAhead(Batch reads) {
-        if (Lookahead.pays(runner.keyspace(), reads.size())) {
-            int at = 0;
-            for (int i = 0; i < reads.size(); i++) {
-                at = reads.readFrom(at, i, runner.args());
-                lookahead.add(runner.keyspace(), reads.request(i).database(), runner.args());
-            }
-            lookahead.finish();
+    void refuse(ReadRound part, RaftFailure failure) {
+        if (tryEnd(part)) {
+            group.refusals.all(part.reads, null, failure);
+            group.batches.giveBack(part.reads);
         }
     }
 
-    private void answer(Request request, Args args, boolean all) {
-        if (!all && !request.followerMayServe()) {
-            group.refuseNotLeader(request, args);
-        } else if (!runner.read(request, args, group.seeds.next())) {
-            onExpiredKey.accept(request, args);
+    private boolean tryEnd(ReadRound part) {
+        if (part.answered) {
+            return false;
         }
-    }
-
-    private static void giveUp(Request request) {
-        try {
-            request.outcomeUnknown("its execution failed");
-        } catch (IllegalStateException answered) {
-            LOG.debug("the failed read had already been answered", answered);
+        part.answered = true;
+        pending.remove(part);
+        if (part.index != ReadRound.NO_INDEX) {
+            indexed--;
+            indexedBytes -= part.reads.bytes();
         }
+        return true;
     }
 }

@@ -349,10 +349,13 @@ public final class Replica implements AutoCloseable {
         if (!transferringLeadership.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(false);
         }
-        return pauseWrites().orTimeout(QUIET_MAX_MILLIS, TimeUnit.MILLISECONDS)
+        // The successor could commit nothing until the leases have expired, so writes continue here until then.
+        return raft.localReads().suspendLeases()
+                .thenCompose(_ -> pauseWrites().orTimeout(QUIET_MAX_MILLIS, TimeUnit.MILLISECONDS))
                 .thenCompose(done -> raft.transferLeadership(raftAddress))
                 .whenCompleteAsync((moved, failure) -> {
                     slots.release();
+                    raft.localReads().resumeLeases();
                     transferringLeadership.set(false);
                 }, loop());
     }

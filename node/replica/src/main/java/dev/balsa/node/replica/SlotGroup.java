@@ -2,8 +2,10 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
@@ -31,6 +33,7 @@ public final class SlotGroup implements Backend {
     private final Eviction eviction;
     private final Housekeeping housekeeping;
     private final Admission admission;
+    private final ReplicaQuorum quorum = new ReplicaQuorum();
     private final SharedSettings.OnTheWay settings = new SharedSettings.OnTheWay();
 
     /** @param seed the start of this process's sequence of entry seeds */
@@ -53,7 +56,12 @@ public final class SlotGroup implements Backend {
 
     /** See {@link Housekeeping#onChange}. */
     void onChange(Runnable listener) {
-        housekeeping.onChange(listener);
+        housekeeping.onChange(() -> {
+            // Only the leader reports the misses of reads as keyspace events.
+            quorum.allowLeases(state().features().contains(Feature.LEVEL_3)
+                    && !runner.listeners().events().missesWanted());
+            listener.run();
+        });
     }
 
     public String name() {
@@ -99,6 +107,7 @@ public final class SlotGroup implements Backend {
     /** Connects the group to its log. Called once, on the loop. */
     public void open(RaftGroup log) {
         group.raft = log;
+        quorum.open(log.localReads());
         group.scripts.open(log);
         evictionChanged();
         shareSettings();
@@ -129,6 +138,11 @@ public final class SlotGroup implements Backend {
     }
 
     @Override
+    public ReadQuorum readQuorum() {
+        return quorum;
+    }
+
+    @Override
     public boolean unblock(Request request) {
         if (group.loop.inEventLoop() && !group.scripts.isRunning()) {
             blocked.unblock(request);
@@ -150,6 +164,7 @@ public final class SlotGroup implements Backend {
         eviction.evictMore();
         blocked.tick();
         locks().onApplied();
+        proposals.reads().onApplied();
         housekeeping.schedule(keyspace().reclaim(1));
         proposals.scheduleFlushIfNeeded();
     }
@@ -180,6 +195,7 @@ public final class SlotGroup implements Backend {
     /** Called when the state has been replaced by a snapshot. */
     void restored() {
         proposals.loseSight();
+        proposals.reads().onApplied();
         evictionChanged();
     }
 

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * @param entryMaxBytes commands are batched into one entry up to this size (a single command may be larger)
  * @param entryMaxCommands the maximum number of commands in one entry
  * @param commandMaxBytes a larger write is rejected
- * @param entriesInFlightMax the maximum number of entries in flight
+ * @param entriesInFlightMax the maximum number of entries in flight; 0 to derive it from the round-trip time
  * @param waitingMaxBytes the limit for commands that wait for an entry; further ones are refused as Busy
  * @param blockedClientsMax the maximum number of blocked clients; further ones are rejected
  * @param applyQueueMaxBytes the limit for committed entries that wait for the loop; beyond it the replay blocks

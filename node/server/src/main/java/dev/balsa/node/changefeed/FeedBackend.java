@@ -5,6 +5,7 @@ import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.StreamRead;
 import java.nio.charset.StandardCharsets;
@@ -153,6 +154,11 @@ final class FeedBackend implements Backend {
     @Override
     public boolean isFull() {
         return group.backend().isFull();
+    }
+
+    @Override
+    public ReadQuorum readQuorum() {
+        return group.backend().readQuorum();
     }
 
     @Override

@@ -27,6 +27,7 @@ import dev.balsa.proxy.config.Kind.Whole;
 import dev.balsa.proxy.config.Kind.Words;
 import dev.balsa.proxy.tls.TlsDirectives;
 import dev.balsa.proxy.transport.IoTransport;
+import dev.balsa.raft.LeasePolicy;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -269,8 +270,15 @@ public final class Directives {
                     "Maximum number of clients waiting in blocking commands, per group."),
             start("apply-queue-max-bytes", new Bytes(MIB, 16 * GIB), Long.toString(64 * MIB),
                     "Maximum total size in bytes of the committed entries waiting to be applied, per group."),
-            start("entries-in-flight-max", new Whole(1, 4096), "2",
-                    "Maximum number of Raft log entries that are proposed but not yet committed, per group."),
+            live("read-consistency", new Choice(List.of("quorum", "leader-lease", "replica-lease")), "quorum",
+                    "How a read proves that it is current: by a round trip to a quorum, or by a lease of the leader or"
+                            + " of every replica. Leases assume that all clocks run at nearly the same rate."),
+            live("lease-millis", new Whole(50, LeasePolicy.MILLIS_MAX), "250",
+                    "Duration of a read lease in milliseconds. It should be at least five round trips between the"
+                            + " nodes. A failed follower that holds a lease delays writes once by up to this time."),
+            start("entries-in-flight-max", new Whole(0, 4096), "0",
+                    "Maximum number of Raft log entries that are proposed but not yet committed, per group; 0 derives"
+                            + " it from the round-trip time between the nodes."),
             start("log-memory-max-bytes", new Bytes(MIB, 16 * GIB), Long.toString(64 * MIB),
                     "Maximum size in bytes of the tail of the Raft log that is cached in memory for followers."),
             live("feed-max-bytes", SIZE, "0",

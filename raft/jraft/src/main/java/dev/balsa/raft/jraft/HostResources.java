@@ -13,4 +13,4 @@ import org.jspecify.annotations.Nullable;
  * @param journal null, as is {@code logThread}, unless the logs are synced together
  */
 record HostResources(RpcPort port, AddressBook book, Executor workers, FixedThreadsExecutorGroup senders,
-        @Nullable Journal journal, @Nullable LogThread logThread) {}
+        @Nullable Journal journal, @Nullable LogThread logThread, HostLeases leases) {}

@@ -53,6 +53,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     private final DesiredMembers desiredMembers;
     private final DiskSpaceMonitor room;
     private final ReadIndexRounds readIndexRounds;
+    private final JRaftLocalReads localReads;
     private final PeerId self;
     private final MemberNames names;
     private final AtomicInteger proposalsInFlight = new AtomicInteger();
@@ -92,6 +93,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         this.membership = new Membership(host, this, config, desiredMembers);
         this.room = new DiskSpaceMonitor(host, this, config);
         this.readIndexRounds = new ReadIndexRounds(this, config, host.port().readRpc());
+        this.localReads = new JRaftLocalReads(host, this, adapter, replica::logManager, readIndexRounds);
         this.stallTicks = Math.max(1, config.limits().applyStallMaxMillis() / ApplyWatchdog.TICK_MILLIS);
         this.watchdog = new ApplyWatchdog(stallTicks);
     }
@@ -241,6 +243,16 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         }
     }
 
+    @Override
+    public JRaftLocalReads localReads() {
+        return localReads;
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return readIndexRounds.roundTripNanos();
+    }
+
     /** Falls back to JRaft's ReadIndex when one of Balsa's own rounds is inconclusive. */
     @Override
     public void readByJRaft(InFlightRead inFlight) {
@@ -282,6 +294,11 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     @Override
     public void handed() {
         readIndexRounds.handed();
+        Leadership seen = leadership;
+        // Otherwise a later entry carries the commit index, or its commit is announced.
+        if (seen.isLeader() && proposalsInFlight.get() == 0) {
+            localReads.announceCommit(seen.term(), adapter.appliedIndex());
+        }
     }
 
     private void ended(InFlightRead inFlight) {
@@ -300,8 +317,15 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     public void leads(long term) {
         believe(new Leadership(term, names.self(), true), config.self());
         alone = isAlone(configuration());
-        readIndexRounds.leads(term, replica.steadyMembers());
+        onVotersKnown(term);
         membership.leaderIs(config.self());
+    }
+
+    private void onVotersKnown(long term) {
+        List<PeerId> voters = replica.steadyMembers();
+        readIndexRounds.leads(term, voters);
+        localReads.leases().leads(term, voters == null || !voters.contains(self) ? List.of()
+                : voters.stream().filter(voter -> !voter.equals(self)).map(PeerId::toString).toList());
     }
 
     @Override
@@ -318,6 +342,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     public String follows(String leader, long term) {
         String address = names.addressOf(leader);
         believe(new Leadership(term, address, false), leader);
+        localReads.leases().follows(leader, term);
         membership.leaderIs(leader);
         return address;
     }
@@ -342,6 +367,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     @Override
     public void onLeaderLost(long term) {
         believe(new Leadership(term, null, false), "");
+        localReads.leases().follows(null, term);
     }
 
     private synchronized void believe(Leadership now, String name) {
@@ -371,7 +397,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     public void onMembershipChangeEnded() {
         Leadership seen = leadership;
         if (seen.isLeader()) {
-            readIndexRounds.leads(seen.term(), replica.steadyMembers());
+            onVotersKnown(seen.term());
         }
     }
 
@@ -431,6 +457,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
             }
         }
         room.tick(now);
+        readIndexRounds.measure(host.port().rpc());
         readIndexRounds.handed();
         Node node = replica.node();
         if (node != null && closed == null) {

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.RaftHost;
@@ -61,6 +62,7 @@ public final class JRaftHost implements RaftHost {
     /** The directories of groups that are or were open; each holds a copy of the address book. */
     private final Set<Path> directories = ConcurrentHashMap.newKeySet();
 
+    private final HostLeases leases = new HostLeases(this::group);
     private final StallWatch watch;
     private final AddressBook book = new AddressBook();
     private final AddressExchange addressExchange;
@@ -104,6 +106,7 @@ public final class JRaftHost implements RaftHost {
                         addressExchange);
         port.addresses(book);
         port.termSource(this::isTerm);
+        port.leases(leases);
         watch = new StallWatch(name + "-watch", groups);
         var _ = clock.scheduleWithFixedDelay(this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS,
                 TimeUnit.MILLISECONDS);
@@ -136,6 +139,11 @@ public final class JRaftHost implements RaftHost {
             throw new RaftStartException(
                     "cannot read the log journal in " + directory + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Sets the leases that reads use from now on. */
+    public void leasePolicy(LeasePolicy policy) {
+        leases.policy(policy);
     }
 
     /** Sets the configured member ids by Raft address, which identify a member that moves. Call before groups start. */
@@ -182,7 +190,7 @@ public final class JRaftHost implements RaftHost {
 
     /** Returns the shared resources for a group that is starting. */
     HostResources resources() {
-        return new HostResources(port, book, workers, senders, journal, logThread);
+        return new HostResources(port, book, workers, senders, journal, logThread, leases);
     }
 
     private void onMembersMoved(List<String> moved) {

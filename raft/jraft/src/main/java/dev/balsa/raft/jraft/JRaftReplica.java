@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.storage.LogManager;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.patch.NodeRings;
@@ -74,6 +75,8 @@ final class JRaftReplica {
 
     /** The availability of the group. */
     interface Group extends GroupView {
+        JRaftLocalReads localReads();
+
         void pause(String reason);
 
         void resume();
@@ -174,7 +177,7 @@ final class JRaftReplica {
         var initial = new Configuration();
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
         var files = new Storages(config, host.journal(), this::unreadable);
-        NodeOptions options = JRaftOptions.node(host.port().nodeOptions(adapter::appliedIndex,
+        NodeOptions options = JRaftOptions.node(host.port().nodeOptions(group.localReads(),
                 group.machine()::isBehind), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
@@ -218,6 +221,12 @@ final class JRaftReplica {
         if (of.equals(node)) {
             group.fail(cause);
         }
+    }
+
+    /** Returns null while the replica is not open. */
+    @Nullable LogManager logManager() {
+        NodeRings open = rings;
+        return open == null || node == null || opening ? null : open.logManager();
     }
 
     /** See {@link NodeRings#write}. */

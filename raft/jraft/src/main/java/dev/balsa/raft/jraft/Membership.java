@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.CliRequests.AddPeerRequest;
 import com.alipay.sofa.jraft.rpc.CliRequests.AddPeerResponse;
 import com.alipay.sofa.jraft.rpc.CliRequests.GetLeaderRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import dev.balsa.raft.LocalReads;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
@@ -53,6 +54,8 @@ final class Membership {
     /** The read path of the group, whose quorum a membership change affects. */
     interface Group extends GroupView {
         void readIndex(RaftGroup.ReadDone done);
+
+        LocalReads localReads();
 
         void notAlone();
 
@@ -242,7 +245,8 @@ final class Membership {
     private CompletableFuture<Void> change(String peer, Consumer<Node> prepare, Change change) {
         var result = new CompletableFuture<Void>();
         var member = new PeerId(Endpoints.parse(peer), 0);
-        host.workers().execute(() -> {
+        // A lease rests on a quorum of the current members.
+        var _ = group.localReads().suspendLeases().thenRunAsync(() -> {
             try {
                 Node node = group.node();
                 if (node == null || !group.leadership().isLeader()) {
@@ -258,7 +262,8 @@ final class Membership {
             } catch (RuntimeException e) {
                 result.completeExceptionally(e);
             }
-        });
+        }, host.workers());
+        var _ = result.whenComplete((_, _) -> group.localReads().resumeLeases());
         return result;
     }
 }

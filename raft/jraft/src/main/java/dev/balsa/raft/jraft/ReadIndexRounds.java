@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe through volatile fields and concurrent queues.
  */
 final class ReadIndexRounds {
-    /** After this time without a response, the other members are queried too. */
+    /** After this time and two round trips without a response, the other members are queried too. */
     private static final int TIMEOUT_MILLIS = 3;
 
     private final Group group;
@@ -49,6 +49,7 @@ final class ReadIndexRounds {
     private final AtomicBoolean watching = new AtomicBoolean();
     private volatile @Nullable Voters voters;
     private volatile int preferred;
+    private volatile long roundTripNanos;
 
     /** The other voters in this leader's term, and the encoded request for them. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
@@ -92,6 +93,33 @@ final class ReadIndexRounds {
         voters = null;
     }
 
+    /** Returns whether this replica and one other member, which has persisted that term, confirm its leadership. */
+    boolean isQuorum(String member, long term) {
+        Voters now = voters;
+        if (now == null || now.term != term || now.needed != 1 || group.writtenTerm() != term) {
+            return false;
+        }
+        for (Endpoint other : now.others) {
+            if (other.toString().equals(member)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Updates the round-trip time to the nearest quorum. */
+    void measure(RaftRpc heartbeats) {
+        Voters now = voters;
+        if (now != null) {
+            roundTripNanos = now.needed == 0 ? 0 : now.others.stream().mapToLong(heartbeats::roundTripNanos)
+                    .filter(nanos -> nanos > 0).sorted().skip(now.needed - 1L).findFirst().orElse(0);
+        }
+    }
+
+    long roundTripNanos() {
+        return roundTripNanos;
+    }
+
     /** Starts a round for the read; returns false if JRaft must handle it. */
     boolean start(Node node, long term, InFlightRead read) {
         Voters now = voters;
@@ -127,7 +155,7 @@ final class ReadIndexRounds {
         }
 
         boolean isLate(long nowNanos) {
-            return nowNanos - startNanos > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+            return nowNanos - startNanos > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS) + 2 * roundTripNanos;
         }
 
         @Override

@@ -9,13 +9,14 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import dev.balsa.raft.RaftStartException;
+import dev.balsa.raft.jraft.rpc.Acknowledgements;
+import dev.balsa.raft.jraft.rpc.LeaseEndpoint;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.jraft.rpc.TermSource;
 import io.netty.channel.EventLoopGroup;
 import java.io.UncheckedIOException;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,9 +92,29 @@ final class RpcPort implements AutoCloseable {
         rpc.termSource(recorder);
     }
 
+    void leases(LeaseEndpoint endpoint) {
+        rpc.leases(endpoint);
+    }
+
+    /** Returns the transport of the log, whose threads never run commands. */
+    RaftRpc rpc() {
+        return rpc;
+    }
+
+    /** Sends a request whose loss does no harm, and ignores the response. */
+    void hint(Endpoint endpoint, Message request, int timeoutMillis) {
+        try {
+            client.invokeAsync(endpoint, request, (_, _) -> {}, timeoutMillis);
+        } catch (RemotingException _) {
+            // The connection is down or congested.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Returns empty options for a node that communicates through this port. */
-    NodeOptions nodeOptions(LongSupplier committed, BooleanSupplier behind) {
-        return rpc.nodeOptions(committed, behind);
+    NodeOptions nodeOptions(Acknowledgements acknowledgements, BooleanSupplier behind) {
+        return rpc.nodeOptions(acknowledgements, behind);
     }
 
     /** Sends a request to another process and blocks until the response arrives. */

@@ -223,7 +223,11 @@ public final class ServerCommands {
                     TransactionCommands.UNWATCH,
                     elsewhere("users", -2, NOSCRIPT, LOADING, STALE).of("server").internal()
                             .doc("7.2.0", "O(N), N = users", "Returns the ACL users known to this node."),
-                    ScriptCommands.VERDICT, TransactionCommands.WATCH, StreamReadCommands.XFROM));
+                    ScriptCommands.VERDICT, TransactionCommands.WATCH,
+                    elsewhere("witness", 5, NOSCRIPT, NO_MULTI, LOADING, STALE, ALLOW_BUSY, SKIP_SLOWLOG, SKIP_MONITOR)
+                            .of("server").internal()
+                            .doc("7.4.0", "O(1)", "States the term of a follower for the reads that it forwards."),
+                    StreamReadCommands.XFROM));
 
     private ServerCommands() {}
 

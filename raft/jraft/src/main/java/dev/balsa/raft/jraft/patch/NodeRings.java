@@ -34,9 +34,11 @@ public final class NodeRings {
     private final RingGuard entries;
     private final ReadOnlyServiceImpl reads;
     private final FSMCaller applied;
+    private final LogManager logs;
 
     private NodeRings(RingGuard log, LogWriter writer, LogThread.@Nullable Member shared, RingGuard entries,
-            ReadOnlyServiceImpl reads, FSMCaller applied) {
+            ReadOnlyServiceImpl reads, FSMCaller applied, LogManager logs) {
+        this.logs = logs;
         this.log = log;
         this.writer = writer;
         this.shared = shared;
@@ -75,7 +77,7 @@ public final class NodeRings {
             if (shared != null) {
                 shared.join(written);
             }
-            return new NodeRings(log, writer, shared, entries, reads, applied);
+            return new NodeRings(log, writer, shared, entries, reads, applied, logs);
         } catch (ReflectiveOperationException e) {
             throw PrivateField.unsupported(e);
         }
@@ -88,6 +90,10 @@ public final class NodeRings {
             // The exception was already reported and fails the replica; it must not reach the committing thread.
             return true;
         }
+    }
+
+    public LogManager logManager() {
+        return logs;
     }
 
     /** See {@link LogWriter}. */

@@ -1,14 +1,16 @@
 package dev.balsa.raft.jraft.rpc;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 
 /**
- * Handles a leader's entries and heartbeats on the event loop that read them. Stateless.
+ * Handles a leader's entries and heartbeats on the event loop that read them. Immutable.
  *
  * <p>JRaft's own processor has, for each pair of peers, a thread that keeps requests in order and a queue that keeps
  * replies in order. Here the connection's loop orders the requests. Replies need no order, because the leader's
@@ -17,12 +19,20 @@ import com.google.protobuf.Message;
  * whose own reply then waits until maxReplicatorInflightMsgs more are queued behind it.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
-    AppendEntriesProcessor() {
+    private final RaftRpc rpc;
+
+    AppendEntriesProcessor(RaftRpc rpc) {
         super(null, AppendEntriesResponse.getDefaultInstance());
+        this.rpc = rpc;
     }
 
     @Override
     protected Message processRequest0(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
+        if (request.getEntriesCount() > 0 && !rpc.leases().acceptsEntries(request.getGroupId(), request.getTerm())) {
+            // The leader retries after a heartbeat interval.
+            return RpcFactoryHelper.responseFactory()
+                    .newResponse(defaultResp(), RaftError.EBUSY, "a lease of an earlier leader may still be valid");
+        }
         return node.handleAppendEntriesRequest(request, done);
     }
 

@@ -53,7 +53,8 @@ final class ClientConnection extends FrameDecoder {
         if (up) {
             switch (kind) {
                 case Frames.REPLY, Frames.ERROR -> peer.onReply(kind, callId, type, in, bodyBytes);
-                case Frames.CONFIRMED -> peer.onReadIndexReply(callId, type == 1);
+                case Frames.CONFIRMED -> peer.onResult(callId, type == 1);
+                case Frames.LEASED -> peer.onResult(callId, Frames.leaseMessage(in, bodyBytes));
                 case Frames.PONG -> {}
                 default -> throw new CorruptedFrameException("a server sent a frame of kind " + kind);
             }

@@ -3,6 +3,7 @@ package dev.balsa.raft.jraft.rpc;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.google.protobuf.Message;
+import dev.balsa.raft.jraft.lease.LeaseMessage;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,13 @@ final class Exchange extends Outgoing implements RpcContext {
     void confirm(boolean yes) {
         if (first()) {
             carryNothing(Frames.CONFIRMED, yes ? 1 : 0);
+            connection.reply(this);
+        }
+    }
+
+    void lease(LeaseMessage reply) {
+        if (first()) {
+            carryBytes(Frames.LEASED, reply.toBytes());
             connection.reply(this);
         }
     }

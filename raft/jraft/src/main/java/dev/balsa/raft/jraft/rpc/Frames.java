@@ -1,6 +1,8 @@
 package dev.balsa.raft.jraft.rpc;
 
+import dev.balsa.raft.jraft.lease.LeaseMessage;
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.CorruptedFrameException;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,7 +21,8 @@ import java.util.zip.CRC32C;
  *
  * <p>The type is a {@link MessageType} code in requests and replies, 1 in a positive confirmation, and otherwise 0. The
  * body is protobuf in requests and replies, UTF-8 text in an error, an 8-byte term and a group name in a confirmation
- * request, and empty in ping, pong and confirmation. {@link Handshake} describes its own four kinds.
+ * request, a {@link LeaseMessage} in both lease frames, and empty in ping, pong and confirmation. {@link Handshake}
+ * describes its own four kinds.
  */
 final class Frames {
     static final byte REQUEST = 1;
@@ -34,6 +37,9 @@ final class Frames {
     /** Asks whether the term is still the receiver's; see {@link TermSource}. */
     static final byte CONFIRM = 10;
     static final byte CONFIRMED = 11;
+    /** A lease request and its reply. Earlier releases close the connection, so they must not receive one. */
+    static final byte LEASE = 12;
+    static final byte LEASED = 13;
 
     static final int LENGTH_BYTES = 4;
     /** The size of kind, call id and type, which the length includes along with the body. */
@@ -58,6 +64,14 @@ final class Frames {
         crc.reset();
         crc.update(frame.internalNioBuffer(start + LENGTH_BYTES, HEAD_BYTES + bodyBytes));
         return (int) crc.getValue();
+    }
+
+    static LeaseMessage leaseMessage(ByteBuf in, int bodyBytes) {
+        LeaseMessage message = LeaseMessage.of(in.nioBuffer(in.readerIndex(), bodyBytes));
+        if (message == null) {
+            throw new CorruptedFrameException("malformed lease message");
+        }
+        return message;
     }
 
     /** Writes a complete frame without a body. */

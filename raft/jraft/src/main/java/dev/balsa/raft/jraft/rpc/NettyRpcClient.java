@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +47,7 @@ public final class NettyRpcClient implements RpcClient {
     private static final int BACKLOG_BYTES_PER_MILLI = 4 << 10;
 
     private final SpareFollowers spares = new SpareFollowers();
-    private volatile LongSupplier committed = () -> 0;
+    private volatile Acknowledgements acknowledgements = Acknowledgements.DIRECT;
     private volatile Candidacy candidacy = Candidacy.EAGER;
     private volatile @Nullable RaftRpc rpc;
     private volatile @Nullable ReplicatorGroup replicators;
@@ -72,7 +72,7 @@ public final class NettyRpcClient implements RpcClient {
     public boolean init(RpcOptions options) {
         rpc().add(this);
         if (options instanceof RaftNodeOptions own) {
-            committed = own.committed();
+            acknowledgements = own.acknowledgements();
             candidacy = own.candidacy();
         }
         if (options instanceof NodeOptions node && node.getInitialConf() != null) {
@@ -194,11 +194,16 @@ public final class NettyRpcClient implements RpcClient {
         if (request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
             long last = append.getPrevLogIndex() + append.getEntriesCount();
             backlogMillis = peer.backlogBytes() / BACKLOG_BYTES_PER_MILLI;
-            gatherNanos = spares.gatherNanos(peer, now);
+            gatherNanos = acknowledgements.isRequired(endpoint) ? 0 : spares.gatherNanos(peer, now);
             boolean gathered = gatherNanos > 0;
             answer = (reply, error) -> {
-                spares.answered(peer, System.nanoTime() - now, gathered, committed.getAsLong() < last);
-                callback.complete(reply, error);
+                spares.answered(peer, System.nanoTime() - now, gathered, acknowledgements.committed() < last);
+                if (reply instanceof AppendEntriesResponse response && response.getSuccess()) {
+                    acknowledgements.acknowledged(endpoint, append.getTerm(), last,
+                            () -> callback.complete(reply, null));
+                } else {
+                    callback.complete(reply, error);
+                }
             };
         }
         RpcCall call = new RpcCall(peer, type, type.repliesOnLoop(), answer,

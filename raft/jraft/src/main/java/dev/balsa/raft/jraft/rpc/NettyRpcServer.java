@@ -162,7 +162,7 @@ public final class NettyRpcServer implements RpcServer {
             throw new IllegalArgumentException("no message type code for class " + processor.interest());
         }
         RpcProcessor<?> used =
-                processor instanceof AppendEntriesRequestProcessor ? new AppendEntriesProcessor() : processor;
+                processor instanceof AppendEntriesRequestProcessor ? new AppendEntriesProcessor(rpc()) : processor;
         processors.put(type, (RpcProcessor<Message>) used);
     }
 

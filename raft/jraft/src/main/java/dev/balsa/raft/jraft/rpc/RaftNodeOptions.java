@@ -2,22 +2,21 @@ package dev.balsa.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /** Raft node options with the process's transport, from {@link RaftRpc}. Not thread-safe, like JRaft's own. */
 final class RaftNodeOptions extends NodeOptions {
     private final RaftRpc rpc;
-    private final LongSupplier committed;
+    private final Acknowledgements acknowledgements;
     private final BooleanSupplier behind;
 
-    RaftNodeOptions(RaftRpc rpc, LongSupplier committed, BooleanSupplier behind) {
+    RaftNodeOptions(RaftRpc rpc, Acknowledgements acknowledgements, BooleanSupplier behind) {
         this.rpc = rpc;
-        this.committed = committed;
+        this.acknowledgements = acknowledgements;
         this.behind = behind;
     }
 
-    LongSupplier committed() {
-        return committed;
+    Acknowledgements acknowledgements() {
+        return acknowledgements;
     }
 
     Candidacy candidacy() {

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
+import dev.balsa.raft.jraft.lease.LeaseMessage;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.nio.ByteBuffer;
@@ -25,7 +26,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * The process-wide part of the Raft transport: event loops, timers, lanes for blocking work, and one connection to each
@@ -47,6 +47,7 @@ public final class RaftRpc implements AutoCloseable {
     private final List<NettyRpcClient> clients = new CopyOnWriteArrayList<>();
     private final List<NettyRpcServer> servers = new CopyOnWriteArrayList<>();
     private volatile TermSource termSource = (group, term) -> false;
+    private volatile LeaseEndpoint leases = LeaseEndpoint.NONE;
     private volatile MemberLocator memberLocator = MemberLocator.UNMOVED;
     private volatile boolean metItself;
     private volatile boolean closed;
@@ -85,7 +86,7 @@ public final class RaftRpc implements AutoCloseable {
     public RpcServer server(Endpoint bind) {
         NettyRpcServer server = new NettyRpcServer(bind);
         server.use(this);
-        server.registerProcessor(new AppendEntriesProcessor());
+        server.registerProcessor(new AppendEntriesProcessor(this));
         server.registerProcessor(new RequestVoteRequestProcessor(null));
         server.registerProcessor(new TimeoutNowRequestProcessor(null));
         server.registerProcessor(new ReadIndexRequestProcessor(null));
@@ -104,20 +105,25 @@ public final class RaftRpc implements AutoCloseable {
 
     /** Returns options for a Raft node of this process, with JRaft's defaults otherwise. */
     public NodeOptions nodeOptions() {
-        return nodeOptions(() -> 0, () -> false);
+        return nodeOptions(Acknowledgements.DIRECT, () -> false);
     }
 
-    /**
-     * @param committed supplies, without blocking, an index that the node has committed; see {@link SpareFollowers}
-     * @param behind whether the node is still applying its log; see {@link Candidacy}
-     */
-    public NodeOptions nodeOptions(LongSupplier committed, BooleanSupplier behind) {
-        return new RaftNodeOptions(this, committed, behind);
+    /** @param behind whether the node is still applying its log; see {@link Candidacy} */
+    public NodeOptions nodeOptions(Acknowledgements acknowledgements, BooleanSupplier behind) {
+        return new RaftNodeOptions(this, acknowledgements, behind);
     }
 
     /** Sets the source of terms for the confirmation requests of remote leaders. */
     public void termSource(TermSource source) {
         termSource = source;
+    }
+
+    public void leases(LeaseEndpoint endpoint) {
+        leases = endpoint;
+    }
+
+    LeaseEndpoint leases() {
+        return leases;
     }
 
     public void memberLocator(MemberLocator locator) {
@@ -154,14 +160,32 @@ public final class RaftRpc implements AutoCloseable {
      */
     public void confirm(Endpoint endpoint, byte[] question, InvokeCallback callback, int timeoutMillis)
             throws RemotingException {
+        call(endpoint, Frames.CONFIRM, question, callback, timeoutMillis);
+    }
+
+    /** Like {@link #confirm}, for a lease request, whose callback gets a {@link LeaseMessage}. */
+    public void lease(Endpoint endpoint, LeaseMessage request, InvokeCallback callback, int timeoutMillis)
+            throws RemotingException {
+        call(endpoint, Frames.LEASE, request.toBytes(), callback, timeoutMillis);
+    }
+
+    /** Returns the shortest recent round-trip time to an endpoint, or 0 if it is unknown. */
+    public long roundTripNanos(Endpoint endpoint) {
+        RpcPeer peer = peers.get(memberLocator.locate(endpoint));
+        return peer == null || !peer.isReady() ? 0 : peer.roundTripNanos();
+    }
+
+    private void call(Endpoint endpoint, byte kind, byte[] body, InvokeCallback callback, int timeoutMillis)
+            throws RemotingException {
         RpcPeer peer = peer(endpoint);
         if (!peer.isReady()) {
             var _ = peer.ask();
             throw new ConnectionFailureException("no connection to " + endpoint);
         }
-        RpcCall call = new RpcCall(peer, "CONFIRM", true, callback,
+        RpcCall call = new RpcCall(peer, kind == Frames.LEASE ? "LEASE" : "CONFIRM", true, callback,
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
-        call.carryBytes(Frames.CONFIRM, question);
+        call.overtakes = true;
+        call.carryBytes(kind, body);
         peer.send(call);
     }
 

@@ -23,6 +23,8 @@ final class RpcCall extends Outgoing {
     int bucket = -1;
     /** True if the call may be sent before earlier calls that wait for the socket. */
     boolean overtakes;
+    /** The time at which such a call was written. */
+    long sentNanos;
 
     private final RpcPeer peer;
     private final Object what;

@@ -64,6 +64,8 @@ final class RpcPeer {
     private final FrameQueue outbox = new FrameQueue();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final Runnable drain = this::drain;
+    /** Measured on heartbeats. */
+    private final RoundTrip roundTrip = new RoundTrip();
 
     private volatile State state = State.IDLE;
     /** True if a connection attempt is expected to succeed: none has failed since the connection was last up. */
@@ -105,6 +107,11 @@ final class RpcPeer {
 
     Lanes lanes() {
         return rpc.lanes();
+    }
+
+    /** Any thread: see {@link RoundTrip}. */
+    long roundTripNanos() {
+        return roundTrip.nanos();
     }
 
     /** Any thread: the bytes of the requests that have not been written yet. */
@@ -241,6 +248,7 @@ final class RpcPeer {
 
     private void write(RpcCall call, FrameWriter out) {
         call.callId = ++lastCallId;
+        call.sentNanos = call.overtakes ? System.nanoTime() : 0;
         pending.put(call.callId, call);
         int bytes = call.frameBytes();
         if (bytes > OLD_FRAME_MAX_BYTES) {
@@ -414,15 +422,18 @@ final class RpcPeer {
             throw new CorruptedFrameException("malformed " + type, e);
         }
         finish(call);
+        if (call.overtakes) {
+            roundTrip.record(call.sentNanos, System.nanoTime());
+        }
         call.complete(reply, null);
     }
 
-    /** On the loop: the reply to a confirmation request has arrived. */
-    void onReadIndexReply(long callId, boolean yes) {
+    /** On the loop: the reply to a confirmation request or a lease request has arrived. */
+    void onResult(long callId, Object result) {
         RpcCall call = pending.get(callId);
         if (call != null) {
             finish(call);
-            call.complete(yes, null);
+            call.complete(result, null);
         }
     }
 

@@ -86,6 +86,8 @@ final class ServerConnection extends FrameDecoder implements Connection {
             switch (kind) {
                 case Frames.REQUEST -> onRequest(callId, type, in, bodyBytes);
                 case Frames.CONFIRM -> onConfirm(callId, in, bodyBytes);
+                case Frames.LEASE ->
+                    new Exchange(this, callId).lease(server.rpc().leases().answer(Frames.leaseMessage(in, bodyBytes)));
                 case Frames.PING -> pong();
                 default -> throw new CorruptedFrameException("a client sent a frame of kind " + kind);
             }
