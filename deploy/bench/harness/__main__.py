@@ -2,13 +2,15 @@
 
 import argparse
 import json
+import math
 import os
 import signal
 import sys
 import tempfile
+from collections.abc import Callable, Collection
 from pathlib import Path
 
-from harness import cold, compare, cost, datatypes, idle, large, machine, memory, moving, paced, ramp, report, scripts, soak, spanning
+from harness import cold, compare, cost, datatypes, idle, large, machine, memory, moving, network, paced, ramp, report, scripts, soak, spanning, zones
 from harness.targets import RedisTarget, TargetError
 from harness.tls import Certificate
 
@@ -16,7 +18,7 @@ ROOT = Path(__file__).resolve().parents[3]
 # Modes that replace the throughput benchmark and print their own table, by option.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
-KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold"]
+KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
 
 DESCRIPTION = """\
 Compares Balsa with redis-server on this machine. Both run at the same time; redis-benchmark loads them in turn
@@ -42,6 +44,8 @@ examples:
   bench --cold --scenario a              the first commands after a start, compared with Redis
   bench --ramp --commands set --pipelines 1   throughput per second after a start and a failover
   bench --half-load                      tail latency at half of the maximum throughput
+  bench --zones                          4 ms between the servers and slower disks (needs root)
+  bench --zones --workloads get,ycsb-b --clients 20 --rate 0,2000 --rounds 1   a subset, in a closed and an open loop
   bench --two-groups                     commands with keys in two groups
   bench --move 100000 --rounds 100 --valkey valkey-server   slot migration under load, compared with Valkey 9
   bench --scenario b --groups 9 --against-groups 1   the overhead of several groups
@@ -55,6 +59,47 @@ examples:
 """
 
 
+def numbers(text: str) -> list[int]:
+    return [int(word) for word in text.split(",")]
+
+
+def subset_of(choices: Collection[str]) -> Callable[[str], list[str]]:
+    """Returns a parser for a comma-separated list of choices."""
+    def parse(text: str) -> list[str]:
+        if not set(text.split(",")) <= set(choices):
+            raise argparse.ArgumentTypeError(f"'{text}' is not a comma-separated list of {', '.join(choices)}")
+        return text.split(",")
+    return parse
+
+
+def add_zones_options(parser: argparse.ArgumentParser) -> None:
+    group = parser.add_argument_group("servers in different zones")
+    group.add_argument("--zones", action="store_true",
+                       help="measure three servers in network namespaces, with a delay between them and slower disks; needs root and a C compiler")
+    group.add_argument("--rtt-millis", type=float, default=4, help="round-trip time between the servers (default: 4)")
+    group.add_argument("--sync-millis", type=float, default=1, help="time added to each fsync and fdatasync (default: 1)")
+    group.add_argument("--workloads", type=subset_of(zones.WORKLOADS), default=",".join(zones.WORKLOADS),
+                       help="get and set have uniform keys; ycsb-a (50%% writes) and ycsb-b (5%% writes) have Zipfian keys (default: %(default)s)")
+    group.add_argument("--rate", type=numbers, default="0", metavar="RATES",
+                       help="commands per second of an open loop, or a list of rates; 0 is a closed loop (default: 0)")
+    group.add_argument("--read-consistency", type=subset_of(zones.READ_CONSISTENCIES), default=",".join(zones.READ_CONSISTENCIES), metavar="MODES",
+                       help="values of Balsa's directive read-consistency (default: %(default)s)")
+    group.add_argument("--at", type=subset_of(zones.ROLES), default=",".join(zones.ROLES), metavar="NODES",
+                       help="Balsa nodes that the client connects to (default: %(default)s)")
+    group.add_argument("--seconds", type=float, default=2, help="duration of a run (default: 2)")
+    group.add_argument("--seed", type=int, default=1, help="seed of the keys and commands (default: 1)")
+
+
+def check_zones_options(parser: argparse.ArgumentParser, given: argparse.Namespace) -> None:
+    for option in ("against", "against_groups", "groups", "self_test", "commands", "details"):
+        if getattr(given, option):
+            parser.error(f"--zones and --{option.replace('_', '-')} cannot be combined")
+    if not all(0 <= number < math.inf for number in [given.rtt_millis, given.sync_millis, given.seed, *given.rate]):
+        parser.error("--rtt-millis, --sync-millis, --seed and --rate must be at least 0")
+    if not given.seconds > 0:
+        parser.error("--seconds must be greater than 0")
+
+
 def arguments():
     parser = argparse.ArgumentParser(
         prog="bench", description=DESCRIPTION, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -62,12 +107,12 @@ def arguments():
     parser.add_argument("--commands", help="redis-benchmark's tests, and 'transaction' (default: set,get); with --types, "
                         "prefixes of command names (default: all)")
     parser.add_argument("--pipelines", default="1,16,64", help="pipeline depths (default: 1,16,64)")
-    parser.add_argument("--clients", type=int, default=50, help="connections (default: 50)")
+    parser.add_argument("--clients", type=numbers, help="connections (default: 50); with --zones a list (default: 1,20,200)")
     parser.add_argument("--requests", type=int, default=100_000,
                         help="commands per run at pipeline 1; five times as many otherwise; a quarter as many transactions "
                         "(default: 100000)")
     parser.add_argument("--rounds", type=int, default=5, help="runs per server and data point (default: 5)")
-    parser.add_argument("--keys", type=int, help="distinct keys (default: 1000000; with --memory 5000000)")
+    parser.add_argument("--keys", type=int, help="distinct keys (default: 1000000; with --memory 5000000; with --zones 100000)")
     parser.add_argument("--value-bytes", type=int, default=64, help="length of a value (default: 64)")
     parser.add_argument("--quick", action="store_true",
                         help="2 rounds, pipelines 1 and 16, a fifth of the requests, a tenth of the keys")
@@ -88,8 +133,8 @@ def arguments():
                         "right after a start")
     parser.add_argument("--ramp", action="store_true",
                         help="measure throughput per second after a start and on a new leader, and the outage when all nodes are killed")
-    parser.add_argument("--warm-seconds", type=int, default=20,
-                        help="warm-up time per process; an upper limit without --ramp (default: 20)")
+    parser.add_argument("--warm-seconds", type=int,
+                        help="warm-up time per process; an upper limit without --ramp (default: 20); with --zones the total time (default: 45)")
     parser.add_argument("--half-load", action="store_true", help="measure tail latency at half of the maximum throughput")
     parser.add_argument("--two-groups", action="store_true", help="measure the latency of commands whose keys are in two groups")
     parser.add_argument("--move", type=int, metavar="RATE",
@@ -126,7 +171,16 @@ def arguments():
     parser.add_argument("--tls", action="store_true", help="connect with TLS and client certificates (scenario a; needs openssl)")
     parser.add_argument("--self-test", action="store_true",
                         help="replace Balsa with a second redis-server; ratios should be near 1.00")
+    add_zones_options(parser)
     given = parser.parse_args()
+    if given.zones:
+        check_zones_options(parser, given)
+    given.client_counts = given.clients or ([1, 20, 200] if given.zones else [50])
+    if len(given.client_counts) > 1 and not given.zones:
+        parser.error("a list of --clients needs --zones")
+    given.clients = given.client_counts[0]
+    if given.warm_seconds is None:
+        given.warm_seconds = 45 if given.zones else 20
     if given.quick:
         given.rounds = min(given.rounds, 2)
         given.requests //= 5
@@ -136,7 +190,7 @@ def arguments():
     if given.keys is None and given.large:
         given.keys = 10_000_000 // (10 if given.quick else 1)
     if given.keys is None:
-        given.keys = (5_000_000 if given.memory else 1_000_000) // (10 if given.quick else 1)
+        given.keys = (5_000_000 if given.memory else 100_000 if given.zones else 1_000_000) // (10 if given.quick else 1)
     given.pipelines = [int(text) for text in given.pipelines.split(",")]
     if given.idle or given.soak:
         given.groups = given.groups or 3
@@ -152,7 +206,7 @@ def arguments():
             parser.error(f"--{option} needs --scenario a and cannot be combined with another mode")
     if given.tls and "transaction" in given.commands:
         parser.error("--tls measures redis-benchmark's tests, not transactions")
-    if min(given.pipelines + [given.rounds, given.clients, given.requests, given.keys, given.value_bytes]) < 1:
+    if min(given.pipelines + given.client_counts + [given.rounds, given.requests, given.keys, given.value_bytes]) < 1:
         parser.error("numbers must be at least 1")
     return given
 
@@ -161,12 +215,14 @@ def main():
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(130))
     given = arguments()
+    if given.zones:
+        network.check_prerequisites()
     RedisTarget.program = given.redis
     # With --json -, the table goes to stderr so that stdout contains only JSON.
     out = sys.stderr if given.json == "-" else sys.stdout
     where = machine.disk_directory(given.dir, ROOT)
     facts = machine.facts(where, given)
-    report.heading(facts, not given.idle, out)
+    report.heading(facts, not given.idle and not given.zones, out)
     facts["load_average_at_start"] = machine.wait_for_quiet(given.wait_seconds, out)
     ticks = machine.ticks()
     with tempfile.TemporaryDirectory(prefix="balsa-bench-", dir=where, ignore_cleanup_errors=True) as directory:
@@ -176,6 +232,8 @@ def main():
             idle.table(results, given, out)
         elif given.soak:
             results = soak.run(given, Path(directory), out)
+        elif given.zones:
+            results = zones.run(given, Path(directory), facts, out)
         elif chosen := [module for option, module in OWN_TABLES.items() if getattr(given, option)]:
             results = chosen[0].run(given, Path(directory), out)
             chosen[0].table(results, out)

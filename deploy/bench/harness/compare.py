@@ -168,6 +168,7 @@ def measured(given, target, port, command, pipeline, requests):
     result.update({
         "seconds": seconds,
         "cpu_micros_per_command": used.cpu_micros / requests,
+        "busiest_cpu_micros_per_command": used.busiest_micros / requests,
         "user_micros_per_command": used.user_micros / requests,
         "system_micros_per_command": used.system_micros / requests,
         "switches_per_command": used.switches / requests,

@@ -2,6 +2,7 @@
 
 import os
 import re
+import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -17,10 +18,17 @@ class Usage:
     switches: int = 0
     # "process/thread name without numbers" -> [CPU microseconds, context switches]
     threads: dict = field(default_factory=dict)
+    # process id -> CPU microseconds
+    processes: dict[int, float] = field(default_factory=dict)
 
     @property
     def cpu_micros(self):
         return self.user_micros + self.system_micros
+
+    @property
+    def busiest_micros(self) -> float:
+        """CPU time of the busiest process, which limits a deployment that has a machine for each process."""
+        return max(self.processes.values(), default=0)
 
     @property
     def micros_without_compiler(self) -> float:
@@ -37,7 +45,8 @@ class Usage:
             self.user_micros - before.user_micros,
             self.system_micros - before.system_micros,
             max(0, self.switches - before.switches),
-            threads)
+            threads,
+            {pid: micros - before.processes.get(pid, 0) for pid, micros in self.processes.items()})
 
 
 def family(roots):
@@ -69,6 +78,7 @@ def usage(names, precise=False):
         # Includes child processes that have exited, such as Redis' AOF rewrite.
         total.user_micros += (int(fields[11]) + int(fields[13])) * TICK_MICROS
         total.system_micros += (int(fields[12]) + int(fields[14])) * TICK_MICROS
+        total.processes[pid] = _process_micros(pid)
         _add_threads(pid, name, total, precise)
     return total
 
@@ -105,6 +115,14 @@ def _add_threads(pid, name, total, precise):
             entry = total.threads.setdefault(group, [0, 0])
             entry[0] += _nanos(task) / 1000 if precise else (int(fields[11]) + int(fields[12])) * TICK_MICROS
             entry[1] += switches
+
+
+def _process_micros(pid: int) -> float:
+    """Reads the CPU clock of a process, which is more precise than ticks. The clock id is that of clock_getcpuclockid(3)."""
+    try:
+        return time.clock_gettime_ns(~pid << 3 | 2) / 1000
+    except OSError:
+        return 0
 
 
 def _nanos(task):

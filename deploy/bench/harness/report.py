@@ -14,16 +14,16 @@ Balsa      {facts['balsa']}""", file=out)
 
 def table(rows, given, out):
     """One line for each side and point, and one with the ratios."""
-    line = "{:<34}{:<5}{:>5}  {:<6}{:>12}{:>9}{:>9}{:>10}{:>9}{:>10}"
+    line = "{:<34}{:<5}{:>5}  {:<6}{:>12}{:>9}{:>9}{:>10}{:>9}{:>10}{:>10}"
     print(f"\nMedians of {given.rounds} rounds, run in turn. CPU and switches: all processes of a side together.\n",
           file=out)
-    print(line.format("", "", "pipe", "", "commands", "p50", "p99", "worst", "CPU us", "switches"), file=out)
-    print(line.format("scenario", "cmd", "line", "server", "per s", "ms", "ms", "ms", "/command", "/command"), file=out)
+    print(line.format("", "", "pipe", "", "commands", "p50", "p99", "worst", "CPU us", "busiest", "switches"), file=out)
+    print(line.format("scenario", "cmd", "line", "server", "per s", "ms", "ms", "ms", "/command", "/command", "/command"), file=out)
     for row in rows:
         print(file=out)
         first = (row["scenario"], row["command"].upper(), row["pipeline"])
         if "redis" not in row:
-            print(line.format(*first, "failed", "", "", "", "", "", "").rstrip(), file=out)
+            print(line.format(*first, "failed", "", "", "", "", "", "", "").rstrip(), file=out)
         else:
             redis, balsa = row["redis"], row["balsa"]
             print(line.format(*first, row["beside"], *numbers(redis)), file=out)
@@ -36,6 +36,7 @@ def table(rows, given, out):
     print("""
 ratio = balsa / the first line of its block. Higher is better for commands per second; lower is better for the rest.
 p50, p99: latency percentiles, measured at the client.
+busiest: the CPU time in us of the busiest process alone.
 worst: the maximum latency of all rounds; redis-benchmark caps it at 3000 ms.""", file=out)
     for row in rows:
         for side in ("redis", "balsa"):
@@ -46,12 +47,13 @@ worst: the maximum latency of all rounds; redis-benchmark caps it at 3000 ms."""
 
 def numbers(side):
     return (f"{side['per_second']:,.0f}", f"{side['p50_millis']:.2f}", f"{side['p99_millis']:.2f}",
-            f"{side['max_millis']:.0f}", f"{side['cpu_micros_per_command']:.2f}", f"{side['switches_per_command']:.3f}")
+            f"{side['max_millis']:.0f}", f"{side['cpu_micros_per_command']:.2f}",
+            f"{side['busiest_cpu_micros_per_command']:.2f}", f"{side['switches_per_command']:.3f}")
 
 
 def ratios(redis, balsa):
     keys = ("per_second", "p50_millis", "p99_millis", "max_millis", "cpu_micros_per_command",
-            "switches_per_command")
+            "busiest_cpu_micros_per_command", "switches_per_command")
     return tuple(f"{balsa[key] / redis[key]:.2f}" if redis[key] else "-" for key in keys)
 
 

@@ -2,12 +2,14 @@
 
 import socket
 
+LOOPBACK = "127.0.0.1"
+
 
 class Client:
     """A connection; replies are bytes, int, list, None, or a ReplyError."""
 
-    def __init__(self, port, timeout=10.0):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=timeout)
+    def __init__(self, port, timeout=10.0, host=LOOPBACK):
+        self.socket = socket.create_connection((host, port), timeout=timeout)
         self.file = self.socket.makefile("rb")
 
     def __enter__(self):

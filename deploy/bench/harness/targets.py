@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from harness import procfs
-from harness.resp import Client, ReplyError
+from harness.resp import LOOPBACK, Client, ReplyError
 from harness.tls import Certificate
 
 START_SECONDS = 300
@@ -66,19 +66,26 @@ class Target:
         return self.load_port()
 
     def launch(self, title, command, ready_port):
-        """Starts a process in its own process group and waits until it answers PING."""
-        log = self.directory / f"{title}.log"
-        with open(log, "wb") as output:
+        """Starts a process and waits until it answers PING."""
+        self.wait_for_ping(title, self.spawn(title, command), ready_port)
+
+    def spawn(self, title: str, command: list[str]) -> subprocess.Popen:
+        """Starts a process in its own process group."""
+        with open(self.directory / f"{title}.log", "wb") as output:
             process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, cwd=self.directory,
                 start_new_session=True)
         self.processes.append((title, process))
+        return process
+
+    def wait_for_ping(self, title: str, process: subprocess.Popen, port: int, host: str = LOOPBACK) -> None:
+        log = self.directory / f"{title}.log"
         deadline = time.monotonic() + START_SECONDS
-        while not answers(ready_port):
+        while not answers(port, host):
             if process.poll() is not None:
                 raise TargetError(f"{title} exited with status {process.returncode} during startup:\n{tail(log)}")
             if time.monotonic() > deadline:
-                raise TargetError(f"{title} does not answer on port {ready_port} after {START_SECONDS} s:\n{tail(log)}")
+                raise TargetError(f"{title} does not answer on port {port} after {START_SECONDS} s:\n{tail(log)}")
             time.sleep(0.1)
 
     def names(self):
@@ -163,13 +170,8 @@ class RedisTarget(Target):
             if i > 0:
                 command += ["--replicaof", "127.0.0.1", str(self.ports[0])]
             self.launch(title, command + self.tls_words, port)
-        deadline = time.monotonic() + START_SECONDS
         for port in self.ports[1:]:
-            with Client(port) as client:
-                while client.info("replication").get("master_link_status") != "up":
-                    if time.monotonic() > deadline:
-                        raise TargetError(f"the replica on port {port} cannot reach its master")
-                    time.sleep(0.1)
+            wait_for_replica(port)
 
     def load_port(self):
         return self.ports[0]
@@ -269,21 +271,31 @@ def is_free(port):
     return True
 
 
-def answers(port):
+def answers(port, host=LOOPBACK):
     try:
-        with Client(port, timeout=1.0) as client:
+        with Client(port, timeout=1.0, host=host) as client:
             return client.call("PING") == b"PONG"
     except (OSError, ReplyError):
         return False
 
 
-def wait_for_write(port):
+def wait_for_replica(port: int, host: str = LOOPBACK) -> None:
+    """Waits until a Redis replica has synchronized with its master."""
+    deadline = time.monotonic() + START_SECONDS
+    with Client(port, host=host) as client:
+        while client.info("replication").get("master_link_status") != "up":
+            if time.monotonic() > deadline:
+                raise TargetError(f"the replica on port {port} cannot reach its master")
+            time.sleep(0.1)
+
+
+def wait_for_write(port, host=LOOPBACK):
     """Waits until a write succeeds, which shows that there is a leader and that this port reaches it."""
     deadline = time.monotonic() + START_SECONDS
     last = ""
     while time.monotonic() < deadline:
         try:
-            with Client(port, timeout=5.0) as client:
+            with Client(port, timeout=5.0, host=host) as client:
                 if client.call("SET", "bench:ready", "1") == b"OK":
                     return
         except (OSError, ReplyError) as error:

@@ -1,0 +1,352 @@
+// A load generator for GET and SET that uses little CPU time. Prints throughput and latency percentiles as JSON.
+//
+//   load host=ADDRESS port=N clients=N seconds=X rate=N read-share=X zipfian=0|1 waitaof=0|1 keys=N value-bytes=N seed=N
+//
+// Each connection has at most one request in flight. With rate=0 the loop is closed: a reply triggers the next request.
+// Otherwise it is open: requests are scheduled at fixed intervals and wait for an idle connection, and their latency
+// counts from the scheduled time, which avoids coordinated omission.
+//
+// All keys must exist, with values of value-bytes times 'x'. An unexpected reply or a lost connection ends the program
+// with status 1.
+#define _GNU_SOURCE
+#include <arpa/inet.h>
+#include <err.h>
+#include <errno.h>
+#include <math.h>
+#include <netinet/tcp.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "clock.h"
+
+#define KEY_PREFIX "$16\r\nkey:"
+#define KEY KEY_PREFIX "000000000000\r\n"
+#define WAITAOF "*4\r\n$7\r\nWAITAOF\r\n$1\r\n0\r\n$1\r\n1\r\n$1\r\n0\r\n"
+// After its last scheduled request, an open loop has this much time to send its backlog.
+#define BACKLOG_TIME SECOND
+
+enum { KEY_DIGITS = 12, EVENTS_MAX = 256, REPLY_TIMEOUT_MILLIS = 20000 };
+
+// A type of request, and its latencies.
+struct operation {
+    char *request;
+    size_t request_size;
+    char *key_digits;  // Points into the request.
+    char *reply;       // The expected reply; '?' matches any byte.
+    size_t reply_size;
+    int64_t *latencies;
+    size_t count, capacity;
+};
+
+struct connection {
+    int fd;
+    struct operation *operation;  // NULL while the connection is idle.
+    int64_t start;
+    size_t received;
+};
+
+static struct {
+    const char *host;
+    int port, clients, value_bytes;
+    double seconds, rate, read_share;
+    bool zipfian, waitaof;
+    uint64_t keys;
+} options;
+
+static struct operation reads, writes;
+static uint64_t random_state;
+static int poller;
+// The idle connections, as a circular queue, so that an open loop uses all connections.
+static struct connection **idle;
+static int idle_first, idle_count;
+
+static void *checked(void *memory) {
+    if (!memory) err(1, "cannot allocate memory");
+    return memory;
+}
+
+// Keys
+
+// SplitMix64.
+static uint64_t random_bits(void) {
+    uint64_t bits = random_state += 0x9e3779b97f4a7c15;
+    bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+    bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+    return bits ^ bits >> 31;
+}
+
+static double random_fraction(void) {
+    return (random_bits() >> 11) * 0x1p-53;
+}
+
+// The method of Gray et al., "Quickly Generating Billion-Record Synthetic Databases", with the constants of YCSB's
+// scrambled Zipfian generator: ranks are drawn from ten billion items, whatever the number of keys.
+static uint64_t zipfian_rank(void) {
+    const double items = 1e10, theta = 0.99, zeta = 26.46902820178302, zeta_of_two = 1 + pow(0.5, theta);
+    const double eta = (1 - pow(2 / items, 1 - theta)) / (1 - zeta_of_two / zeta);
+    double fraction = random_fraction();
+    if (fraction * zeta < 1) return 0;
+    if (fraction * zeta < zeta_of_two) return 1;
+    return items * pow(eta * fraction - eta + 1, 1 / (1 - theta));
+}
+
+// FNV-1a, which spreads the popular ranks over the keys.
+static uint64_t scramble(uint64_t rank) {
+    uint64_t hash = 0xcbf29ce484222325;
+    for (int i = 0; i < 8; i++, rank >>= 8) hash = (hash ^ (rank & 0xff)) * 0x100000001b3;
+    return hash;
+}
+
+static uint64_t next_key(void) {
+    return (options.zipfian ? scramble(zipfian_rank()) : random_bits()) % options.keys;
+}
+
+// Operations
+
+static void define(struct operation *operation, char *request, char *reply) {
+    *operation = (struct operation){
+        .request = request,
+        .request_size = strlen(request),
+        .key_digits = strstr(request, KEY_PREFIX) + strlen(KEY_PREFIX),
+        .reply = reply,
+        .reply_size = strlen(reply),
+    };
+}
+
+static void define_operations(void) {
+    char *bytes = memset(checked(calloc(options.value_bytes + 1, 1)), 'x', options.value_bytes);
+    char *value, *set;
+    if (asprintf(&value, "$%d\r\n%s\r\n", options.value_bytes, bytes) < 0
+        || asprintf(&set, "*3\r\n$3\r\nSET\r\n" KEY "%s%s", value, options.waitaof ? WAITAOF : "") < 0) {
+        err(1, "cannot allocate memory");
+    }
+    free(bytes);
+    define(&reads, checked(strdup("*2\r\n$3\r\nGET\r\n" KEY)), value);
+    define(&writes, set, options.waitaof ? "+OK\r\n*2\r\n:?\r\n:?\r\n" : "+OK\r\n");
+}
+
+static struct operation *next_operation(void) {
+    return random_fraction() < options.read_share ? &reads : &writes;
+}
+
+static void record(struct operation *operation, int64_t latency) {
+    if (operation->count == operation->capacity) {
+        operation->capacity = 2 * operation->capacity + 4096;
+        operation->latencies = checked(reallocarray(operation->latencies, operation->capacity, sizeof latency));
+    }
+    operation->latencies[operation->count++] = latency;
+}
+
+// Connections
+
+static void release(struct connection *connection) {
+    connection->operation = NULL;
+    idle[(idle_first + idle_count++) % options.clients] = connection;
+}
+
+static struct connection *acquire(void) {
+    struct connection *connection = idle[idle_first];
+    idle_first = (idle_first + 1) % options.clients;
+    idle_count--;
+    return connection;
+}
+
+static void watch(int fd, uint32_t events, struct connection *connection) {
+    struct epoll_event event = {.events = events, .data.ptr = connection};
+    if (epoll_ctl(poller, EPOLL_CTL_ADD, fd, &event)) err(1, "epoll_ctl");
+}
+
+// The socket is blocking. With one request in flight, the server always reads what is being sent.
+static void send_all(int fd, const char *bytes, size_t size) {
+    for (ssize_t sent; size > 0; bytes += sent, size -= sent) {
+        if ((sent = send(fd, bytes, size, MSG_NOSIGNAL)) < 0) err(1, "connection lost");
+    }
+}
+
+static void connect_all(void) {
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(options.port)};
+    if (inet_pton(AF_INET, options.host, &address.sin_addr) != 1) errx(2, "%s is not an IPv4 address", options.host);
+    struct connection *connections = checked(calloc(options.clients, sizeof *connections));
+    idle = checked(calloc(options.clients, sizeof *idle));
+    for (int i = 0; i < options.clients; i++) {
+        int fd = connections[i].fd = socket(AF_INET, SOCK_STREAM, 0);
+        if (fd < 0 || setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int))
+            || connect(fd, (struct sockaddr *) &address, sizeof address)) {
+            err(1, "cannot connect to %s:%d", options.host, options.port);
+        }
+        watch(fd, EPOLLIN, &connections[i]);
+    }
+    // A PING on each connection keeps the server's work for new connections out of the measurement.
+    static struct operation ping = {.reply = "+PONG\r\n", .reply_size = 7};
+    for (int i = 0; i < options.clients; i++) {
+        connections[i].operation = &ping;
+        send_all(connections[i].fd, "*1\r\n$4\r\nPING\r\n", 14);
+    }
+}
+
+static void send_request(int64_t start) {
+    struct connection *connection = acquire();
+    struct operation *operation = next_operation();
+    uint64_t key = next_key();
+    for (int i = KEY_DIGITS - 1; i >= 0; i--, key /= 10) operation->key_digits[i] = '0' + key % 10;
+    *connection = (struct connection){.fd = connection->fd, .operation = operation, .start = start};
+    send_all(connection->fd, operation->request, operation->request_size);
+}
+
+static bool is_expected(const struct connection *connection, const char *bytes, size_t size) {
+    const struct operation *operation = connection->operation;
+    if (!operation || connection->received + size > operation->reply_size) return false;
+    const char *expected = operation->reply + connection->received;
+    for (size_t i = 0; i < size; i++) {
+        if (bytes[i] != expected[i] && expected[i] != '?') return false;
+    }
+    return true;
+}
+
+static void receive(struct connection *connection) {
+    static char bytes[65536];
+    ssize_t size = recv(connection->fd, bytes, sizeof bytes, 0);
+    if (size < 0) err(1, "connection lost");
+    if (size == 0) errx(1, "the server closed a connection");
+    if (!is_expected(connection, bytes, size)) errx(1, "unexpected reply: %.*s", size < 300 ? (int) size : 300, bytes);
+    connection->received += size;
+    if (connection->received == connection->operation->reply_size) {
+        record(connection->operation, now() - connection->start);
+        release(connection);
+    }
+}
+
+// Waits for replies or for the timer. In a closed loop, each reply before `closed_loop_end` triggers a request.
+static void process_events(int64_t closed_loop_end) {
+    struct epoll_event events[EVENTS_MAX];
+    int count = epoll_wait(poller, events, EVENTS_MAX, REPLY_TIMEOUT_MILLIS);
+    if (count < 0 && errno != EINTR) err(1, "epoll_wait");
+    if (count == 0) errx(1, "no reply within %d ms", REPLY_TIMEOUT_MILLIS);
+    for (int i = 0; i < count; i++) {
+        if (events[i].data.ptr) receive(events[i].data.ptr);
+        if (idle_count > 0 && now() < closed_loop_end) send_request(now());
+    }
+}
+
+static void await_replies(void) {
+    while (idle_count < options.clients) process_events(0);
+}
+
+// Loops
+
+static void run_closed_loop(int64_t start) {
+    int64_t end = start + options.seconds * SECOND;
+    while (idle_count > 0) send_request(now());
+    while (idle_count < options.clients) process_events(end);
+}
+
+static int64_t scheduled_time(int64_t start, int64_t request) {
+    return start + (int64_t) (request / options.rate * SECOND);
+}
+
+// Returns the number of requests that could not be sent in time. Their latency is recorded as the time they waited.
+static int64_t run_open_loop(int64_t start) {
+    int64_t total = ceil(options.seconds * options.rate), sent = 0;
+    int64_t end = scheduled_time(start, total) + BACKLOG_TIME;
+    int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+    if (timer < 0) err(1, "timerfd_create");
+    watch(timer, EPOLLIN | EPOLLET, NULL);
+    while (sent < total && now() < end) {
+        int64_t due = scheduled_time(start, sent);
+        if (idle_count == 0) {
+            process_events(0);
+        } else if (due <= now()) {
+            send_request(due);
+            sent++;
+        } else {
+            struct itimerspec setting = {.it_value = to_timespec(due)};
+            if (timerfd_settime(timer, TFD_TIMER_ABSTIME, &setting, NULL)) err(1, "timerfd_settime");
+            process_events(0);
+        }
+    }
+    await_replies();
+    end = now();
+    for (int64_t i = sent; i < total; i++) record(next_operation(), end - scheduled_time(start, i));
+    return total - sent;
+}
+
+// Results
+
+static int compare_latencies(const void *left, const void *right) {
+    int64_t a = *(const int64_t *) left, b = *(const int64_t *) right;
+    return (a > b) - (a < b);
+}
+
+static double percentile_millis(const struct operation *sorted, size_t per_mille) {
+    return sorted->latencies[(sorted->count * per_mille + 999) / 1000 - 1] / 1e6;
+}
+
+static void print_latencies(const char *name, struct operation *operation) {
+    printf(", \"%ss\": %zu", name, operation->count);
+    if (operation->count == 0) return;
+    qsort(operation->latencies, operation->count, sizeof *operation->latencies, compare_latencies);
+    printf(", \"%s_p50_millis\": %.4f", name, percentile_millis(operation, 500));
+    printf(", \"%s_p99_millis\": %.4f", name, percentile_millis(operation, 990));
+    printf(", \"%s_p999_millis\": %.4f", name, percentile_millis(operation, 999));
+}
+
+// Options
+
+static const char *option(char **arguments, const char *name) {
+    size_t length = strlen(name);
+    for (; *arguments; arguments++) {
+        if (strncmp(*arguments, name, length) == 0 && (*arguments)[length] == '=') return *arguments + length + 1;
+    }
+    errx(2, "the argument %s=... is missing", name);
+}
+
+static double number(char **arguments, const char *name, double min, double max) {
+    const char *text = option(arguments, name);
+    char *end;
+    double value = strtod(text, &end);
+    if (end == text || *end || !(value >= min && value <= max)) errx(2, "%s must be from %g to %g", name, min, max);
+    return value;
+}
+
+static void parse_options(char **arguments) {
+    options.host = option(arguments, "host");
+    options.port = number(arguments, "port", 1, 65535);
+    options.clients = number(arguments, "clients", 1, 1e5);
+    options.seconds = number(arguments, "seconds", 1e-3, 1e5);
+    options.rate = floor(number(arguments, "rate", 0, 1e7));
+    options.read_share = number(arguments, "read-share", 0, 1);
+    options.zipfian = number(arguments, "zipfian", 0, 1);
+    options.waitaof = number(arguments, "waitaof", 0, 1);
+    options.keys = number(arguments, "keys", 1, 1e12);
+    options.value_bytes = number(arguments, "value-bytes", 0, 1e8);
+    random_state = number(arguments, "seed", 0, 1e15);
+}
+
+int main(int argc, char **argv) {
+    (void) argc;
+    parse_options(argv + 1);
+    define_operations();
+    if ((poller = epoll_create1(0)) < 0) err(1, "epoll_create1");
+    connect_all();
+    await_replies();
+
+    int64_t start = now(), unsent = 0;
+    if (options.rate > 0) {
+        unsent = run_open_loop(start);
+    } else {
+        run_closed_loop(start);
+    }
+    double seconds = fmax(options.seconds, (double) (now() - start) / SECOND);
+    long long commands = reads.count + writes.count - unsent;
+
+    printf("{\"seconds\": %.4f, \"commands\": %lld, \"per_second\": %.1f, \"unsent\": %lld",
+           seconds, commands, commands / seconds, (long long) unsent);
+    print_latencies("read", &reads);
+    print_latencies("write", &writes);
+    puts("}");
+}
