@@ -15,6 +15,7 @@ from harness.targets import RedisTarget, TargetError
 from harness.tls import Certificate
 
 ROOT = Path(__file__).resolve().parents[3]
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
@@ -211,9 +212,16 @@ def arguments():
     return given
 
 
+def interrupt(*_: object) -> None:
+    """Unwinds the stack, which stops the servers. Further signals are ignored, because they would abort the cleanup."""
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
 def main():
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda *_: sys.exit(130))
+    for number in STOP_SIGNALS:
+        signal.signal(number, interrupt)
     given = arguments()
     if given.zones:
         network.check_prerequisites()

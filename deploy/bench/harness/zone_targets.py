@@ -2,12 +2,16 @@
 
 import secrets
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
 from harness.network import Host
 from harness.resp import Client, ReplyError
 from harness.targets import START_SECONDS, Target, TargetError, wait_for_replica, wait_for_write
+
+CLIENT_TIMEOUT_SECONDS = 120
 
 
 @dataclass(frozen=True)
@@ -51,6 +55,19 @@ class ZoneTarget(Target):
             if self.disk.library.name not in Path(f"/proc/{process.pid}/maps").read_text():
                 raise TargetError(f"{title} has not loaded {self.disk.library}, so its fsync is not delayed; is it linked statically?")
 
+    @contextmanager
+    def client(self, purpose: str, host: str, port: int) -> Iterator[Client]:
+        """A connection whose failures are reported with their purpose and the servers' logs."""
+        try:
+            with Client(port, timeout=CLIENT_TIMEOUT_SECONDS, host=host) as client:
+                yield client
+        except (OSError, ReplyError) as error:
+            raise TargetError(f"{self.name}: {purpose} failed on {host}: {error}{self.last_complaints()}") from error
+
+    def fill(self, keys: int, value_bytes: int) -> None:
+        with self.client("filling", self.address("leader"), self.port) as client:
+            client.fill(keys, value_bytes)
+
 
 class RedisInZones(ZoneTarget):
     """A primary in the first zone, and a replica in each of the others."""
@@ -89,7 +106,7 @@ class BalsaInZones(ZoneTarget):
     def address(self, role: str) -> str:
         addresses = [zone.address for zone in self.zones]
         deadline = time.monotonic() + START_SECONDS
-        with Client(self.port + 100, host=addresses[0]) as client:
+        with self.client("CLUSTER SLOTS", addresses[0], self.port + 100) as client:
             while not (slots := client.call("CLUSTER", "SLOTS")):
                 if time.monotonic() > deadline:
                     raise TargetError(f"the cluster has no leader{self.last_complaints()}")
@@ -98,11 +115,8 @@ class BalsaInZones(ZoneTarget):
         return addresses[leader if role == "leader" else (leader + 1) % len(addresses)]
 
     def configure(self, name: str, value: str) -> None:
-        try:
-            with Client(self.port, host=self.address("leader")) as client:
-                client.call("CONFIG", "SET", name, value)
-        except (OSError, ReplyError) as error:
-            raise TargetError(f"CONFIG SET {name} {value}: {error}") from error
+        with self.client(f"CONFIG SET {name} {value}", self.address("leader"), self.port) as client:
+            client.call("CONFIG", "SET", name, value)
 
     def use_read_consistency(self, mode: str) -> None:
         if mode != self.read_consistency:

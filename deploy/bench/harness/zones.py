@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from harness import compare, native, network
-from harness.resp import Client
 from harness.targets import TargetError
 from harness.zone_targets import BalsaInZones, RedisInZones, SlowDisk, ZoneTarget
 
@@ -95,8 +94,7 @@ def run(given: Namespace, directory: Path, facts: dict[str, Any], out: TextIO) -
         for target in [*peers, balsa]:
             print(f"Starting {target.name} and filling it with {given.keys:,} keys ...", file=out, flush=True)
             stack.enter_context(target)
-            with Client(target.port, timeout=120, host=target.address("leader")) as client:
-                client.fill(given.keys, given.value_bytes)
+            target.fill(given.keys, given.value_bytes)
         for line in given.set:
             balsa.configure(*line.split(maxsplit=1))
         balsa_sides = [Side(balsa, role, mode) for mode in given.read_consistency for role in given.at]
@@ -168,7 +166,8 @@ def measure(generator: Generator, side: Side, load: Load) -> dict[str, float]:
     if target.address("leader") != leader:
         raise LoadError(f"{side.title}: the leader changed during the run{target.last_complaints()}")
     target.finish()
-    return {**result, CPU: used.busiest_micros / result["commands"], "cpu_micros_per_command": used.cpu_micros / result["commands"]}
+    commands = max(1, result["commands"])
+    return {**result, CPU: used.busiest_micros / commands, "cpu_micros_per_command": used.cpu_micros / commands}
 
 
 def medians(runs: list[dict[str, float]]) -> dict[str, float]:
@@ -178,7 +177,7 @@ def medians(runs: list[dict[str, float]]) -> dict[str, float]:
 
 def print_header(given: Namespace, out: TextIO) -> None:
     print(f"\nMedians of {given.rounds} rounds, run in turn.\n", file=out)
-    print(f"{'commands':>42}{'read ms':^28}{'write ms':^20}{'CPU us':>8}{'ratio to redis':>22}", file=out)
+    print(f"{'commands':>42}{'read ms':>19}{'write ms':>24}{'CPU us':>13}{'ratio to redis':>24}", file=out)
     print(LINE.format("", "per s", *["p50", "p99", "p99.9"] * 2, "/cmd", "per s", "read", "write"), file=out, flush=True)
 
 
@@ -208,5 +207,6 @@ def ratio(side: dict[str, float], baseline: dict[str, float], key: str) -> str:
 def print_legend(out: TextIO) -> None:
     print("""
 ratio: commands per second (higher is better), and the p50 of reads and of writes (lower is better).
-CPU: the busiest server process. WAITAOF: each SET is pipelined with WAITAOF 0 1 0 and waits for the fsync of one replica.
+CPU: the busiest server process. WAITAOF: each SET is followed by WAITAOF 0 1 0, which waits for the fsync of one replica. With few writers, Redis and Valkey
+sometimes take up to a second to answer it, which dominates their throughput and tail latency.
 Open loop: latency counts from the scheduled time. overloaded: the rate was not reached, so the latencies are lower bounds.""", file=out)

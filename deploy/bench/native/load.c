@@ -1,6 +1,7 @@
 // A load generator for GET and SET that uses little CPU time. Prints throughput and latency percentiles as JSON.
 //
-//   load host=ADDRESS port=N clients=N seconds=X rate=N read-share=X zipfian=0|1 waitaof=0|1 keys=N value-bytes=N seed=N
+//   load host=ADDRESS port=N clients=N seconds=X rate=N read-share=X zipfian=0|1 waitaof=0|1
+//        keys=N value-bytes=N seed=N
 //
 // Each connection has at most one request in flight. With rate=0 the loop is closed: a reply triggers the next request.
 // Otherwise it is open: requests are scheduled at fixed intervals and wait for an idle connection, and their latency
@@ -26,26 +27,27 @@
 
 #define KEY_PREFIX "$16\r\nkey:"
 #define KEY KEY_PREFIX "000000000000\r\n"
-#define WAITAOF "*4\r\n$7\r\nWAITAOF\r\n$1\r\n0\r\n$1\r\n1\r\n$1\r\n0\r\n"
 // After its last scheduled request, an open loop has this much time to send its backlog.
 #define BACKLOG_TIME SECOND
 
 enum { KEY_DIGITS = 12, EVENTS_MAX = 256, REPLY_TIMEOUT_MILLIS = 20000 };
 
-// A type of request, and its latencies.
-struct operation {
-    char *request;
-    size_t request_size;
-    char *key_digits;  // Points into the request.
-    char *reply;       // The expected reply; '?' matches any byte.
-    size_t reply_size;
-    int64_t *latencies;
+struct latencies {
+    int64_t *nanos;
     size_t count, capacity;
+};
+
+struct command {
+    char *request;
+    const char *reply;  // The expected reply; '?' matches any byte.
+    size_t request_size, reply_size;
+    struct command *next;         // Sent after the reply, and included in the latency.
+    struct latencies *latencies;  // NULL if the command is not measured.
 };
 
 struct connection {
     int fd;
-    struct operation *operation;  // NULL while the connection is idle.
+    struct command *command;  // NULL while the connection is idle.
     int64_t start;
     size_t received;
 };
@@ -58,7 +60,10 @@ static struct {
     uint64_t keys;
 } options;
 
-static struct operation reads, writes;
+static struct command get, set, waitaof, ping;
+static struct latencies reads, writes;
+// The measured interval, and the commands completed within it. Late replies count only towards the latencies.
+static int64_t start_time, end_time, completed;
 static uint64_t random_state;
 static int poller;
 // The idle connections, as a circular queue, so that an open loop uses all connections.
@@ -106,46 +111,49 @@ static uint64_t next_key(void) {
     return (options.zipfian ? scramble(zipfian_rank()) : random_bits()) % options.keys;
 }
 
-// Operations
+// Commands
 
-static void define(struct operation *operation, char *request, char *reply) {
-    *operation = (struct operation){
-        .request = request,
-        .request_size = strlen(request),
-        .key_digits = strstr(request, KEY_PREFIX) + strlen(KEY_PREFIX),
-        .reply = reply,
-        .reply_size = strlen(reply),
-    };
+static struct command define(const char *request, const char *reply, struct latencies *latencies) {
+    return (struct command){checked(strdup(request)), reply, strlen(request), strlen(reply), NULL, latencies};
 }
 
-static void define_operations(void) {
+static void define_commands(void) {
     char *bytes = memset(checked(calloc(options.value_bytes + 1, 1)), 'x', options.value_bytes);
-    char *value, *set;
+    char *value, *set_request;
     if (asprintf(&value, "$%d\r\n%s\r\n", options.value_bytes, bytes) < 0
-        || asprintf(&set, "*3\r\n$3\r\nSET\r\n" KEY "%s%s", value, options.waitaof ? WAITAOF : "") < 0) {
+        || asprintf(&set_request, "*3\r\n$3\r\nSET\r\n" KEY "%s", value) < 0) {
         err(1, "cannot allocate memory");
     }
+    get = define("*2\r\n$3\r\nGET\r\n" KEY, value, &reads);
+    set = define(set_request, "+OK\r\n", &writes);
+    waitaof = define("*4\r\n$7\r\nWAITAOF\r\n$1\r\n0\r\n$1\r\n1\r\n$1\r\n0\r\n", "*2\r\n:?\r\n:?\r\n", &writes);
+    ping = define("*1\r\n$4\r\nPING\r\n", "+PONG\r\n", NULL);
+    // WAITAOF is not pipelined with SET, because Redis and Valkey then take about a second to reply.
+    set.next = options.waitaof ? &waitaof : NULL;
     free(bytes);
-    define(&reads, checked(strdup("*2\r\n$3\r\nGET\r\n" KEY)), value);
-    define(&writes, set, options.waitaof ? "+OK\r\n*2\r\n:?\r\n:?\r\n" : "+OK\r\n");
+    free(set_request);
 }
 
-static struct operation *next_operation(void) {
-    return random_fraction() < options.read_share ? &reads : &writes;
+static struct command *next_command(void) {
+    struct command *command = random_fraction() < options.read_share ? &get : &set;
+    char *digits = strstr(command->request, KEY_PREFIX) + strlen(KEY_PREFIX);
+    uint64_t key = next_key();
+    for (int i = KEY_DIGITS - 1; i >= 0; i--, key /= 10) digits[i] = '0' + key % 10;
+    return command;
 }
 
-static void record(struct operation *operation, int64_t latency) {
-    if (operation->count == operation->capacity) {
-        operation->capacity = 2 * operation->capacity + 4096;
-        operation->latencies = checked(reallocarray(operation->latencies, operation->capacity, sizeof latency));
+static void record(struct latencies *latencies, int64_t nanos) {
+    if (latencies->count == latencies->capacity) {
+        latencies->capacity = 2 * latencies->capacity + 4096;
+        latencies->nanos = checked(reallocarray(latencies->nanos, latencies->capacity, sizeof nanos));
     }
-    operation->latencies[operation->count++] = latency;
+    latencies->nanos[latencies->count++] = nanos;
 }
 
 // Connections
 
 static void release(struct connection *connection) {
-    connection->operation = NULL;
+    connection->command = NULL;
     idle[(idle_first + idle_count++) % options.clients] = connection;
 }
 
@@ -162,9 +170,13 @@ static void watch(int fd, uint32_t events, struct connection *connection) {
 }
 
 // The socket is blocking. With one request in flight, the server always reads what is being sent.
-static void send_all(int fd, const char *bytes, size_t size) {
-    for (ssize_t sent; size > 0; bytes += sent, size -= sent) {
-        if ((sent = send(fd, bytes, size, MSG_NOSIGNAL)) < 0) err(1, "connection lost");
+static void send_command(struct connection *connection, struct command *command) {
+    connection->command = command;
+    connection->received = 0;
+    for (size_t sent = 0; sent < command->request_size;) {
+        ssize_t size = send(connection->fd, command->request + sent, command->request_size - sent, MSG_NOSIGNAL);
+        if (size < 0) err(1, "connection lost");
+        sent += size;
     }
 }
 
@@ -180,32 +192,39 @@ static void connect_all(void) {
             err(1, "cannot connect to %s:%d", options.host, options.port);
         }
         watch(fd, EPOLLIN, &connections[i]);
-    }
-    // A PING on each connection keeps the server's work for new connections out of the measurement.
-    static struct operation ping = {.reply = "+PONG\r\n", .reply_size = 7};
-    for (int i = 0; i < options.clients; i++) {
-        connections[i].operation = &ping;
-        send_all(connections[i].fd, "*1\r\n$4\r\nPING\r\n", 14);
+        // The PING keeps the server's work for a new connection out of the measurement.
+        send_command(&connections[i], &ping);
     }
 }
 
 static void send_request(int64_t start) {
     struct connection *connection = acquire();
-    struct operation *operation = next_operation();
-    uint64_t key = next_key();
-    for (int i = KEY_DIGITS - 1; i >= 0; i--, key /= 10) operation->key_digits[i] = '0' + key % 10;
-    *connection = (struct connection){.fd = connection->fd, .operation = operation, .start = start};
-    send_all(connection->fd, operation->request, operation->request_size);
+    connection->start = start;
+    send_command(connection, next_command());
 }
 
 static bool is_expected(const struct connection *connection, const char *bytes, size_t size) {
-    const struct operation *operation = connection->operation;
-    if (!operation || connection->received + size > operation->reply_size) return false;
-    const char *expected = operation->reply + connection->received;
+    const struct command *command = connection->command;
+    if (!command || connection->received + size > command->reply_size) return false;
+    const char *expected = command->reply + connection->received;
     for (size_t i = 0; i < size; i++) {
         if (bytes[i] != expected[i] && expected[i] != '?') return false;
     }
     return true;
+}
+
+static void complete(struct connection *connection) {
+    const struct command *command = connection->command;
+    if (command->next) {
+        send_command(connection, command->next);
+        return;
+    }
+    if (command->latencies) {
+        int64_t time = now();
+        record(command->latencies, time - connection->start);
+        completed += time <= end_time;
+    }
+    release(connection);
 }
 
 static void receive(struct connection *connection) {
@@ -215,63 +234,57 @@ static void receive(struct connection *connection) {
     if (size == 0) errx(1, "the server closed a connection");
     if (!is_expected(connection, bytes, size)) errx(1, "unexpected reply: %.*s", size < 300 ? (int) size : 300, bytes);
     connection->received += size;
-    if (connection->received == connection->operation->reply_size) {
-        record(connection->operation, now() - connection->start);
-        release(connection);
-    }
+    if (connection->received == connection->command->reply_size) complete(connection);
 }
 
-// Waits for replies or for the timer. In a closed loop, each reply before `closed_loop_end` triggers a request.
-static void process_events(int64_t closed_loop_end) {
+// Waits for replies or for the timer. In a closed loop, each reply triggers the next request.
+static void process_events(void) {
     struct epoll_event events[EVENTS_MAX];
     int count = epoll_wait(poller, events, EVENTS_MAX, REPLY_TIMEOUT_MILLIS);
     if (count < 0 && errno != EINTR) err(1, "epoll_wait");
     if (count == 0) errx(1, "no reply within %d ms", REPLY_TIMEOUT_MILLIS);
     for (int i = 0; i < count; i++) {
         if (events[i].data.ptr) receive(events[i].data.ptr);
-        if (idle_count > 0 && now() < closed_loop_end) send_request(now());
+        if (options.rate == 0 && idle_count > 0 && now() < end_time) send_request(now());
     }
 }
 
 static void await_replies(void) {
-    while (idle_count < options.clients) process_events(0);
+    while (idle_count < options.clients) process_events();
 }
 
 // Loops
 
-static void run_closed_loop(int64_t start) {
-    int64_t end = start + options.seconds * SECOND;
+static void run_closed_loop(void) {
     while (idle_count > 0) send_request(now());
-    while (idle_count < options.clients) process_events(end);
+    await_replies();
 }
 
-static int64_t scheduled_time(int64_t start, int64_t request) {
-    return start + (int64_t) (request / options.rate * SECOND);
+static int64_t scheduled_time(int64_t request) {
+    return start_time + (int64_t) (request / options.rate * SECOND);
 }
 
 // Returns the number of requests that could not be sent in time. Their latency is recorded as the time they waited.
-static int64_t run_open_loop(int64_t start) {
+static int64_t run_open_loop(void) {
     int64_t total = ceil(options.seconds * options.rate), sent = 0;
-    int64_t end = scheduled_time(start, total) + BACKLOG_TIME;
     int timer = timerfd_create(CLOCK_MONOTONIC, 0);
     if (timer < 0) err(1, "timerfd_create");
     watch(timer, EPOLLIN | EPOLLET, NULL);
-    while (sent < total && now() < end) {
-        int64_t due = scheduled_time(start, sent);
+    while (sent < total && now() < end_time + BACKLOG_TIME) {
+        int64_t due = scheduled_time(sent);
         if (idle_count == 0) {
-            process_events(0);
+            process_events();
         } else if (due <= now()) {
             send_request(due);
             sent++;
         } else {
             struct itimerspec setting = {.it_value = to_timespec(due)};
             if (timerfd_settime(timer, TFD_TIMER_ABSTIME, &setting, NULL)) err(1, "timerfd_settime");
-            process_events(0);
+            process_events();
         }
     }
     await_replies();
-    end = now();
-    for (int64_t i = sent; i < total; i++) record(next_operation(), end - scheduled_time(start, i));
+    for (int64_t i = sent; i < total; i++) record(next_command()->latencies, now() - scheduled_time(i));
     return total - sent;
 }
 
@@ -282,17 +295,17 @@ static int compare_latencies(const void *left, const void *right) {
     return (a > b) - (a < b);
 }
 
-static double percentile_millis(const struct operation *sorted, size_t per_mille) {
-    return sorted->latencies[(sorted->count * per_mille + 999) / 1000 - 1] / 1e6;
+static double percentile_millis(const struct latencies *sorted, size_t per_mille) {
+    return sorted->nanos[(sorted->count * per_mille + 999) / 1000 - 1] / 1e6;
 }
 
-static void print_latencies(const char *name, struct operation *operation) {
-    printf(", \"%ss\": %zu", name, operation->count);
-    if (operation->count == 0) return;
-    qsort(operation->latencies, operation->count, sizeof *operation->latencies, compare_latencies);
-    printf(", \"%s_p50_millis\": %.4f", name, percentile_millis(operation, 500));
-    printf(", \"%s_p99_millis\": %.4f", name, percentile_millis(operation, 990));
-    printf(", \"%s_p999_millis\": %.4f", name, percentile_millis(operation, 999));
+static void print_latencies(const char *name, struct latencies *latencies) {
+    printf(", \"%ss\": %zu", name, latencies->count);
+    if (latencies->count == 0) return;
+    qsort(latencies->nanos, latencies->count, sizeof *latencies->nanos, compare_latencies);
+    printf(", \"%s_p50_millis\": %.4f", name, percentile_millis(latencies, 500));
+    printf(", \"%s_p99_millis\": %.4f", name, percentile_millis(latencies, 990));
+    printf(", \"%s_p999_millis\": %.4f", name, percentile_millis(latencies, 999));
 }
 
 // Options
@@ -330,22 +343,22 @@ static void parse_options(char **arguments) {
 int main(int argc, char **argv) {
     (void) argc;
     parse_options(argv + 1);
-    define_operations();
+    define_commands();
     if ((poller = epoll_create1(0)) < 0) err(1, "epoll_create1");
     connect_all();
     await_replies();
 
-    int64_t start = now(), unsent = 0;
+    start_time = now();
+    end_time = start_time + (int64_t) (options.seconds * SECOND);
+    long long unsent = 0;
     if (options.rate > 0) {
-        unsent = run_open_loop(start);
+        unsent = run_open_loop();
     } else {
-        run_closed_loop(start);
+        run_closed_loop();
     }
-    double seconds = fmax(options.seconds, (double) (now() - start) / SECOND);
-    long long commands = reads.count + writes.count - unsent;
 
-    printf("{\"seconds\": %.4f, \"commands\": %lld, \"per_second\": %.1f, \"unsent\": %lld",
-           seconds, commands, commands / seconds, (long long) unsent);
+    printf("{\"per_second\": %.1f, \"commands\": %lld, \"unsent\": %lld",
+           completed / options.seconds, (long long) (reads.count + writes.count) - unsent, unsent);
     print_latencies("read", &reads);
     print_latencies("write", &writes);
     puts("}");
