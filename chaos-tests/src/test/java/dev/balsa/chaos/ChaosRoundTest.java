@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A short run of all workloads and faults, as in {@code balsa chaos}, and planted bugs that such runs must detect. The
@@ -122,6 +125,30 @@ class ChaosRoundTest {
         Result result = new Runner(plan, System.out::println).run();
         System.out.println(result.parts().getFirst().verdict().summary());
         assertThat(result.caught()).as(result.plan().command()).isTrue();
+    }
+
+    @Nightly
+    @ParameterizedTest
+    @ValueSource(strings = {"leader-lease", "replica-lease"})
+    void leases_return_no_stale_read(String mode) throws Exception {
+        assertHolds(runWithLeases(mode, light(), "pause,partition,transfer,kill-leader,slow-link", SECONDS, ""));
+    }
+
+    @Nightly
+    @ParameterizedTest
+    @CsvSource({"early-commit, loss", "stale-lease, pause"})
+    void broken_leases_are_caught(String bug, String fault) throws Exception {
+        Result result = runWithLeases("replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug);
+
+        assertThat(result.caught()).as(result.plan().command()).isTrue();
+    }
+
+    private Result runWithLeases(String mode, List<String> workloads, String faults, int seconds, String bug)
+            throws Exception {
+        Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
+        Plan plan = new Plan(3, 2, seconds, workloads, Faults.named(List.of(faults.split(",", -1))), false, 0, 10, 30,
+                1, SEED, bug, directory, List.of("read-consistency " + mode), null, null);
+        return new Runner(plan, System.out::println).run();
     }
 
     private Result run(List<String> workloads, List<Fault> faults, int seconds, String bug) throws Exception {

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   resumes-blind  SessionTable: session recovery reports that no write of a lost connection was executed
  *   drops-changes  GroupEffects: writes are missing from the change feed
  *   hides-gaps     MessageLog, Inbox: a link resumes without the missed messages, and no subscriber is disconnected
+ *   early-commit   Leases: a leader commits an entry before the holders of replica leases have it
+ *   stale-lease    Lease: a lease that was valid once is not checked again when a read arrives
  * </pre>
  */
 public final class PlantedBug {
@@ -45,9 +47,12 @@ public final class PlantedBug {
     public static final String NO_FSYNC = "no-fsync";
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
-            "ignores-locks", "returns-early", "resumes-blind", "drops-changes", "hides-gaps", NO_FSYNC);
+            "ignores-locks", "returns-early", "resumes-blind", "drops-changes", "hides-gaps", "early-commit",
+            "stale-lease", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
+    private static final ClassDesc DRIFTING = DriftingClock.class.describeConstable().orElseThrow();
+    private static final ClassDesc RUNNABLE = Runnable.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
     private static final ClassDesc RAFT_GROUP = ClassDesc.of("dev.balsa.raft.RaftGroup");
     private static final ClassDesc READ_DONE = ClassDesc.of("dev.balsa.raft.RaftGroup$ReadDone");
@@ -63,7 +68,8 @@ public final class PlantedBug {
     }
 
     /**
-     * Returns the JVM options that plant the named bug, or that install {@link Tripwire#AGENT}.
+     * Returns the JVM options that plant the named bug, or that install {@link Tripwire#AGENT} or
+     * {@link DriftingClock#AGENT}.
      *
      * @param directory the directory for the agent's jar
      */
@@ -135,6 +141,13 @@ public final class PlantedBug {
             case "hides-gaps dev/balsa/proxy/pubsub/MessageLog" -> first("after", code -> code
                     .invokestatic(ConstantDescs.CD_List, "of", MethodTypeDesc.of(ConstantDescs.CD_List), true)
                     .areturn());
+            case "early-commit dev/balsa/raft/jraft/lease/Leases" -> first("acknowledged", code -> code.aload(6)
+                    .invokeinterface(RUNNABLE, "run", ConstantDescs.MTD_void)
+                    .invokestatic(WRONG, "nothing", MethodTypeDesc.of(RUNNABLE)).astore(6));
+            case "stale-lease dev/balsa/raft/jraft/lease/Lease" ->
+                    first("remainingNanos", code -> code.loadConstant(200_000_000L).lreturn());
+            case "drift dev/balsa/raft/jraft/JRaftLocalReads" ->
+                    ClassTransform.transformingMethodBodies(PlantedBug::drift);
             default -> null;
         };
     }
@@ -164,6 +177,14 @@ public final class PlantedBug {
         if (element instanceof InvokeInstruction call && call.name().equalsString("readIndex")) {
             code.invokestatic(WRONG, "readAtOnce",
                     MethodTypeDesc.of(ConstantDescs.CD_void, RAFT_GROUP, READ_DONE));
+        } else {
+            code.with(element);
+        }
+    }
+
+    private static void drift(CodeBuilder code, CodeElement element) {
+        if (element instanceof InvokeInstruction call && call.owner().name().equalsString("java/lang/System")) {
+            code.invokestatic(DRIFTING, call.name().stringValue(), call.typeSymbol());
         } else {
             code.with(element);
         }

@@ -21,4 +21,9 @@ public final class WrongTurns {
         byte[] reply = (status ? "+OK\r\n" : ":1\r\n").getBytes(StandardCharsets.ISO_8859_1);
         request.reply(reply, 0, reply.length);
     }
+
+    /** Replaces a task that has run too early. */
+    public static Runnable nothing() {
+        return () -> {};
+    }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.run;
 
+import dev.balsa.chaos.bug.DriftingClock;
 import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.check.Availability;
@@ -182,6 +183,9 @@ public final class Runner {
         if (plan.travel() != null || plan.faults().stream().anyMatch(Fault::needsTripwires)) {
             options.addAll(PlantedBug.options(Tripwire.AGENT, plan.out()));
             options.add("-D" + Tripwire.DIRECTORY + "=" + tripwires());
+        }
+        if (plan.directives().stream().anyMatch(line -> line.matches("(?i)read-consistency\\s+\\S+-lease\\s*"))) {
+            options.addAll(PlantedBug.options(DriftingClock.AGENT, plan.out()));
         }
         cluster.jvmOptions(options);
     }

@@ -25,6 +25,7 @@ public final class GroupTimes implements StepTimes {
     private final LatencyBuckets syncs = new LatencyBuckets();
     private final LatencyBuckets commits = new LatencyBuckets();
     private final LatencyBuckets readRounds = new LatencyBuckets();
+    private final ReadCounts reads = new ReadCounts();
     private volatile Span sync = new Span(0, 0);
     private volatile @Nullable Way round;
     /** Timestamps of the last entry committed here. Owned by the Raft thread, which passes them to the loop. */
@@ -45,6 +46,10 @@ public final class GroupTimes implements StepTimes {
     /** Returns the latencies of ReadIndex rounds started by this replica. */
     public LatencyBuckets readRounds() {
         return readRounds;
+    }
+
+    public ReadCounts reads() {
+        return reads;
     }
 
     @Override

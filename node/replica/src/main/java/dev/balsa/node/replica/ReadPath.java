@@ -48,12 +48,16 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
 
     private long leaderIndex(Request request) {
         LocalReads log = group.log().localReads();
-        if (leaseTerm(log, true) == 0) {
-            return request.isConfirmed() ? log.commitIndex() : ReadRound.NO_INDEX;
+        if (leaseTerm(log, true) != 0) {
+            long index = log.commitIndex();
+            onLeased(index);
+            return index;
         }
-        long index = log.commitIndex();
-        includeWaitingReads(index);
-        return index;
+        if (request.isConfirmed()) {
+            group.runner.times.reads().countWitnessed();
+            return log.commitIndex();
+        }
+        return ReadRound.NO_INDEX;
     }
 
     private long followerIndex(Request request, Args args) {
@@ -62,7 +66,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
         if (term == 0 || !group.unapplied.update(log, term)) {
             return ReadRound.NO_INDEX;
         }
-        includeWaitingReads(group.unapplied.lastIndex());
+        onLeased(group.unapplied.lastIndex());
         return group.unapplied.lastIndex(args, group.runner.state(), group.runner.appliedIndex());
     }
 
@@ -73,7 +77,8 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
     }
 
     /** A lease also covers the reads that wait for a round, which must not be overtaken. */
-    private void includeWaitingReads(long index) {
+    private void onLeased(long index) {
+        group.runner.times.reads().countLeased();
         if (index != ReadRound.NO_INDEX && proposals.reads().hasUnindexed()) {
             proposals.reads().setIndex(index);
         }

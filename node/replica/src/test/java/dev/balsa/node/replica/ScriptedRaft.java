@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.Leadership;
+import dev.balsa.raft.LocalReads;
 import dev.balsa.raft.MemberFormats;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
@@ -19,6 +20,8 @@ final class ScriptedRaft implements RaftGroup {
     final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
     final ArrayDeque<ReadDone> rounds = new ArrayDeque<>();
     boolean alone;
+    long roundTripNanos;
+    LocalReads localReads = LocalReads.NONE;
     /** The members stay below cluster version 3, so that the leader proposes no entry of its own. */
     MemberFormats formats = new MemberFormats(Feature.LEVEL_3.format() - 1, true);
 
@@ -40,6 +43,16 @@ final class ScriptedRaft implements RaftGroup {
     @Override
     public boolean leadsAlone() {
         return alone;
+    }
+
+    @Override
+    public LocalReads localReads() {
+        return localReads;
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return roundTripNanos;
     }
 
     @Override

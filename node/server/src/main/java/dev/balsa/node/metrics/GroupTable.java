@@ -48,6 +48,11 @@ public final class GroupTable {
             info("bytes", "used-bytes").number(group -> group.data().usedBytes())
                     .gauge("balsa_group_used_bytes", "Memory used by the group's keys, values and tables, in bytes."),
             info("log_time", "log-millis").number(group -> group.data().logMillis()),
+            info("leased_reads", "").number(group -> group.times().reads().leased()).counter(
+                    "balsa_group_leased_reads_total", "Number of reads that this node has served under a lease."),
+            info("witnessed_reads", "").number(group -> group.times().reads().witnessed()).counter(
+                    "balsa_group_witnessed_reads_total",
+                    "Number of reads that needed no ReadIndex round because a follower had forwarded them."),
             info("problem", "").text(GroupTable::problem),
             gauge("balsa_snapshot_age_seconds",
                     "Time since the group's newest snapshot, or since startup if there is none, in seconds.",
