@@ -146,7 +146,11 @@ final class NodeBuilder {
                 : LastRun.next(config.dir(), config.tlsPort(), Kind.toInt(config.value("sentinel-port"))),
                 System::nanoTime);
         notifications = new KeyspaceNotifications(broker);
-        loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
+        int threads = config.ioThreads(
+                (int) map.groups().stream().filter(group -> group.members().contains(nodeId)).count(),
+                Runtime.getRuntime().availableProcessors());
+        settings.found("io-threads", Integer.toString(threads));
+        loops = RespServer.newLoops(threads, config.ioTransport());
         background = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("balsa-background").factory());
     }
 

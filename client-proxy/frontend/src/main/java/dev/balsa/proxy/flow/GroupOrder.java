@@ -5,8 +5,8 @@ import dev.balsa.proxy.route.Pending;
 
 /**
  * Counts a connection's in-flight requests per group, so that they take effect in arrival order: a read that follows an
- * unanswered write is flagged, and a write waits for reads that are not otherwise ordered. Groups that share a counter
- * (ID modulo 64) merely wait longer than necessary. Owned by the connection's event loop.
+ * unanswered write is flagged, and any other request waits for the reads that it could overtake. Groups that share a
+ * counter (ID modulo 64) merely wait longer than necessary. Owned by the connection's event loop.
  */
 final class GroupOrder {
     private static final int PLACES = 64;
@@ -14,6 +14,8 @@ final class GroupOrder {
 
     private int[] writes = NOTHING;
     private int[] freeReads = NOTHING;
+    /** The reads that follow a write, and that the leader keeps in order with the writes. */
+    private int[] orderedReads = NOTHING;
     /** The part of the free reads that the local follower serves. */
     private int[] leasedReads = NOTHING;
     private int inFlight;
@@ -42,7 +44,11 @@ final class GroupOrder {
 
     /** Returns whether the command must wait for earlier requests of this connection. */
     boolean mustWait(CommandEntry entry, int group) {
-        return entry.writes() && hasReads(group);
+        return entry.writes() ? hasReads(group) : !hasWrites(group) && hasOrderedReads(group);
+    }
+
+    private boolean hasOrderedReads(int group) {
+        return orderedReads.length > 0 && orderedReads[place(group)] > 0;
     }
 
     /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
@@ -66,11 +72,12 @@ final class GroupOrder {
         if (writes.length == 0) {
             writes = new int[PLACES];
             freeReads = new int[PLACES];
+            orderedReads = new int[PLACES];
         }
         if (pending.entry().writes()) {
             writes[place(pending.group())] += n;
-        } else if (!pending.followsWrite()) {
-            freeReads[place(pending.group())] += n;
+        } else {
+            (pending.followsWrite() ? orderedReads : freeReads)[place(pending.group())] += n;
         }
         if (pending.isLeased()) {
             leasedReads = leasedReads.length == 0 ? new int[PLACES] : leasedReads;
@@ -83,6 +90,7 @@ final class GroupOrder {
         if (inFlight == 0) {
             writes = NOTHING;
             freeReads = NOTHING;
+            orderedReads = NOTHING;
             leasedReads = NOTHING;
         }
     }

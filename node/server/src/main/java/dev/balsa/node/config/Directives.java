@@ -64,8 +64,9 @@ public final class Directives {
             start("tcp-backlog", new Whole(0, Integer.MAX_VALUE), "511",
                     "Maximum number of connections waiting to be accepted; the kernel may impose a lower limit. Raise"
                             + " it if thousands of clients connect simultaneously."),
-            start("io-threads", new Whole(1, 128), "1",
-                    "Number of event loops. Each serves a share of the connections and of the groups."),
+            start("io-threads", new Whole(0, 128), "0",
+                    "Number of event loops. Each serves a share of the connections and of the groups. 0 starts one for"
+                            + " each group of the node, but leaves one processor to the Raft log and its transport."),
             start("io-transport", new Choice(IoTransport.NAMES), "auto",
                     "Network I/O implementation; auto selects epoll on Linux."));
 

@@ -248,9 +248,10 @@ public final class NodeConfig {
         return dir().resolve(value("unixsocket"));
     }
 
-    /** Event loops that own sockets and groups. */
-    public int ioThreads() {
-        return integer("io-threads");
+    /** Returns the number of event loops for that many local groups. A group runs on one loop, so more are no help. */
+    public int ioThreads(int groups, int processors) {
+        int configured = integer("io-threads");
+        return configured > 0 ? configured : Math.max(1, Math.min(groups, processors - 1));
     }
 
     /** @throws ConfigFile.ConfigException if the configured transport is unavailable on this machine */

@@ -73,7 +73,7 @@ public final class NodeTable {
             server("executable").text(_ -> ProcessHandle.current().info().command().orElse("java")),
             server("config_file").text(now -> now.node().config().file() == null ? ""
                     : String.valueOf(now.node().config().file())),
-            server("io_threads_active").flag(now -> now.node().config().ioThreads() > 1),
+            server("io_threads_active").flag(now -> !now.setting("io-threads").equals("1")),
             server("balsa_version").text(_ -> Versions.BALSA),
             server("balsa_node_id").text(now -> now.node().nodeId()),
             server("java_version").text(_ -> Runtime.version().toString()),

@@ -114,7 +114,8 @@ final class CommitBarrier {
         }
         follower.holds = true;
         listHolders();
-        return released;
+        // A follower that does not sync its log can have lost entries that it has acknowledged.
+        return Math.max(released, follower.acknowledged);
     }
 
     private void collect(List<Runnable> due) {
