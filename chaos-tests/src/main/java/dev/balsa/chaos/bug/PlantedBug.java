@@ -92,6 +92,10 @@ public final class PlantedBug {
             @Override
             public byte @Nullable [] transform(@Nullable ClassLoader loader, String type, @Nullable Class<?> before,
                     @Nullable ProtectionDomain domain, byte[] bytes) {
+                // Examining a class of the JDK could load that same class.
+                if (!type.startsWith("dev/balsa/") || type.startsWith("dev/balsa/chaos/")) {
+                    return null;
+                }
                 if (name.equals(Tripwire.AGENT)) {
                     return type.startsWith("dev/balsa/node/") || type.startsWith("dev/balsa/proxy/")
                             ? withTripwires(type, bytes) : null;

@@ -5,6 +5,7 @@ import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ public final class FakeGroup implements Backend {
     public volatile boolean silent;
     public volatile @Nullable BiFunction<Request, Args, Boolean> refuse;
     public volatile int served;
+    /** Whether this replica is a follower with a lease. */
+    public volatile boolean leased;
 
     private record Submitted(Request request, Args args) {}
 
@@ -56,6 +59,16 @@ public final class FakeGroup implements Backend {
         boolean inOrder = request.spec().isWrite() || request.followsWrite();
         (inOrder ? ordered : free).add(new Submitted(request, RequestBytes.copy(args)));
         schedule(request);
+    }
+
+    @Override
+    public ReadQuorum readQuorum() {
+        return new ReadQuorum() {
+            @Override
+            public boolean hasReplicaLease() {
+                return leased;
+            }
+        };
     }
 
     private void schedule(Request request) {

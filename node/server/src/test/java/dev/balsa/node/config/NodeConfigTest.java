@@ -31,6 +31,15 @@ class NodeConfigTest {
         assertThat(config.warnings()).isEmpty();
     }
 
+    @Test
+    void the_event_loops_follow_the_groups_and_the_processors_unless_they_are_set() {
+        assertThat(of("").ioThreads(1, 16)).isEqualTo(1);
+        assertThat(of("").ioThreads(9, 16)).isEqualTo(9);
+        assertThat(of("").ioThreads(9, 4)).isEqualTo(3);
+        assertThat(of("").ioThreads(0, 1)).isEqualTo(1);
+        assertThat(of("io-threads 4").ioThreads(1, 2)).isEqualTo(4);
+    }
+
     /** For compatibility, an explicit non-loopback bind address turns protected mode off. */
     @Test
     void a_bind_line_decides_who_may_connect_unless_protected_mode_is_said() {
