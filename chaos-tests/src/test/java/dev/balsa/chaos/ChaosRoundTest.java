@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -136,9 +135,9 @@ class ChaosRoundTest {
 
     @Nightly
     @ParameterizedTest
-    @CsvSource({"early-commit, loss", "stale-lease, pause"})
-    void broken_leases_are_caught(String bug, String fault) throws Exception {
-        Result result = runWithLeases("replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug);
+    @ValueSource(strings = {"early-commit", "stale-lease"})
+    void broken_leases_are_caught(String bug) throws Exception {
+        Result result = runWithLeases("replica-lease", List.of("register"), "loss", 2 * BUG_SECONDS, bug);
 
         assertThat(result.caught()).as(result.plan().command()).isTrue();
     }

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
             "  resumes-blind  session recovery reports that no write of a lost connection was executed",
             "  drops-changes  writes are missing from the change feed; needs --backup-points",
             "  early-commit   a commit does not wait for lease holders; needs --set 'read-consistency replica-lease'",
-            "  stale-lease    a lease is not checked when a read arrives; needs a lease mode and the fault pause",
+            "  stale-lease    a lease is not checked when a read arrives; needs a lease mode",
             "  no-fsync       nodes acknowledge writes before they are on disk; needs the fault power-all",
             "",
             "Examples:",

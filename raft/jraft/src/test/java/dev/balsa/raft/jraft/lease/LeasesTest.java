@@ -2,8 +2,8 @@ package dev.balsa.raft.jraft.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.raft.jraft.lease.SimulatedGroup.Bug;
-import dev.balsa.raft.jraft.lease.SimulatedGroup.Replica;
+import dev.balsa.raft.jraft.lease.LeaseSimulation.Bug;
+import dev.balsa.raft.jraft.lease.LeaseSimulation.Replica;
 import dev.balsa.testkit.Seed;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The lease protocols in a {@link SimulatedGroup}. -Dbalsa.seeds=... lengthens the run. */
+/** The lease protocols in a {@link LeaseSimulation}. -Dbalsa.seeds=... lengthens the run. */
 class LeasesTest {
     private static final int SEEDS = Integer.getInteger("balsa.seeds", 100);
     private static final int STEPS = 2_000;
 
     private final long firstSeed = Seed.of(LeasesTest.class);
 
-    private SimulatedGroup run(int number, Bug bug) {
-        SimulatedGroup group = new SimulatedGroup(firstSeed + number, number % 4 == 0 ? 5 : 3, bug);
+    private LeaseSimulation run(int number, Bug bug) {
+        LeaseSimulation group = new LeaseSimulation(firstSeed + number, number % 4 == 0 ? 5 : 3, bug);
         group.run(STEPS);
         return group;
     }
@@ -29,7 +29,7 @@ class LeasesTest {
         long leaderReads = 0;
         long followerReads = 0;
         for (int i = 0; i < SEEDS; i++) {
-            SimulatedGroup group = run(i, Bug.NONE);
+            LeaseSimulation group = run(i, Bug.NONE);
             assertThat(group.staleReads).as("run %d of seed %d", i, firstSeed).isZero();
             leaderReads += group.leaderReads;
             followerReads += group.followerReads;
@@ -45,13 +45,13 @@ class LeasesTest {
 
     @Test
     void a_dead_holder_delays_writes_once_for_at_most_one_lease() {
-        SimulatedGroup group = withLeases();
+        LeaseSimulation group = withLeases();
         Replica leader = group.replicas.getFirst();
         Replica holder = group.replicas.getLast();
 
         holder.isolated = true;
         // The leader's clock may be slow.
-        assertThat(commitMillis(group, leader)).isBetween(100L, (long) SimulatedGroup.LEASE_MILLIS + 5);
+        assertThat(commitMillis(group, leader)).isBetween(100L, (long) LeaseSimulation.LEASE_MILLIS + 5);
         assertThat(commitMillis(group, leader)).isLessThan(6);
 
         holder.isolated = false;
@@ -65,7 +65,7 @@ class LeasesTest {
 
     @Test
     void a_leader_that_is_elected_after_the_election_timeout_does_not_wait() {
-        SimulatedGroup group = withLeases();
+        LeaseSimulation group = withLeases();
         group.replicas.getFirst().isolated = true;
         group.advance(350);
 
@@ -76,7 +76,7 @@ class LeasesTest {
 
     @Test
     void leases_lapse_without_reads() {
-        SimulatedGroup group = withLeases();
+        LeaseSimulation group = withLeases();
 
         group.advance(30_000);
 
@@ -84,8 +84,8 @@ class LeasesTest {
     }
 
     /** Returns a group that its first replica leads, and in which every replica has a lease. */
-    private SimulatedGroup withLeases() {
-        SimulatedGroup group = new SimulatedGroup(firstSeed, 3, Bug.NONE);
+    private LeaseSimulation withLeases() {
+        LeaseSimulation group = new LeaseSimulation(firstSeed, 3, Bug.NONE);
         group.replicas.getFirst().campaign();
         group.advance(10);
         group.replicas.forEach(Replica::read);
@@ -94,7 +94,7 @@ class LeasesTest {
         return group;
     }
 
-    private static long commitMillis(SimulatedGroup group, Replica leader) {
+    private static long commitMillis(LeaseSimulation group, Replica leader) {
         long start = group.millis();
         int before = group.committedEntries();
         leader.write();

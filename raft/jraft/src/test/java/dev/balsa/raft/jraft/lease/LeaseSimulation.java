@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * replica may be elected at any moment, a deposed leader does not notice, messages are delayed and lost, processes
  * restart, and clocks drift. A read is stale if its replica lacks a committed entry.
  */
-final class SimulatedGroup {
+final class LeaseSimulation {
     static final int LEASE_MILLIS = 250;
 
     private static final long MILLI = 1_000_000;
@@ -47,7 +47,7 @@ final class SimulatedGroup {
     /** The terms of the committed entries. */
     private List<Long> committed = List.of();
 
-    SimulatedGroup(long seed, int size, Bug bug) {
+    LeaseSimulation(long seed, int size, Bug bug) {
         this.random = new Random(seed);
         this.bug = bug;
         for (int i = 0; i < size; i++) {
@@ -81,8 +81,11 @@ final class SimulatedGroup {
             int choice = random.nextInt(1_000);
             if (choice < 6) {
                 any.campaign();
-            } else if (choice < 9) {
+            } else if (choice < 8) {
                 any.restart();
+            } else if (choice < 9) {
+                any.others().forEach(Replica::restart);
+                any.others().getFirst().campaign();
             } else if (choice < 15) {
                 any.isolated = !any.isolated && random.nextBoolean();
             } else if (choice < 300) {
