@@ -1,16 +1,17 @@
 package dev.balsa.node.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
- * Shrinks the heap of this JVM with G1's periodic collections (JEP 346). They mark concurrently and evacuate in steps,
- * whereas {@code System.gc()} would stop the process for the whole collection. Immutable.
+ * Resizes the heap of this JVM with G1's periodic collections (JEP 346). They mark concurrently and evacuate in steps,
+ * whereas {@code System.gc()} would stop the process for the whole collection. At the end of marking, G1 resizes the
+ * heap so that its free share is between two ratios. Owned by one thread.
  */
 final class G1Heap implements IdleHeap.Heap {
     /**
@@ -18,60 +19,93 @@ final class G1Heap implements IdleHeap.Heap {
      * old generation keeps that pause far below the election timeout.
      */
     static final long OLD_BYTES_MAX = 256L << 20;
-    /** G1 shrinks the heap at the end of marking, so only a later cycle releases what the mixed collections free. */
-    private static final int CYCLES = 3;
-    /** Remark and Cleanup. */
-    private static final int PAUSES_PER_CYCLE = 2;
+    /** Only a later cycle releases what the mixed collections of a cycle have freed. */
+    private static final int RELEASE_CYCLES = 3;
+    private static final int RELEASE_FREE_PERCENT = 10;
     /** An allocation of this size during a release means that the load has returned. */
     private static final long LOAD_BYTES = 16L << 20;
+    /** Remark and Cleanup. */
+    private static final int PAUSES_PER_CYCLE = 2;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int POLLS_MAX = 400;
+    private static final String FREE_MIN = "MinHeapFreeRatio";
+    private static final String FREE_MAX = "MaxHeapFreeRatio";
+    private static final String INTERVAL = "G1PeriodicGCInterval";
+
+    /** The percentages of the heap to keep free, and the time without a collection after which G1 starts one. */
+    private record Policy(long freeMin, long freeMax, long intervalMillis) {}
+
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-    /** The JVM rejects a minimum ratio above the maximum, so these are set in order and restored in reverse. */
-    private final List<Map.Entry<String, String>> shrinking;
-
+    private final Runtime runtime = Runtime.getRuntime();
+    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private final Policy usual = new Policy(option(FREE_MIN), option(FREE_MAX), option(INTERVAL));
+    private final Duration interval;
     /** @param interval the time between two collections of a release */
     G1Heap(Duration interval) {
-        shrinking = List.of(
-                Map.entry("MinHeapFreeRatio", "0"),
-                Map.entry("MaxHeapFreeRatio", "10"),
-                Map.entry("G1PeriodicGCInterval", Long.toString(interval.toMillis())));
+        this.interval = interval;
     }
+
     @Override
     public long allocatedBytes() {
         return threads.getTotalThreadAllocatedBytes();
     }
 
     @Override
+    public long cpuNanos() {
+        return system.getProcessCpuTime();
+    }
+
+    @Override
     public long releasableBytes() {
         boolean isSmall = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .anyMatch(pool -> pool.getName().equals("G1 Old Gen") && pool.getUsage().getUsed() <= OLD_BYTES_MAX);
-        return isSmall ? Runtime.getRuntime().totalMemory() - Long.parseLong(option("MinHeapSize")) : 0;
+        return isSmall ? runtime.totalMemory() - option("MinHeapSize") : 0;
     }
 
     @Override
     public void release() throws InterruptedException {
-        long lastPause = concurrentPauses() + CYCLES * PAUSES_PER_CYCLE;
         long loaded = allocatedBytes() + LOAD_BYTES;
-        List<Map.Entry<String, String>> usual =
-                shrinking.stream().map(entry -> Map.entry(entry.getKey(), option(entry.getKey()))).toList();
-        try {
-            set(shrinking);
-            for (int i = 0; i < POLLS_MAX && concurrentPauses() < lastPause && allocatedBytes() < loaded; i++) {
-                Thread.sleep(POLL);
-            }
-        } finally {
-            set(usual.reversed());
+        collect(new Policy(0, RELEASE_FREE_PERCENT, interval.toMillis()), RELEASE_CYCLES,
+                () -> allocatedBytes() >= loaded);
+    }
+
+    @Override
+    public void restore() throws InterruptedException {
+        long initial = option("InitialHeapSize");
+        long committed = runtime.totalMemory();
+        if (committed < initial) {
+            long used = Math.max(0, committed - runtime.freeMemory());
+            collect(new Policy(99 - 100 * used / initial, 100, POLL.toMillis()), 1,
+                    () -> runtime.totalMemory() >= initial);
         }
+        apply(usual);
     }
 
-    private String option(String name) {
-        return options.getVMOption(name).getValue();
+    /** Collects for some marking cycles, or until that is no longer needed. The ratios stay in effect. */
+    private void collect(Policy policy, int cycles, BooleanSupplier isObsolete) throws InterruptedException {
+        long lastPause = concurrentPauses() + (long) cycles * PAUSES_PER_CYCLE;
+        apply(policy);
+        for (int i = 0; i < POLLS_MAX && concurrentPauses() < lastPause && !isObsolete.getAsBoolean(); i++) {
+            Thread.sleep(POLL);
+        }
+        set(INTERVAL, usual.intervalMillis());
     }
 
-    private void set(List<Map.Entry<String, String>> values) {
-        values.forEach(entry -> options.setVMOption(entry.getKey(), entry.getValue()));
+    private void apply(Policy policy) {
+        // The JVM rejects a minimum above the maximum.
+        set(FREE_MIN, 0);
+        set(FREE_MAX, policy.freeMax());
+        set(FREE_MIN, policy.freeMin());
+        set(INTERVAL, policy.intervalMillis());
+    }
+
+    private long option(String name) {
+        return Long.parseLong(options.getVMOption(name).getValue());
+    }
+
+    private void set(String name, long value) {
+        options.setVMOption(name, Long.toString(value));
     }
 
     private static long concurrentPauses() {

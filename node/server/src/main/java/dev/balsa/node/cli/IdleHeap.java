@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * Returns the unused part of the Java heap to the operating system once a load has ended. The collector does not do so
- * by itself, because it runs only when the process allocates. Owned by one thread.
+ * by itself, because it runs only when the process allocates. The next load gets the initial size back: the collector
+ * would keep a small heap and mark it again and again. Owned by one thread.
  */
 final class IdleHeap {
     /** The heap of a JVM. */
@@ -12,27 +13,36 @@ final class IdleHeap {
         /** Returns the total allocated since the start. */
         long allocatedBytes();
 
+        /** Returns the CPU time of the process since the start. */
+        long cpuNanos();
         /** Returns the committed size above the minimum, or 0 if the heap cannot be shrunk with short pauses. */
         long releasableBytes();
 
-        /** Shrinks the heap, and returns when that has finished. */
+        /** Shrinks the heap, which then stays small until {@link #restore}. Returns when it has shrunk. */
         void release() throws InterruptedException;
+
+        /** Enlarges the heap to about its initial size. */
+        void restore() throws InterruptedException;
     }
 
     private static final Duration PERIOD = Duration.ofSeconds(5);
     /** G1 enlarges even a small heap if its pauses take more than 1 % of the time. */
     private static final Duration COLLECTION_INTERVAL = Duration.ofMillis(1_500);
-    /** The process is idle if it allocates less in a period. Heartbeats and monitoring stay below this. */
+    /** An idle process allocates less in a period. Heartbeats and monitoring stay below this. */
     static final long IDLE_BYTES = 4L << 20;
+    /** An idle process also uses less CPU time in a period. A load of reads allocates almost nothing. */
+    static final long IDLE_NANOS = PERIOD.toNanos() / 5;
     static final int IDLE_PERIODS = 3;
     /** The least allocation between two releases, which bounds their cost in a process with a light load. */
     static final long INTERVAL_BYTES = 64L << 20;
 
     private final Heap heap;
     private long allocatedBytes;
+    private long cpuNanos;
     private int idlePeriods;
     private long dueAtBytes;
     private long keptBytes;
+    private boolean isReleased;
 
     IdleHeap(Heap heap) {
         this.heap = heap;
@@ -54,13 +64,19 @@ final class IdleHeap {
     }
 
     void endPeriod() throws InterruptedException {
-        long before = allocatedBytes;
-        allocatedBytes = heap.allocatedBytes();
-        idlePeriods = allocatedBytes - before < IDLE_BYTES ? idlePeriods + 1 : 0;
-        if (idlePeriods >= IDLE_PERIODS && allocatedBytes >= dueAtBytes && heap.releasableBytes() > keptBytes) {
+        boolean isIdle = heap.allocatedBytes() - allocatedBytes < IDLE_BYTES && heap.cpuNanos() - cpuNanos < IDLE_NANOS;
+        idlePeriods = isIdle ? idlePeriods + 1 : 0;
+        if (idlePeriods >= IDLE_PERIODS && heap.allocatedBytes() >= dueAtBytes && heap.releasableBytes() > keptBytes) {
             heap.release();
-            dueAtBytes = allocatedBytes + INTERVAL_BYTES;
+            dueAtBytes = heap.allocatedBytes() + INTERVAL_BYTES;
             keptBytes = heap.releasableBytes();
+            isReleased = true;
+        } else if (!isIdle && isReleased) {
+            heap.restore();
+            isReleased = false;
         }
+        // The next period starts here, so that the work of a release does not count as load.
+        allocatedBytes = heap.allocatedBytes();
+        cpuNanos = heap.cpuNanos();
     }
 }

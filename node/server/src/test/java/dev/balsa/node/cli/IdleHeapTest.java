@@ -20,10 +20,12 @@ class IdleHeapTest {
     private final IdleHeap idle = new IdleHeap(heap);
 
     @Test
-    void releasesOnceAfterEachLoad() throws InterruptedException {
+    void releasesOnceAfterEachLoadAndRestoresForTheNext() throws InterruptedException {
+        heap.releasable = 200 * MB;
         for (int loads = 0; loads < 3; loads++) {
-            heap.releasable = 200 * MB;
             pass(100, IdleHeap.IDLE_BYTES);
+            assertThat(heap.restores).isEqualTo(loads);
+
             pass(IdleHeap.IDLE_PERIODS - 1, 0);
             assertThat(heap.releases).isEqualTo(loads);
 
@@ -46,6 +48,17 @@ class IdleHeapTest {
     }
 
     @Test
+    void waitsForTheEndOfALoadThatAllocatesNothing() throws InterruptedException {
+        heap.releasable = 200 * MB;
+        for (int i = 0; i < 100; i++) {
+            heap.cpu += IdleHeap.IDLE_NANOS;
+            pass(1, 0);
+        }
+
+        assertThat(heap.releases).isZero();
+    }
+
+    @Test
     void leavesAHeapThatCannotShrink() throws InterruptedException {
         pass(100, MB);
 
@@ -53,7 +66,7 @@ class IdleHeapTest {
     }
 
     @Test
-    void shrinksTheHeapOfAServerWithoutAFullCollection() throws IOException, InterruptedException {
+    void resizesTheHeapOfAServerWithoutAFullCollection() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow()));
         command.addAll(JvmFlags.server());
         command.addAll(List.of("-Xlog:gc", "-cp", System.getProperty("java.class.path"), Releasing.class.getName()));
@@ -62,7 +75,7 @@ class IdleHeapTest {
 
         assertThat(process.waitFor()).as(output).isZero();
         assertThat(output).containsPattern("Pause Remark \\S+\\(\\d\\d?M\\)").doesNotContain("Pause Full")
-                .contains("restored: true", "releasable when large: 0");
+                .contains("large again: true", "same options: true", "releasable when large: 0");
     }
 
     private void pass(int periods, long bytesEach) throws InterruptedException {
@@ -74,12 +87,19 @@ class IdleHeapTest {
 
     private static final class ModelHeap implements IdleHeap.Heap {
         long allocated;
+        long cpu;
         long releasable;
         int releases;
+        int restores;
 
         @Override
         public long allocatedBytes() {
             return allocated;
+        }
+
+        @Override
+        public long cpuNanos() {
+            return cpu;
         }
 
         @Override
@@ -90,7 +110,14 @@ class IdleHeapTest {
         @Override
         public void release() {
             releasable = 30 * MB;
+            cpu += IdleHeap.IDLE_NANOS;
             releases++;
+        }
+
+        @Override
+        public void restore() {
+            releasable = 200 * MB;
+            restores++;
         }
     }
 
@@ -104,7 +131,9 @@ class IdleHeapTest {
             if (heap.releasableBytes() > 0) {
                 heap.release();
             }
-            System.out.println("restored: " + options().equals(before));
+            heap.restore();
+            System.out.println("large again: " + (Runtime.getRuntime().totalMemory() > 64 * MB));
+            System.out.println("same options: " + options().equals(before));
             byte[] large = new byte[(int) G1Heap.OLD_BYTES_MAX];
             System.out.println("releasable when large: " + heap.releasableBytes());
             Reference.reachabilityFence(large);
