@@ -79,17 +79,17 @@ final class G1Heap implements IdleHeap.Heap {
             collect(new Policy(99 - 100 * used / initial, 100, POLL.toMillis()), 1,
                     () -> runtime.totalMemory() >= initial);
         }
-        apply(usual);
     }
 
-    /** Collects for some marking cycles, or until that is no longer needed. The ratios stay in effect. */
+    /** Collects for some marking cycles, or until that is no longer needed. */
     private void collect(Policy policy, int cycles, BooleanSupplier isObsolete) throws InterruptedException {
         long lastPause = concurrentPauses() + (long) cycles * PAUSES_PER_CYCLE;
         apply(policy);
         for (int i = 0; i < POLLS_MAX && concurrentPauses() < lastPause && !isObsolete.getAsBoolean(); i++) {
             Thread.sleep(POLL);
         }
-        set(INTERVAL, usual.intervalMillis());
+        // A heap that stayed this tight would be marked continually by the heartbeats of a node.
+        apply(usual);
     }
 
     private void apply(Policy policy) {

@@ -18,7 +18,7 @@ final class IdleHeap {
         /** Returns the committed size above the minimum, or 0 if the heap cannot be shrunk with short pauses. */
         long releasableBytes();
 
-        /** Shrinks the heap, which then stays small until {@link #restore}. Returns when it has shrunk. */
+        /** Shrinks the heap, and returns when that has finished. */
         void release() throws InterruptedException;
 
         /** Enlarges the heap to about its initial size. */
