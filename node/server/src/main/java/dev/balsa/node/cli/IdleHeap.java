@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /**
  * Returns the unused part of the Java heap to the operating system once a load has ended. The collector does not do so
- * by itself, because it runs only when the process allocates. The next load gets the initial size back: the collector
- * would keep a small heap and mark it again and again. Owned by one thread.
+ * by itself, because it runs only when the process allocates. The next load enlarges the heap again: the collector
+ * would keep it small and mark it continually. Owned by one thread.
  */
 final class IdleHeap {
     /** The heap of a JVM. */
@@ -21,7 +21,7 @@ final class IdleHeap {
         /** Shrinks the heap, and returns when that has finished. */
         void release() throws InterruptedException;
 
-        /** Enlarges the heap to about its initial size. */
+        /** Enlarges the heap towards its initial size. */
         void restore() throws InterruptedException;
     }
 
