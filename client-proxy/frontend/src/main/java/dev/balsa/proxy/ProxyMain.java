@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,7 @@ public final class ProxyMain {
     public static void main(String[] arguments) {
         int status = 1;
         try {
-            status = run(ProxyConfig.read(List.of(arguments)));
+            status = run(ProxyConfig.read(List.of(arguments)), _ -> {});
         } catch (ConfigFile.ConfigException | IOException e) {
             log.error("{}", e.getMessage());
         }
@@ -33,10 +34,11 @@ public final class ProxyMain {
     /**
      * Runs a proxy until a client sends SHUTDOWN or the process receives a termination signal.
      *
+     * @param serving called when the ports are open
      * @return the exit status
      * @throws IOException if the proxy cannot start; the message gives the cause
      */
-    public static int run(ProxyConfig config) throws IOException {
+    public static int run(ProxyConfig config, Consumer<Proxy> serving) throws IOException {
         CountDownLatch stop = new CountDownLatch(1);
         CountDownLatch stopped = new CountDownLatch(1);
         EventLoopGroup loops = RespServer.newLoops(config.loopThreads(), config.transport());
@@ -47,6 +49,7 @@ public final class ProxyMain {
         try (Proxy proxy = Proxy.start(config, loops, stop::countDown)) {
             Runtime.getRuntime().addShutdownHook(onSignal);
             log.info("proxy ready on {} port {}", config.bind(), proxy.port());
+            serving.accept(proxy);
             await(stop);
         } finally {
             loops.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly(STOP_SECONDS,

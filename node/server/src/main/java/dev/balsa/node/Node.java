@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.metrics.NodeState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class Node implements AutoCloseable {
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private final List<Runnable> stopListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<GracefulShutdown> shutdown = new CompletableFuture<>();
+    private final CompletableFuture<NodeState> state = new CompletableFuture<>();
     private final CompletableFuture<Integer> stopped = new CompletableFuture<>();
     private final AtomicBoolean leaving = new AtomicBoolean();
     private final LongSupplier stopSeconds;
@@ -40,8 +42,13 @@ public final class Node implements AutoCloseable {
     }
 
     /** Enables graceful shutdown, which needs the whole node. */
-    void serving(GracefulShutdown graceful) {
+    void serving(NodeState view, GracefulShutdown graceful) {
+        state.complete(view);
         shutdown.complete(graceful);
+    }
+
+    public NodeState state() {
+        return state.resultNow();
     }
 
     /** Waits until the node is asked to stop, and returns the exit status of the process. */
@@ -49,7 +56,7 @@ public final class Node implements AutoCloseable {
         return stopped.join();
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped.isDone();
     }
 

@@ -5,6 +5,7 @@ import dev.balsa.node.admin.Administration;
 import dev.balsa.node.admin.ClusterAdminCommands;
 import dev.balsa.node.admin.ClusterSettings;
 import dev.balsa.node.admin.HeatCommand;
+import dev.balsa.node.admin.LogLevels;
 import dev.balsa.node.admin.MigrationCommands;
 import dev.balsa.node.admin.ReplicatedSettings;
 import dev.balsa.node.aof.Staging;
@@ -77,8 +78,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,7 +124,18 @@ final class NodeBuilder {
 
     /** Starts a node, and returns when its ports are open. */
     static Node start(NodeConfig config) throws IOException {
-        return new NodeBuilder(config).build();
+        return new NodeBuilder(config).build(LogLevels::set);
+    }
+
+    /** Like {@link #start}, for a node that must not change the log level of the process. */
+    static Node startGuest(NodeConfig config) throws IOException {
+        NodeBuilder builder = new NodeBuilder(config);
+        try {
+            return builder.build(_ -> {});
+        } catch (IOException | RuntimeException e) {
+            builder.node.close();
+            throw e;
+        }
     }
 
     /** Checks the data directory. */
@@ -148,7 +162,7 @@ final class NodeBuilder {
         background = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("balsa-background").factory());
     }
 
-    private Node build() throws IOException {
+    private Node build(Consumer<String> logLevel) throws IOException {
         node.onClose(() -> {
             background.shutdown();
             var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
@@ -172,12 +186,13 @@ final class NodeBuilder {
         Administration administration = new Administration(view, settings, latency.slowLog, latency.requests,
                 latency.events, routing.ask::apply, shared, clusterCommands(view, replicas, routing, services));
         node.onClose(administration::close);
+        settings.follow("loglevel", logLevel);
         Frontend clients = startFrontend(routing, administration);
         startTasks(replicas, services, controllers);
         Listeners listeners = new Listeners(config.bind(), clients, loops, tls);
         node.onClose(listeners::close);
         node.onClose(services.backups()::close);
-        node.serving(new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners::close));
+        node.serving(view, new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners::close));
         replicated.follow(routing.metadata);
         openPorts(listeners, routing.tls);
         Durability.logWarnings(config, settings);
@@ -348,8 +363,10 @@ final class NodeBuilder {
     }
 
     private void every(int millis, String name, Runnable task) {
-        var _ = loops.next().scheduleWithFixedDelay(
+        Future<?> timer = loops.next().scheduleWithFixedDelay(
                 BackgroundFailures.guarded(name, task), millis, millis, TimeUnit.MILLISECONDS);
+        // The loops outlive the replicas, whose memory the task may read.
+        node.onClose(() -> timer.cancel(false));
     }
 
     // -- frontend and ports -----------------------------------------------------------------------------------------

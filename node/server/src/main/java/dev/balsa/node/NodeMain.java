@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
+import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -14,7 +15,7 @@ public final class NodeMain {
 
     /** Runs a node until it is stopped (SHUTDOWN, SIGTERM), and returns the process's exit status. */
     public static int run(NodeConfig config) throws Exception {
-        return run(config, () -> {}, _ -> {});
+        return run(config, _ -> {}, _ -> {});
     }
 
     /**
@@ -23,13 +24,13 @@ public final class NodeMain {
      * @param serving called when the ports are open
      * @param joins receives the cluster's address if the node stops in order to join that cluster without its data
      */
-    public static int run(NodeConfig config, Runnable serving, Consumer<String> joins) throws Exception {
+    public static int run(NodeConfig config, Consumer<Node> serving, Consumer<String> joins) throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
         Node node = NodeBuilder.start(config);
         Thread stop = new Thread(() -> stopAndWait(node, closed), "balsa-stop");
         try (node) {
             Runtime.getRuntime().addShutdownHook(stop);
-            serving.run();
+            serving.accept(node);
             int status = node.awaitStop();
             if (!node.joins().isEmpty() && status == 0) {
                 joins.accept(node.joins());
@@ -42,6 +43,11 @@ public final class NodeMain {
             closed.countDown();
             forget(stop);
         }
+    }
+
+    /** Starts an additional node, which has no control over the process. The caller closes it. */
+    public static Node startGuest(NodeConfig config) throws IOException {
+        return NodeBuilder.startGuest(config);
     }
 
     /** Removes the hook, which would otherwise keep the node's memory reachable for the life of the process. */

@@ -35,6 +35,9 @@ public final class ConnectionDirectives {
                     "Atomicity of MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL across groups: split is"
                             + " atomic within each group and faster; atomic is atomic across all groups.")
                     .formerly("several-groups"),
+            start("warm-up", new Flag(), "yes",
+                    "Use the idle time after a start to compile the request path, by sending synthetic requests to"
+                            + " temporary nodes inside the process. It ends when clients send requests."),
             start("sentinel-master-names", new Words(), "mymaster",
                     "Names under which Sentinel clients find the cluster."),
             start("sentinel-port", new Whole(0, 65_535), "0",

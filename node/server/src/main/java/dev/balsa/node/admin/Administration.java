@@ -86,7 +86,6 @@ public final class Administration implements AutoCloseable {
         settings.follow("latency-tracking", value -> stats.tracking(value.equals("yes")));
         settings.follow("latency-tracking-info-percentiles",
                 value -> stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" "))));
-        settings.follow("loglevel", LogLevels::set);
     }
 
     /**

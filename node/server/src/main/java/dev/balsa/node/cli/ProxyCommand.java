@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.warmup.WarmUp;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.ProxyMain;
 import java.io.IOException;
@@ -43,6 +44,6 @@ final class ProxyCommand extends Subcommand implements Callable<Integer> {
         ProxyConfig config = ProxyConfig.parse(given.lines(), given.file());
         PreflightChecks.ports(config.bind(), config.port(), "port");
         StopSignals.endWell();
-        return ProxyMain.run(config);
+        return ProxyMain.run(config, proxy -> WarmUp.start(proxy, config));
     }
 }

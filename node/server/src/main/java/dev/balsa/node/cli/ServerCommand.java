@@ -5,6 +5,7 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.Joining;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.files.Directories;
+import dev.balsa.node.warmup.WarmUp;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,7 +82,10 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             PidFile.write(config);
             StopSignals.endWell();
             AtomicReference<String> met = new AtomicReference<>("");
-            int status = ServiceNotices.follow(serving -> NodeMain.run(config, serving, met::set));
+            int status = ServiceNotices.follow(serving -> NodeMain.run(config, node -> {
+                serving.run();
+                WarmUp.start(node);
+            }, met::set));
             if (!met.get().isEmpty()) {
                 for (Path group : Directories.groups(config.dir())) {
                     Directories.remove(group);

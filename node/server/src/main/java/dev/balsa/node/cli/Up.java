@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.warmup.WarmUp;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.config.UserError;
@@ -130,7 +131,9 @@ final class Up implements AutoCloseable {
             ProxyConfig config = new ProxyConfig(seeds, List.of(options.bind()), servesTls() ? -1 : options.port(), 1,
                     configs.getFirst().ioTransport(), configs.getFirst().clusterSecret(),
                     (int) (STILL_MAX_MILLIS / 1000), tls(), null, settings);
-            return Proxy.start(config, loops, this::stop);
+            Proxy proxy = Proxy.start(config, loops, this::stop);
+            WarmUp.start(proxy, config);
+            return proxy;
         } catch (IOException e) {
             throw new UserError("the proxy failed to start: " + e.getMessage());
         }
@@ -147,6 +150,7 @@ final class Up implements AutoCloseable {
         TlsDirectives.ALL.forEach(row -> values.put(row.name(), node.value(row.name())));
         values.put("tls-port", servesTls() ? Integer.toString(options.port()) : "0");
         values.put("http-port", Integer.toString(httpPort));
+        values.put("warm-up", node.value("warm-up"));
         return values;
     }
 
