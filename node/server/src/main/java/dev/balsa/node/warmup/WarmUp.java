@@ -4,8 +4,10 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.balsa.node.Node;
 import dev.balsa.node.metrics.NodeState;
 import dev.balsa.node.metrics.ProcessStats;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
+import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.connection.OpenFiles;
 import dev.balsa.proxy.metrics.Jvm;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,7 @@ public final class WarmUp {
     private static final long SETTLED_MILLIS = 1_000;
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int PROCESSORS_OF_A_NODE = 2;
     private static final long MIB = 1L << 20;
     /** A node that joins a cluster starts again in the same process, while its first warm-up is still ending. */
     private static final Object ONE_AT_A_TIME = new Object();
@@ -72,19 +76,25 @@ public final class WarmUp {
         // Larger clusters take the same paths as one of three nodes and two groups.
         var shape = new ScratchCluster.Shape(state.map().nodes().size() > 1 ? 3 : 1,
                 Math.min(2, state.map().groups().size()), false, state.config().ioTransport());
-        start(new Host.OfNode(node), shape, state.config().value(DIRECTIVE));
+        start(new Host.OfNode(node), shape, state.config().value(DIRECTIVE),
+                state.map().nodes().stream().map(ClusterMap.Node::clusterAddress));
     }
 
     /** Starts warming up a proxy that serves, and returns immediately. */
     public static void start(Proxy proxy, ProxyConfig config) {
         start(new Host.OfProxy(proxy.frontend()), new ScratchCluster.Shape(1, 1, true, config.transport()),
-                config.own().getOrDefault(DIRECTIVE, "yes"));
+                config.own().getOrDefault(DIRECTIVE, "yes"), config.seeds().stream());
     }
 
-    private static void start(Host host, ScratchCluster.Shape shape, String enabled) {
+    /** @param nodes the addresses of the cluster's nodes */
+    private static void start(Host host, ScratchCluster.Shape shape, String directive, Stream<String> nodes) {
+        // With fewer processors, the compilers of the nodes on this machine would be busy for minutes.
+        long local = nodes.filter(address -> Bind.isLoopback(address.substring(0, address.lastIndexOf(':')))).count();
+        boolean enabled = directive.equals("yes")
+                && Runtime.getRuntime().availableProcessors() >= PROCESSORS_OF_A_NODE * Math.max(1, local);
         Thread.ofPlatform().daemon().name("balsa-warm-up").start(() -> {
             synchronized (ONE_AT_A_TIME) {
-                new WarmUp(host, shape, MEMORY_FILES).runIfUseful(enabled.equals("yes"));
+                new WarmUp(host, shape, MEMORY_FILES).runIfUseful(enabled);
             }
         });
     }
@@ -196,7 +206,7 @@ public final class WarmUp {
         }
     }
 
-    /** Rests as long as it works, and while the real server has an election or a replica that is behind. */
+    /** Rests a third of the time, and while the real server has an election or a replica that is behind. */
     private void send(ScratchCluster cluster, SyntheticLoad load) throws IOException, InterruptedException {
         long since = System.nanoTime();
         int end = commands.get() + COMMANDS_OF_A_CLUSTER;
@@ -206,7 +216,7 @@ public final class WarmUp {
             if (worked >= BURST_NANOS) {
                 cluster.checkHealth();
                 do {
-                    Thread.sleep(Duration.ofNanos(Math.min(worked, REST_NANOS_MAX)));
+                    Thread.sleep(Duration.ofNanos(Math.min(worked / 2, REST_NANOS_MAX)));
                 } while (idleness.lasts() && !host.isReady());
                 since = System.nanoTime();
             }
