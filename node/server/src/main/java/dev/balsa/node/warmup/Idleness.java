@@ -16,7 +16,6 @@ final class Idleness {
     private long lookedNanos = System.nanoTime();
     private long secondNanos = lookedNanos;
     private long countBefore;
-    private boolean traffic;
     private boolean ended;
 
     Idleness(Host host, BooleanSupplier cancelled) {
@@ -52,13 +51,8 @@ final class Idleness {
         return !ended;
     }
 
-    boolean hasSeenTraffic() {
-        return traffic;
-    }
-
     private boolean isOver(long count) {
-        traffic |= count - countBefore > PER_SECOND_MAX;
-        ended |= traffic || host.isStopped() || cancelled.getAsBoolean();
+        ended |= count - countBefore > PER_SECOND_MAX || host.isStopped() || cancelled.getAsBoolean();
         if (System.nanoTime() - secondNanos >= SECOND_NANOS) {
             secondNanos = System.nanoTime();
             countBefore = count;

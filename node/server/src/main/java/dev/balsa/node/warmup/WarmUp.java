@@ -44,7 +44,7 @@ public final class WarmUp {
     /** A new cluster takes branches that a used one does not, as the real server will with its first requests. */
     private static final int CLUSTERS_MAX = 4;
     /** Limits the size of a scratch log to about 10 MB. */
-    private static final int COMMANDS_OF_A_CLUSTER = 100_000;
+    static final int COMMANDS_OF_A_CLUSTER = 100_000;
     /** Compilation has settled if it takes less than this during the life of a cluster. */
     private static final long SETTLED_MILLIS = 1_000;
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -156,10 +156,7 @@ public final class WarmUp {
             return;
         }
         try {
-            // A full collection shrinks the heap. It is short only if the real server has little in the heap.
-            if (run() && Jvm.now().heapUsedBytes() < 256 * MIB) {
-                System.gc();
-            }
+            run();
         } finally {
             boolean _ = unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(hook));
         }
@@ -175,8 +172,8 @@ public final class WarmUp {
         }
     }
 
-    /** Runs the warm-up on this thread, and returns whether it has ended without clients or an exit. */
-    boolean run() throws IOException, InterruptedException {
+    /** Runs the warm-up on this thread. */
+    void run() throws IOException, InterruptedException {
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
         try (ScratchLogs logs = ScratchLogs.open()) {
             try {
@@ -191,7 +188,6 @@ public final class WarmUp {
                 Thread.sleep(exiting ? Duration.ZERO : LINGER);
             }
         }
-        return !idleness.hasSeenTraffic() && !exiting;
     }
 
     private void drive(ScratchLogs logs) throws IOException, InterruptedException {

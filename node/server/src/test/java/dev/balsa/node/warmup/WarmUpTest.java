@@ -60,7 +60,10 @@ class WarmUpTest {
             own.setLevel(Level.INFO);
             root.addAppender(log);
             WarmUp warmUp = new WarmUp(host, new ScratchCluster.Shape(3, 1, false, AUTO), scratch);
-            FutureTask<Boolean> running = new FutureTask<>(warmUp::run);
+            FutureTask<Integer> running = new FutureTask<>(() -> {
+                warmUp.run();
+                return warmUp.commands();
+            });
             Thread.ofPlatform().daemon().start(running);
             await().atMost(Duration.ofMinutes(1)).until(() -> warmUp.commands() > 0 || running.isDone());
 
@@ -72,7 +75,7 @@ class WarmUpTest {
                 client.ask("GET", "real");
             }
 
-            assertThat(running.get()).as("completed").isFalse();
+            assertThat(running.get()).isLessThan(WarmUp.COMMANDS_OF_A_CLUSTER);
             assertThat(client.ask("DBSIZE")).isEqualTo(client.ask("EXISTS", "real"));
             assertThat(scratch).isEmptyDirectory();
             assertThat(log.list).filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.INFO))
