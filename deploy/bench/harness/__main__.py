@@ -10,14 +10,15 @@ import tempfile
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from harness import cold, compare, cost, datatypes, idle, large, machine, memory, moving, network, paced, ramp, report, resident, scripts, soak, spanning, zones
+from harness import cold, compare, cost, datatypes, first, idle, large, machine, memory, moving, network, paced, ramp, report, resident, scripts, soak, spanning, zones
 from harness.targets import RedisTarget, TargetError
 from harness.tls import Certificate
 
 ROOT = Path(__file__).resolve().parents[3]
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
-OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving, "resident": resident}
+OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving, "resident": resident,
+              "first": first}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
 KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
 
@@ -46,6 +47,7 @@ examples:
   bench --ramp --commands set --pipelines 1   throughput per second after a start and a failover
   bench --half-load                      tail latency at half of the maximum throughput
   bench --resident                       memory beyond the data, a minute after a load
+  bench --first --scenario a             the first second of load, 30 s after a start
   bench --zones                          4 ms between the servers and slower disks (needs root)
   bench --zones --workloads get,ycsb-b --clients 20 --rate 0,2000 --rounds 1   a subset, in a closed and an open loop
   bench --two-groups                     commands with keys in two groups
@@ -139,6 +141,7 @@ def arguments():
                         help="warm-up time per process; an upper limit without --ramp (default: 20); with --zones the total time (default: 45)")
     parser.add_argument("--half-load", action="store_true", help="measure tail latency at half of the maximum throughput")
     parser.add_argument("--resident", action="store_true", help="measure resident memory beyond the data, after a load and --idle-seconds later")
+    parser.add_argument("--first", action="store_true", help="measure the first seconds of load, 30 s after a start, against the warm throughput")
     parser.add_argument("--two-groups", action="store_true", help="measure the latency of commands whose keys are in two groups")
     parser.add_argument("--move", type=int, metavar="RATE",
                         help="measure client latency while 48 MB of slots are migrated --rounds times, with RATE SETs per second to their group")
