@@ -3,9 +3,10 @@ package dev.balsa.chaos.clients;
 import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.cli.LocalNode;
+import dev.balsa.node.Node;
+import dev.balsa.node.NodeMain;
+import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
@@ -27,7 +28,6 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.RedisSentinelClient;
-import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** A real Sentinel client on {@code sentinel-port}, with TLS and a password that differs from that of the data. */
 @Integration
@@ -44,25 +44,22 @@ class SentinelPortTest {
         authority.issue(directory, "node", List.of(HOST));
         HostAndPort sentinel = new HostAndPort(HOST, Ports.free());
         HostAndPort data = new HostAndPort(HOST, Ports.free());
-        LocalNode node = LocalNode.start(directory.resolve("data"), "--port", "0", "--tls-port", "" + data.getPort(),
-                "--tls-cert-file", file("node.crt"), "--tls-key-file", file("node.key"), "--tls-ca-cert-file",
-                file("ca.crt"), "--requirepass", "data", "--sentinel-port", "" + sentinel.getPort(),
-                "--sentinel-requirepass", "watch");
+        NodeConfig config = NodeConfig.load(null, List.of("--dir", file("data"), "--bind", HOST, "--port", "0",
+                "--raft-port", "" + Ports.free(), "--tls-port", "" + data.getPort(), "--tls-cert-file",
+                file("node.crt"), "--tls-key-file", file("node.key"), "--tls-ca-cert-file", file("ca.crt"),
+                "--requirepass", "data", "--sentinel-port", "" + sentinel.getPort(), "--sentinel-requirepass",
+                "watch"));
 
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(JedisConnectionException.class)
-                .until(() -> master(sentinel, "watch"), List.of(HOST, "" + data.getPort())::equals);
-        assertThatThrownBy(() -> master(sentinel, null)).hasMessageStartingWith("NOAUTH");
-        assertThatThrownBy(() -> master(sentinel, "data")).hasMessageStartingWith("WRONGPASS");
-        try (RedisSentinelClient client = RedisSentinelClient.builder().masterName(SentinelClient.MASTER)
-                .sentinels(Set.of(sentinel)).sentinelClientConfig(config("watch")).clientConfig(config("data"))
-                .build()) {
-            assertThat(client.incr("n")).isEqualTo(1);
+        try (Node _ = NodeMain.startGuest(config)) {
+            assertThat(master(sentinel, "watch")).containsExactly(HOST, "" + data.getPort());
+            assertThatThrownBy(() -> master(sentinel, null)).hasMessageStartingWith("NOAUTH");
+            assertThatThrownBy(() -> master(sentinel, "data")).hasMessageStartingWith("WRONGPASS");
+            try (RedisSentinelClient client = RedisSentinelClient.builder().masterName(SentinelClient.MASTER)
+                    .sentinels(Set.of(sentinel)).sentinelClientConfig(config("watch")).clientConfig(config("data"))
+                    .build()) {
+                assertThat(client.incr("n")).isEqualTo(1);
+            }
         }
-
-        try (Jedis jedis = new Jedis(data, config("data"))) {
-            jedis.shutdown();
-        }
-        await().atMost(TIMEOUT).until(node::hasEnded);
     }
 
     private String file(String name) {

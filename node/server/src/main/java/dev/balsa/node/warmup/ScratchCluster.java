@@ -13,6 +13,7 @@ import dev.balsa.proxy.transport.IoTransport;
 import io.netty.channel.EventLoopGroup;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ final class ScratchCluster implements AutoCloseable {
         Socket socket = new Socket();
         parts.push(socket);
         socket.setReuseAddress(true);
-        socket.bind(new InetSocketAddress(HOST, 0));
+        socket.bind(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0));
         logs.claim(HOST + ":" + socket.getLocalPort());
         return socket.getLocalPort();
     }

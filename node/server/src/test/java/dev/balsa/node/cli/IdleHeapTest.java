@@ -135,8 +135,11 @@ class IdleHeapTest {
             System.out.println("large again: " + (Runtime.getRuntime().totalMemory() > 64 * MB));
             System.out.println("same options: " + options().equals(before));
             byte[] large = new byte[(int) G1Heap.OLD_BYTES_MAX];
-            System.out.println("releasable when large: " + heap.releasableBytes());
-            Reference.reachabilityFence(large);
+            try {
+                System.out.println("releasable when large: " + heap.releasableBytes());
+            } finally {
+                Reference.reachabilityFence(large);
+            }
         }
 
         private static List<String> options() {
