@@ -73,12 +73,14 @@ public enum InternalCommand {
     }
 
     public static boolean isInternal(String fullName) {
-        return fullName.startsWith(NAME_PREFIX);
+        // The test of one character is far cheaper than startsWith, and decides for nearly every command.
+        int bar = NAME_PREFIX.length() - 1;
+        return fullName.length() > bar && fullName.charAt(bar) == '|' && fullName.startsWith(NAME_PREFIX);
     }
 
     /** Returns whether the command carries a MULTI transaction. */
     public static boolean isExec(String fullName) {
-        return fullName.startsWith(EXEC.fullName);
+        return isInternal(fullName) && fullName.startsWith(EXEC.fullName);
     }
 
     /** Returns the second word of the message. */
