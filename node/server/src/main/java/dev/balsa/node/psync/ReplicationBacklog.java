@@ -35,6 +35,7 @@ final class ReplicationBacklog {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int SPARE_PIECES_MAX = 16;
     private static final int ID_BYTES = 20;
+    private static final long MARKER_HELD = Long.MAX_VALUE;
     /**
      * The prefix of the PING argument that marks a consistent cut. It is followed by the milliseconds since the epoch
      * and each group's last index, {@code :0=18234,1=99120}.
@@ -54,6 +55,7 @@ final class ReplicationBacklog {
     private long end;
     private long ringBytes;
     private long marked;
+    /** The offset after the last marker that Redis ignores; {@link #MARKER_HELD} while that marker may be held. */
     private long redisFrom;
     private int generation;
     private volatile boolean stoodBy;
@@ -153,6 +155,9 @@ final class ReplicationBacklog {
             }
         }
         held.values().removeIf(HeldEffects::isIdle);
+        if (redisFrom == MARKER_HELD && held.isEmpty()) {
+            redisFrom = end;
+        }
     }
 
     private void add(byte[] bytes, int length) {
@@ -286,12 +291,14 @@ final class ReplicationBacklog {
      * Like {@link #release}, but first attaches the readers that wait for a copy at the current offset.
      *
      * @param since the generation in which the first view was taken
-     * @return the offset, or -1 if the stream has restarted since then or effects wait for a slot migration
+     * @return the offset, or -1 if the stream has restarted since then, effects wait for a slot migration, or a marker
+     *         that Redis ignores would follow the copy
      */
     synchronized long release(Collection<StreamReader> waiting, int since) {
         long place = end;
         // Effects that wait for an ownership transfer are already in the views, and would be applied twice.
-        boolean exact = since == generation && !awaitsOwnershipTransfer();
+        boolean exact = since == generation && !awaitsOwnershipTransfer()
+                && (place >= redisFrom || waiting.stream().allMatch(StreamReader::takesChanges));
         if (exact) {
             waiting.forEach(follower -> follower.startsAt(place));
             followers.addAll(waiting);
@@ -343,7 +350,7 @@ final class ReplicationBacklog {
     void cutRedisFollowers(String why) {
         List<StreamReader> lost;
         synchronized (this) {
-            redisFrom = held.isEmpty() ? end : end + 1;
+            redisFrom = held.isEmpty() ? end : MARKER_HELD;
             lost = followers.stream().filter(follower -> !follower.takesChanges()).toList();
             followers.removeAll(lost);
         }

@@ -49,6 +49,24 @@ class ReplicationBacklogTest {
     }
 
     @Test
+    void a_copy_is_retried_if_a_marker_that_redis_ignores_follows_it() {
+        stream.keep(MIB);
+        stream.hold("a");
+        write("a", "flush marker;");
+        stream.cutRedisFollowers("test");
+        write("b", "b before;");
+        stream.hold("b");
+        long beforeMarker = stream.end();
+
+        assertThat(stream.release(List.of(follower), stream.generation())).isNegative();
+        assertThat(stream.followers()).isEmpty();
+        assertThat(stream.goesOn(follower, stream.id(), beforeMarker)).isFalse();
+
+        stream.hold("a");
+        assertThat(stream.release(List.of(follower), stream.generation())).isEqualTo(stream.end());
+    }
+
+    @Test
     void who_was_away_goes_on_as_long_as_the_ring_has_what_he_missed() {
         stream.keep(MIB);
         write("a", "x".repeat(MIB / 2));
