@@ -103,8 +103,8 @@ class TutorialTest {
     }
 
     private static List<String> normalized(String output) {
-        // Lines with a timestamp report progress, which depends on the speed of the machine.
-        return output.lines().filter(line -> !line.matches("\\d\\d:\\d\\d[:. ].*"))
+        // Lines with a timestamp or only a size report progress, which depends on the speed of the machine.
+        return output.lines().filter(line -> !line.matches("\\d\\d:\\d\\d[:. ].*| +[\\d.,]+ (bytes|[kKMG]i?B)"))
                 .map(line -> line.replaceAll("(?<!\\S)/\\S+", "PATH")
                         .replaceAll("\\b[0-9a-f]{8}\\b|[^\\s,(]*\\d[^\\s,)]*", "N").replaceAll(" +", " ").strip())
                 .toList();

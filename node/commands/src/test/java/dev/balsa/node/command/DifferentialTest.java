@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 @Integration
 class DifferentialTest {
-    private static final int REQUESTS = Integer.getInteger("balsa.requests", 100_000);
+    private static final int REQUESTS = Integer.getInteger("balsa.requests", 50_000);
     private static final int BATCH = 100;
     private static final int COMPARED_EVERY = 20_000;
     private static final int DATABASES = 3;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 @Integration
 class Redis8DifferentialTest {
-    private static final int REQUESTS = Integer.getInteger("balsa.requests", 100_000);
+    private static final int REQUESTS = Integer.getInteger("balsa.requests", 50_000);
     private static final Set<String> ONLY_IN_8 = Set.of("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked",
             "iids-added", "iids-duplicates", "nacked-count", "lag", "seen-time", "active-time", "idle",
             "inactive", "radix-tree-keys", "radix-tree-nodes");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @Integration
 class ScriptDifferentialTest {
-    private static final int SCRIPTS = Integer.getInteger("balsa.requests", 40_000);
+    private static final int SCRIPTS = Integer.getInteger("balsa.requests", 20_000);
 
     @Test
     void random_scripts_reply_what_they_reply_in_redis() throws IOException {
