@@ -14,7 +14,8 @@ import java.util.Map;
 /**
  * Checks linearizability: each key must behave like a single object on which every operation takes effect atomically
  * between its invocation and its completion. Linearizability is a local property (Herlihy and Wing), so keys are
- * checked independently. Values are {@code [key value]}. Immutable.
+ * checked independently: by the model's polynomial algorithm if it applies, and otherwise by a {@link Search}. Values
+ * are {@code [key value]}. Immutable.
  *
  * @param configurationsMax limits the memory that the search may use for one key
  */
@@ -41,10 +42,10 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         List<Verdict.Anomaly> anomalies = new ArrayList<>();
         int undecided = 0;
         for (Map.Entry<Value, List<Pair>> key : keys.entrySet()) {
-            switch (Search.order(model, model.initial(), key.getValue(), configurationsMax)) {
-                case ORDER -> {}
-                case GAVE_UP -> undecided++;
-                case NO_ORDER -> anomalies.add(explain(key.getKey(), key.getValue()));
+            switch (decide(model.initial(), key.getValue())) {
+                case VALID -> {}
+                case UNDECIDED -> undecided++;
+                case INVALID -> anomalies.add(explain(key.getKey(), key.getValue()));
             }
         }
         String summary = count + " operations on " + keys.size() + " keys"
@@ -53,6 +54,11 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         return undecided > 0 && anomalies.isEmpty()
                 ? new Verdict(Verdict.Outcome.UNDECIDED, summary, List.of())
                 : Verdict.of(summary, anomalies);
+    }
+
+    private Verdict.Outcome decide(Value initial, List<Pair> ops) {
+        Verdict.Outcome outcome = model.decide(initial, ops);
+        return outcome == Verdict.Outcome.UNDECIDED ? Search.decide(model, initial, ops, configurationsMax) : outcome;
     }
 
     private static Pair unkeyed(Pair pair) {
@@ -162,6 +168,6 @@ public record Linearizability(Model model, int configurationsMax) implements Che
     }
 
     private boolean fails(Value initial, List<Pair> ops) {
-        return Search.order(model, initial, ops, configurationsMax) == Search.Found.NO_ORDER;
+        return decide(initial, ops) == Verdict.Outcome.INVALID;
     }
 }

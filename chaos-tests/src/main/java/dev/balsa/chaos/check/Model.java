@@ -28,6 +28,14 @@ public interface Model {
         return false;
     }
 
+    /**
+     * Decides without a search whether the operations are linearizable, or returns {@code UNDECIDED} if the model has
+     * no polynomial algorithm for them.
+     */
+    default Verdict.Outcome decide(Value initial, List<Pair> ops) {
+        return Verdict.Outcome.UNDECIDED;
+    }
+
     /** Removes the indeterminate operations that cannot explain any observation. */
     List<Pair> relevant(List<Pair> ops);
 
@@ -38,6 +46,10 @@ public interface Model {
             return Value.nil();
         }
 
+        @Override
+        public Verdict.Outcome decide(Value initial, List<Pair> ops) {
+            return UniqueWrites.decide(initial, ops);
+        }
         @Override
         public @Nullable Value step(Value state, Pair op) {
             return switch (op.f()) {
@@ -80,6 +92,10 @@ public interface Model {
         }
 
         @Override
+        public Verdict.Outcome decide(Value initial, List<Pair> ops) {
+            return CounterSums.decide(initial, ops);
+        }
+        @Override
         public @Nullable Value step(Value state, Pair op) {
             if (op.f().equals("read")) {
                 return agrees(state, op.value()) ? op.value() : null;
@@ -90,16 +106,12 @@ public interface Model {
             if (op.unknown()) {
                 return state.equals(ANY) ? ANY : Value.of(state.asLong() + op.value().asLong());
             }
-            return agrees(state, Value.of(before(op))) ? op.value().asList().getLast() : null;
+            return agrees(state, Value.of(CounterSums.before(op))) ? op.value().asList().getLast() : null;
         }
 
         @Override
         public boolean isPast(Value state, Pair op) {
-            return !state.equals(ANY) && state.asLong() > (op.f().equals("read") ? op.value().asLong() : before(op));
-        }
-
-        private static long before(Pair add) {
-            return add.value().asList().getLast().asLong() - add.value().asList().getFirst().asLong();
+            return !state.equals(ANY) && state.asLong() > CounterSums.before(op);
         }
 
         @Override

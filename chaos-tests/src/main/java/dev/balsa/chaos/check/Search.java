@@ -1,5 +1,6 @@
 package dev.balsa.chaos.check;
 
+import dev.balsa.chaos.check.Verdict.Outcome;
 import dev.balsa.chaos.history.History.Pair;
 import dev.balsa.chaos.history.Value;
 import java.util.ArrayList;
@@ -19,14 +20,6 @@ import org.jspecify.annotations.Nullable;
  * linearize is one whose invocation precedes the first remaining completion. Owned by one thread.
  */
 final class Search {
-    /** The result of a search. */
-    enum Found {
-        ORDER,
-        NO_ORDER,
-        /** Too many configurations. */
-        GAVE_UP
-    }
-
     private record Configuration(BitSet placed, Value state) {}
 
     /** An invocation or a completion in the time-ordered list. */
@@ -66,8 +59,11 @@ final class Search {
         link();
     }
 
-    /** @param ops the operations, excluding those that failed */
-    static Found order(Model model, Value initial, List<Pair> ops, int configurationsMax) {
+    /**
+     * @param ops the operations, excluding those that failed
+     * @return {@code UNDECIDED} if the search needs more than {@code configurationsMax} configurations
+     */
+    static Outcome decide(Model model, Value initial, List<Pair> ops, int configurationsMax) {
         return new Search(model, model.relevant(ops), configurationsMax).run(initial);
     }
 
@@ -97,7 +93,7 @@ final class Search {
         }
     }
 
-    private Found run(Value initial) {
+    private Outcome run(Value initial) {
         Set<Configuration> tried = new HashSet<>();
         List<Step> steps = new ArrayList<>();
         BitSet placed = new BitSet(ops.size());
@@ -106,7 +102,7 @@ final class Search {
         while (known > 0) {
             if (entry == null || !entry.call) {
                 if (steps.isEmpty()) {
-                    return Found.NO_ORDER;
+                    return Outcome.INVALID;
                 }
                 Step last = steps.removeLast();
                 placed.clear(last.call.number);
@@ -128,14 +124,14 @@ final class Search {
                 continue;
             }
             if (tried.size() > configurationsMax) {
-                return Found.GAVE_UP;
+                return Outcome.UNDECIDED;
             }
             steps.add(new Step(entry, state));
             state = next;
             takeOut(entry);
             entry = head.after;
         }
-        return Found.ORDER;
+        return Outcome.VALID;
     }
 
     /**

@@ -16,6 +16,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,7 +40,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The --out directory receives report.html (verdicts, throughput, latency, faults, timelines of anomalies),"
-                    + " one history per workload in Jepsen's EDN format (for Knossos and Elle), and the nodes' logs.",
+                    + " one history per workload in Jepsen's EDN format (for Knossos and Elle), verdicts.edn (the"
+                    + " verdict of each history), and the nodes' logs.",
             "Exit status: 0 passed, 1 failed or undecided, 2 invalid arguments or another run in progress.",
             "",
             "A planted bug (--bug) verifies that the harness detects it:",
@@ -278,7 +280,8 @@ public final class ChaosCommand implements Callable<Integer> {
             text.append(String.format(Locale.ROOT, "%n%-13s %-9s %s%n%24s%s%s%n", part.workload(),
                     part.verdict().outcome(), part.verdict().summary(), "", part.service().valid() ? "" : "INVALID: ",
                     part.service().summary()));
-            for (Verdict.Anomaly anomaly : part.verdict().anomalies()) {
+            for (Verdict.Anomaly anomaly : Stream.of(part.verdict(), part.service())
+                    .flatMap(verdict -> verdict.anomalies().stream()).toList()) {
                 text.append("    ").append(anomaly.name()).append(": ")
                         .append(anomaly.explanation().replace("\n", "\n    ")).append('\n');
             }

@@ -5,6 +5,7 @@ import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.workload.Workload;
 import dev.balsa.chaos.workload.Workload.Operation;
@@ -84,13 +85,16 @@ final class Clients {
         }
     }
 
-    /** Runs and records the workload's final operations. */
-    void last() throws InterruptedException {
+    /** Runs and records the workload's final operations, and returns the number that never succeeded. */
+    int last() throws InterruptedException {
         long timeout = INSIST_MAX_NANOS;
+        int failed = 0;
         for (Operation operation : workload.last()) {
             // After one operation has timed out, the remaining ones, possibly hundreds, are tried only once.
             timeout = insist(operation, true, timeout) ? INSIST_MAX_NANOS : 0;
+            failed += timeout == 0 ? 1 : 0;
         }
+        return failed;
     }
 
     void cut() {
@@ -128,7 +132,7 @@ final class Clients {
                 if (outcome == Outcome.UNKNOWN) {
                     process += plan.clients();
                 }
-                if (outcome != Outcome.DONE) {
+                if (!outcome.keepsConnection()) {
                     client.cut();
                     client = null;
                     failures++;
@@ -145,9 +149,23 @@ final class Clients {
 
     private enum Outcome {
         DONE,
+        /** The operation failed as part of the workload, and the connection remains usable. */
+        REJECTED,
         /** The operation failed, and the connection is unusable. */
         BROKEN,
-        UNKNOWN
+        UNKNOWN;
+
+        boolean keepsConnection() {
+            return this == DONE || this == REJECTED;
+        }
+
+        Op.Type recorded() {
+            return switch (this) {
+                case DONE -> Op.Type.OK;
+                case REJECTED, BROKEN -> Op.Type.FAIL;
+                case UNKNOWN -> Op.Type.INFO;
+            };
+        }
     }
 
     private Outcome runNext(Client client, int number, int process) {
@@ -155,7 +173,11 @@ final class Clients {
         try {
             Operation operation = next(number);
             recorder.invoke(process, operation.f(), operation.argument());
-            return run(client, operation, process);
+            Outcome outcome = run(client, operation, process);
+            synchronized (random) {
+                workload.onCompletion(operation, outcome.recorded());
+            }
+            return outcome;
         } finally {
             gate.unlock();
         }
@@ -169,7 +191,7 @@ final class Clients {
         } catch (Refused refused) {
             recorder.fail(process, f, operation.argument(), refused.reason());
             // A transaction may be open.
-            return refused.reason().isEmpty() ? Outcome.DONE : Outcome.BROKEN;
+            return refused.reason().isEmpty() ? Outcome.REJECTED : Outcome.BROKEN;
         } catch (IOException broken) {
             if (client.unsure()) {
                 recorder.info(process, f, operation.argument(), String.valueOf(broken.getMessage()));

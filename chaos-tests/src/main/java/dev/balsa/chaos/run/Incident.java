@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An event that the harness did not cause: a process exited, or a group changed its leader while no fault was active.
- * Immutable.
+ * An event that the harness did not cause: a process exited, a group changed its leader while no fault was active, or
+ * the final state could not be read. Immutable.
  *
  * @param excuse why the incident is reported but does not fail the run; empty if it fails the run
  * @param evidence a readable description, which may have several lines
@@ -32,6 +32,11 @@ public record Incident(String name, String excuse, String evidence) {
     /** Returns the name, followed by the excuse if there is one. */
     String title() {
         return excused() ? name + " (" + excuse + ")" : name;
+    }
+
+    /** Returns the incident of a workload whose final reads failed, so that its checker cannot detect lost writes. */
+    static Incident unchecked(String workload, int failedReads) {
+        return new Incident("final state not checked", "", failedReads + " final reads of " + workload + " failed");
     }
 
     /** @param startNanos the start time of the clients, from {@link System#nanoTime} */

@@ -29,7 +29,7 @@ final class ReportPage {
                 .append(Timeline.escape(result.plan().command())).append("</pre>\n");
         page.append("<p>Replicas at the end: ").append(result.digests().isEmpty() ? "identical"
                 : Timeline.escape(result.digests())).append("</p>\n");
-        page.append("<p>Unexpected process exits and leader changes without a fault: ")
+        page.append("<p>Incidents that no fault explains: ")
                 .append(result.incidents().isEmpty() ? "none" : String.valueOf(result.incidents().size()))
                 .append("</p>\n");
         for (Incident incident : result.incidents()) {

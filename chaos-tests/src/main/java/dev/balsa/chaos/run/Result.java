@@ -3,10 +3,12 @@ package dev.balsa.chaos.run;
 import dev.balsa.chaos.check.Availability;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.history.History;
+import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.nemesis.Fault;
 import dev.balsa.node.aof.ContentDigest;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,6 +54,14 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
     /** Returns the names of the planned faults that never hit a target. */
     public List<String> notInjected() {
         return plan.faults().stream().map(Fault::name).filter(name -> !injected.containsKey(name)).toList();
+    }
+
+    /** Returns a map from the name of each workload to {@code :valid}, {@code :invalid} or {@code :undecided}. */
+    Value verdicts() {
+        Map<Value, Value> verdicts = new LinkedHashMap<>();
+        parts.forEach(part -> verdicts.put(Value.text(part.workload),
+                Value.word(part.verdict.outcome().name().toLowerCase(Locale.ROOT))));
+        return new Value.Table(verdicts);
     }
 
     /** Returns whether no anomaly was found, no check is undecided, and the cluster recovered. */

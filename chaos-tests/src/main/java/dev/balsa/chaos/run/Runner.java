@@ -16,6 +16,7 @@ import dev.balsa.chaos.cluster.Network;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.history.Edn;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.nemesis.Arena;
@@ -64,7 +65,7 @@ public final class Runner {
         this.progress = progress;
     }
 
-    /** Runs the plan and writes the histories, the nodes' logs and a report to its output directory. */
+    /** Runs the plan and writes the histories, their verdicts, the logs and a report to its output directory. */
     public Result run() throws IOException, InterruptedException {
         Files.createDirectories(plan.out());
         Plan.Given given = plan.given();
@@ -239,13 +240,17 @@ public final class Runner {
         for (Clients clients : all) {
             clients.stop();
         }
+        List<Incident> incidents = new ArrayList<>();
         for (Clients clients : all) {
-            clients.last();
+            int failed = clients.last();
+            if (failed > 0) {
+                incidents.add(Incident.unchecked(clients.kind().name(), failed));
+            }
         }
         progress.accept("comparing the replicas");
         String digests = digests(cluster);
         pressure.tick();
-        List<Incident> incidents = new ArrayList<>(Incident.ends(cluster, startNanos));
+        incidents.addAll(Incident.ends(cluster, startNanos));
         if (clocks == null && plan.given() == null) {
             incidents.addAll(Incident.leaders(cluster, nemesis.calm(), pressure));
         }
@@ -329,6 +334,7 @@ public final class Runner {
                     availability.check(history), Availability.stats(history)));
         }
         Result result = new Result(plan, parts, digests, incidents, troubles, injected, recoveryPoints);
+        Files.writeString(plan.out().resolve("verdicts.edn"), Edn.write(result.verdicts()) + "\n");
         Files.writeString(plan.out().resolve("report.html"), ReportPage.of(result));
         return result;
     }

@@ -4,6 +4,7 @@ import dev.balsa.chaos.check.Checker;
 import dev.balsa.chaos.check.Linearizability;
 import dev.balsa.chaos.check.Model;
 import dev.balsa.chaos.client.Client;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
 import java.util.List;
 import java.util.Random;
@@ -16,21 +17,28 @@ final class CounterWorkload implements Workload {
     private static final int KEYS = 2;
     private static final int OPERATIONS_A_KEY = 600;
 
-    private long count;
+    private final KeyRotation keys = new KeyRotation(KEYS, OPERATIONS_A_KEY);
 
     @Override
     public Operation next(Random random, int number) {
-        long key = count++ / (KEYS * OPERATIONS_A_KEY) * KEYS + random.nextInt(KEYS);
+        KeyRotation.Key chosen = keys.next(random);
+        long key = chosen.number();
         String name = "counter:" + key;
-        if (random.nextInt(5) == 0) {
+        if (chosen.isReadOnly() || random.nextInt(5) == 0) {
             return new Operation("read", Value.vector(Value.of(key), Value.nil()), client ->
                     Value.vector(Value.of(key), Value.of(Client.number(client.read("GET", name), 0))));
         }
-        long by = 1L + random.nextInt(3);
+        // Each amount divides the next larger one, so the check needs no search.
+        long by = 1L << random.nextInt(3);
         return new Operation("add", Value.vector(Value.of(key), Value.of(by)), client -> {
             long sum = Client.number(client.write("INCRBY", name, Long.toString(by)), 0);
             return Value.vector(Value.of(key), Value.numbers(List.of(by, sum)));
         });
+    }
+
+    @Override
+    public void onCompletion(Operation operation, Op.Type outcome) {
+        keys.onCompletion(operation, outcome);
     }
 
     @Override

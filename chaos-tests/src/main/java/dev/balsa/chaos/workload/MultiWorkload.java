@@ -4,6 +4,7 @@ import dev.balsa.chaos.check.Checker;
 import dev.balsa.chaos.check.SplitKeys;
 import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,8 +22,8 @@ final class MultiWorkload implements Workload {
     private static final int OPERATIONS_A_KEY = 400;
     private static final int PLACES = 3;
 
+    private final KeyRotation keys = new KeyRotation(1, OPERATIONS_A_KEY);
     private long value;
-    private long count;
 
     @Override
     public List<Operation> first() {
@@ -45,8 +46,9 @@ final class MultiWorkload implements Workload {
             }
             default -> {}
         }
-        long key = count++ / OPERATIONS_A_KEY;
-        if (random.nextInt(2) == 0) {
+        KeyRotation.Key chosen = keys.next(random);
+        long key = chosen.number();
+        if (chosen.isReadOnly() || random.nextInt(2) == 0) {
             return new Operation("read", Value.vector(Value.of(key), Value.nil()), client ->
                     Value.vector(Value.of(key), numbers(client.read(command("MGET", key, "")))));
         }
@@ -106,6 +108,13 @@ final class MultiWorkload implements Workload {
         return Value.vector(replies.asList().stream()
                 .map(reply -> reply.isNil() ? reply : Value.of(Client.number(reply, 0)))
                 .toList());
+    }
+
+    @Override
+    public void onCompletion(Operation operation, Op.Type outcome) {
+        if (!operation.f().equals("rename") && !operation.f().equals("where")) {
+            keys.onCompletion(operation, outcome);
+        }
     }
 
     @Override

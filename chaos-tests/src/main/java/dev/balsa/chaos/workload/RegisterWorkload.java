@@ -5,6 +5,7 @@ import dev.balsa.chaos.check.Linearizability;
 import dev.balsa.chaos.check.Model;
 import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
 import java.util.Random;
 
@@ -13,8 +14,8 @@ final class RegisterWorkload implements Workload {
     private static final int KEYS = 3;
     private static final int OPERATIONS_A_KEY = 400;
 
+    private final KeyRotation keys = new KeyRotation(KEYS, OPERATIONS_A_KEY);
     private long value;
-    private long count;
 
     @Override
     public boolean readsOnly(int number) {
@@ -23,10 +24,10 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public Operation next(Random random, int number) {
-        // Keys are regularly replaced with new ones, so that no key's history becomes too long to check.
-        long key = count++ / (KEYS * OPERATIONS_A_KEY) * KEYS + random.nextInt(KEYS);
+        KeyRotation.Key chosen = keys.next(random);
+        long key = chosen.number();
         String name = "register:" + key;
-        if (readsOnly(number) || random.nextInt(3) == 0) {
+        if (readsOnly(number) || chosen.isReadOnly() || random.nextInt(3) == 0) {
             return new Operation("read", keyed(key, Value.nil()), client ->
                     keyed(key, value(client.read("GET", name))));
         }
@@ -53,6 +54,11 @@ final class RegisterWorkload implements Workload {
 
     private static Value value(Value reply) {
         return reply.isNil() ? reply : Value.of(Client.number(reply, 0));
+    }
+
+    @Override
+    public void onCompletion(Operation operation, Op.Type outcome) {
+        keys.onCompletion(operation, outcome);
     }
 
     @Override

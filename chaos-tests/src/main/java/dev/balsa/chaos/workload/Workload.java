@@ -3,6 +3,7 @@ package dev.balsa.chaos.workload;
 import dev.balsa.chaos.check.Checker;
 import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
 import java.io.IOException;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Random;
 
 /**
  * A generator of client operations and the checker of their history. Each run uses a new instance. The operations
- * depend only on the seed and on the order of the calls, which are made under one lock.
+ * depend only on the seed and on the calls of {@link #next} and {@link #onCompletion}, which are made under one lock.
  */
 public interface Workload {
     /**
@@ -40,6 +41,9 @@ public interface Workload {
 
     /** Returns the next operation of a client. Clients are numbered from 0. */
     Operation next(Random random, int number);
+
+    /** Is called after the outcome of an operation from {@link #next} has been recorded. */
+    default void onCompletion(Operation operation, Op.Type outcome) {}
 
     /** Returns whether the client only reads and may therefore use followers. */
     default boolean readsOnly(int number) {

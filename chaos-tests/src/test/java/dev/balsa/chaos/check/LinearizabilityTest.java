@@ -119,11 +119,11 @@ class LinearizabilityTest {
     void what_takes_too_much_memory_is_undecided_and_not_called_right() {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
-            lines.add(i + " invoke write [1 " + i + "]");
+            lines.add(i + " invoke write [1 " + i % 11 + "]");
         }
         lines.addAll(List.of("20 invoke read [1 nil]", "20 ok read [1 77]"));
         for (int i = 0; i < 12; i++) {
-            lines.add(i + " ok write [1 " + i + "]");
+            lines.add(i + " ok write [1 " + i % 11 + "]");
         }
         Checker small = new Linearizability(Model.REGISTER, 1_000);
         assertThat(small.check(history(lines.toArray(String[]::new))).outcome())
