@@ -1,0 +1,56 @@
+(ns jepsen.balsa.workload.register
+  "Reads, writes and compare-and-set on independent keys. Knossos checks that each
+  key is linearizable. A third of the reads use the replica of the client's own
+  node, which is usually a follower."
+  (:require [jepsen.balsa.client :as c]
+            [jepsen.client :as client]
+            [jepsen.generator :as gen]
+            [jepsen.independent :as independent]
+            [jepsen.random :as rand]
+            [jepsen.tests.linearizable-register :as register]
+            [knossos.model :as model]))
+
+(defn- parse-value
+  "Knossos accepts a read of nil in any state, so a missing key reads as :absent."
+  [reply]
+  (if reply (parse-long reply) :absent))
+
+(defrecord Client [routed local]
+  client/Client
+  (open! [this _test node]
+    (assoc this
+           :routed (c/connection node)
+           :local  (c/connection node {:port c/cluster-port :greeting [:READONLY]})))
+
+  (setup! [_ _test])
+
+  (invoke! [_ _test op]
+    (let [[k v] (:value op)
+          key   (str "register:" k)
+          conn  (if (:local? op) local routed)]
+      (c/with-errors conn op (= :read (:f op))
+        (case (:f op)
+          :read  (assoc op :type :ok :value (independent/tuple k (parse-value (c/call! conn :GET key))))
+          :write (do (c/call! conn :SET key v)
+                     (assoc op :type :ok))
+          :cas   (let [[expected new] v]
+                   (assoc op :type (if (c/call! conn :SET key new :IFEQ expected) :ok :fail)))))))
+
+  (teardown! [_ _test])
+
+  (close! [_ _test]
+    (c/close! routed)
+    (c/close! local)))
+
+(defn- choose-replica
+  [op]
+  (cond-> op
+    (and (= :read (:f op)) (zero? (rand/long 3))) (assoc :local? true)))
+
+(defn workload
+  [opts]
+  (-> (register/test {:nodes         (:nodes opts)
+                      :model         (model/cas-register :absent)
+                      :per-key-limit 200})
+      (update :generator (partial gen/map choose-replica))
+      (assoc :client (map->Client {}))))
