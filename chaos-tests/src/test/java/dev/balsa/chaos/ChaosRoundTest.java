@@ -95,6 +95,7 @@ class ChaosRoundTest {
     void reads_that_ask_nobody_are_caught() throws Exception {
         Result result = run(List.of("register"), Faults.named(List.of("pause")), BUG_SECONDS, "stale-reads");
         assertThat(result.caught()).as(result.plan().command()).isTrue();
+        assertThat(result.plan().out().resolve("verdicts.edn")).hasContent("{\"register\" :invalid}");
     }
 
     @Nightly

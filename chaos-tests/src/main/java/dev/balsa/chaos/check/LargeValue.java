@@ -3,9 +3,7 @@ package dev.balsa.chaos.check;
 import dev.balsa.chaos.history.History.Pair;
 import dev.balsa.chaos.history.Value;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,13 +87,20 @@ public final class LargeValue implements Model {
         return run.asList().getLast().asLong();
     }
 
-    /** An indeterminate append that was never read explains nothing, but an overwrite or a deletion may. */
+    /** A read sees the piece of the last write, or nothing after a deletion. */
+    @Override
+    public boolean mayDirectlyPrecede(Pair write, Pair read) {
+        List<Value> runs = read.value().asList();
+        if (write.f().equals("delete")) {
+            return runs.isEmpty();
+        }
+        long written = write.value().asList().get(write.f().equals("range") ? 1 : 0).asLong();
+        return runs.stream().anyMatch(run -> number(run) == written);
+    }
+
+    /** Any indeterminate write may matter: even an append that was overwritten has shifted later appends. */
     @Override
     public List<Pair> relevant(List<Pair> ops) {
-        Set<Long> seen = new HashSet<>();
-        ops.stream().filter(op -> op.ok() && op.f().equals("read"))
-                .forEach(op -> op.value().asList().forEach(run -> seen.add(number(run))));
-        return ops.stream().filter(op -> !op.unknown() || !op.f().equals("read")
-                && !(op.f().equals("append") && !seen.contains(op.value().asList().getFirst().asLong()))).toList();
+        return ops.stream().filter(op -> !op.unknown() || !op.f().equals("read")).toList();
     }
 }

@@ -28,6 +28,11 @@ public interface Model {
         return false;
     }
 
+    /** Returns false only if {@code read} is illegal after {@code write}, whatever the state before the write. */
+    default boolean mayDirectlyPrecede(Pair write, Pair read) {
+        return true;
+    }
+
     /**
      * Decides without a search whether the operations are linearizable, or returns {@code UNDECIDED} if the model has
      * no polynomial algorithm for them.

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Searches for an order of operations that is consistent with a model and with real time. This is the algorithm of Wing
  * and Gong with Lowe's memoization of configurations (the set of linearized operations and the resulting state), so
  * that no configuration is tried twice. Invocations and completions form a list in time order. The next operation to
- * linearize is one whose invocation precedes the first remaining completion. Owned by one thread.
+ * linearize is one whose invocation precedes the first remaining completion. Only the order of writes is searched: a
+ * read is linearized as soon as it is legal. Owned by one thread.
  */
 final class Search {
     private record Configuration(BitSet placed, Value state) {}
@@ -98,7 +99,7 @@ final class Search {
         List<Step> steps = new ArrayList<>();
         BitSet placed = new BitSet(ops.size());
         Value state = initial;
-        Entry entry = head.after;
+        Entry entry = firstCandidate(state);
         while (known > 0) {
             if (entry == null || !entry.call) {
                 if (steps.isEmpty()) {
@@ -108,7 +109,7 @@ final class Search {
                 placed.clear(last.call.number);
                 state = last.stateBefore;
                 putBack(last.call);
-                entry = last.call.after;
+                entry = nextCandidate(last.call, state);
                 continue;
             }
             int same = sameBefore[entry.number];
@@ -120,7 +121,7 @@ final class Search {
             placed.set(entry.number);
             if (!tried.add(new Configuration((BitSet) placed.clone(), next))) {
                 placed.clear(entry.number);
-                entry = entry.after;
+                entry = nextCandidate(entry, state);
                 continue;
             }
             if (tried.size() > configurationsMax) {
@@ -129,11 +130,48 @@ final class Search {
             steps.add(new Step(entry, state));
             state = next;
             takeOut(entry);
-            entry = head.after;
+            entry = firstCandidate(state);
         }
         return Outcome.VALID;
     }
 
+    /** Returns the first entry to try in a new configuration, or null if a pending read can no longer become legal. */
+    private @Nullable Entry firstCandidate(Value state) {
+        for (Entry entry = head.after; entry != null && entry.call; entry = entry.after) {
+            if (isLegalRead(entry, state)) {
+                return entry;
+            }
+            Pair op = ops.get(entry.number);
+            if (isRead(op) && model.step(state, op) == null && !mayBecomeLegal(op)) {
+                return null;
+            }
+        }
+        return head.after;
+    }
+
+    /** A legal read needs no alternative, because it changes no state and only relaxes the real-time constraints. */
+    private @Nullable Entry nextCandidate(Entry tried, Value state) {
+        return isLegalRead(tried, state) ? null : tried.after;
+    }
+
+    private boolean isLegalRead(Entry call, Value state) {
+        Pair op = ops.get(call.number);
+        return isRead(op) && state.equals(model.step(state, op));
+    }
+
+    private boolean mayBecomeLegal(Pair read) {
+        for (Entry entry = head.after; entry != null && entry.index < read.endIndex(); entry = entry.after) {
+            Pair op = ops.get(entry.number);
+            if (!isRead(op) && model.mayDirectlyPrecede(op, read)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isRead(Pair op) {
+        return op.f().equals("read");
+    }
     /**
      * Prunes the search. Indeterminate operations are always legal, so all their combinations would be tried otherwise.
      */

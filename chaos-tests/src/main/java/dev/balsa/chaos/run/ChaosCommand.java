@@ -274,7 +274,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return time.endsWith("h") ? number * 3_600 : time.endsWith("m") ? number * 60 : number;
     }
 
-    private static String table(Result result) {
+    static String table(Result result) {
         StringBuilder text = new StringBuilder();
         for (Result.Part part : result.parts()) {
             text.append(String.format(Locale.ROOT, "%n%-13s %-9s %s%n%24s%s%s%n", part.workload(),

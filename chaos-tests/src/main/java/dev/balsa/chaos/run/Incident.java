@@ -36,7 +36,8 @@ public record Incident(String name, String excuse, String evidence) {
 
     /** Returns the incident of a workload whose final reads failed, so that its checker cannot detect lost writes. */
     static Incident unchecked(String workload, int failedReads) {
-        return new Incident("final state not checked", "", failedReads + " final reads of " + workload + " failed");
+        return new Incident("final state not checked", "",
+                failedReads + " of the final reads of " + workload + " failed");
     }
 
     /** @param startNanos the start time of the clients, from {@link System#nanoTime} */

@@ -5,6 +5,7 @@ import dev.balsa.chaos.check.Checker;
 import dev.balsa.chaos.check.LargeValue;
 import dev.balsa.chaos.check.Linearizability;
 import dev.balsa.chaos.client.Bulk;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class LargeWorkload implements HeavyWorkload {
     private static final class Key {
         final long number;
         final int blocksMax;
+        final UnreadWrites unread = new UnreadWrites();
         int operations;
         /** The size of the value, assuming that all writes succeeded. */
         int blocks;
@@ -81,9 +83,21 @@ final class LargeWorkload implements HeavyWorkload {
             key = new Key(key.number + KEYS, blocksMax >> random.nextInt(4));
             keys.set(place, key);
         }
-        if (random.nextInt(4) == 0) {
-            return read(key);
+        Operation operation = key.unread.isFull() || random.nextInt(4) == 0 ? read(key) : nextWrite(random, key);
+        key.unread.onInvocation(operation);
+        return operation;
+    }
+
+    @Override
+    public void onCompletion(Operation operation, Op.Type outcome) {
+        long number = operation.argument().asList().getFirst().asLong();
+        Key key = keys.get((int) (number % KEYS));
+        if (key.number == number) {
+            key.unread.onCompletion(operation, outcome);
         }
+    }
+
+    private Operation nextWrite(Random random, Key key) {
         Piece piece = new Piece(++count, blocks(random, key.blocksMax));
         boolean full = key.blocks + piece.blocks() > key.blocksMax;
         if (key.isList()) {

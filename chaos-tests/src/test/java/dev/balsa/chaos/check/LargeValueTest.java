@@ -28,6 +28,13 @@ class LargeValueTest {
     }
 
     @Test
+    void an_indeterminate_append_that_was_overwritten_still_shifts_later_appends() {
+        assertThat(found(LARGE, "0 invoke append [7 [1 2]]", "0 info append [7 [1 2]]", "1 invoke append [7 [2 3]]",
+                "1 ok append [7 [2 3]]", "1 invoke range [7 [0 3 2]]", "1 ok range [7 [0 3 2]]",
+                "1 invoke read [7 nil]", "1 ok read [7 [[3 0 2] [2 0 3]]]")).isEmpty();
+    }
+
+    @Test
     void what_was_acknowledged_is_there_and_whole() {
         String[] written = {"0 invoke write [7 [1 10]]", "0 ok write [7 [1 10]]", "1 invoke read [7 nil]", ""};
         for (String wrong : new String[] {"[]", "[[1 0 9]]", "[[1 0 4] [-1 0 1] [1 5 5]]", "[[1 0 10] [1 0 10]]"}) {

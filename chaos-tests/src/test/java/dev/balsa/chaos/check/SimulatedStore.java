@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +59,11 @@ final class SimulatedStore {
     }
 
     /** Returns a workload on one key; {@code next} returns the name and the argument of an operation. */
-    static Workload onOneKey(Model model, Function<Random, Map.Entry<String, Value>> next) {
+    static Workload onOneKey(Model model, Supplier<Map.Entry<String, Value>> next) {
         return new Workload() {
             @Override
             public Operation next(Random random, int number) {
-                Map.Entry<String, Value> op = next.apply(random);
+                Map.Entry<String, Value> op = next.get();
                 return new Operation(op.getKey(), Value.vector(Value.of(0), op.getValue()), _ -> Value.nil());
             }
 
