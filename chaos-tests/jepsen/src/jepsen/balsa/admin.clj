@@ -13,6 +13,10 @@
   continues in the background, under the following faults."
   5)
 
+(def timeout-seconds
+  "The time after which a command is killed, which gives the exit status 124."
+  30)
+
 (defn- run-tool
   "Runs balsa on a random one of the nodes that answers. Returns :exit and :out."
   [test nodes args]
@@ -21,17 +25,17 @@
                     (fn [_ _]
                       (try+ {:exit 0
                              :out  (c/exec :env "BALSA_JAVA_OPTS=-XX:-UsePerfData"
-                                           :timeout (* 3 wait-seconds) (db/launcher test) args)}
+                                           :timeout timeout-seconds (db/launcher test) args)}
                             (catch [:type :jepsen.control/nonzero-exit] {:keys [exit out err]}
                               {:exit exit :out out :err err}))))
         (get node))
     {:err "no node answers"}))
 
 (defn change!
-  "Runs `balsa cluster` with arguments. Returns :done?, and the last :message."
+  "Runs `balsa cluster` with arguments. Returns its :exit status and last :message."
   [test nodes & args]
   (let [{:keys [exit out err]} (run-tool test nodes [:cluster args :--wait wait-seconds])]
-    {:done?   (= 0 exit)
+    {:exit    exit
      :message (last (str/split-lines (str/trim (str out "\n" err))))}))
 
 (defn topology

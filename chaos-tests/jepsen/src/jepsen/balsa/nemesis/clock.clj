@@ -35,7 +35,7 @@
 
 (defrecord Nemesis []
   n/Reflection
-  (fs [_] #{:bump-clock :reset-clock :strobe-clock})
+  (fs [_] #{:bump-clock :check-clocks :reset-clock :strobe-clock})
 
   n/Nemesis
   (setup! [this _test] this)
@@ -45,6 +45,7 @@
                               (fn [_ node]
                                 (case f
                                   :bump-clock   (set-offset! (value node))
+                                  :check-clocks nil
                                   :reset-clock  (set-offset! 0)
                                   :strobe-clock (strobe! (value node)))
                                 (observed-offset node)))]
@@ -65,6 +66,11 @@
                                       :period (+ 10 (rand/long 190))
                                       :cycles 8})))})
 
+(defn- check-op
+  "Observes the clocks of nodes that were down or paused when they were skewed."
+  [test _ctx]
+  {:type :info :f :check-clocks :value (:nodes test)})
+
 (defn package
   [{:keys [faults interval]}]
   (when (:clock faults)
@@ -74,7 +80,8 @@
                                      (nt/reset-gen-select targets)
                                      strobe-op])
                            (gen/f-map {:bump :bump-clock :reset :reset-clock :strobe :strobe-clock})
-                           (gen/stagger interval))
+                           (gen/stagger interval)
+                           (gen/any (gen/stagger interval check-op)))
      :final-generator (gen/once (fn [test _ctx] {:type :info :f :reset-clock :value (:nodes test)}))
      :perf            #{{:name  "clock"
                          :start #{:bump-clock}

@@ -26,8 +26,8 @@
   "Asks the cluster to remove the node. The data is erased only after the node has
   left every group, because the guarantees require that members keep their data."
   [test node]
-  (let [{:keys [done? message]} (admin/change! test (others test node) :remove node)]
-    (if (or done?
+  (let [{:keys [exit message]} (admin/change! test (others test node) :remove node)]
+    (if (or (= 0 exit)
             ;; The cluster forgets the name of a removed node when all nodes restart.
             (and (str/includes? message "no node is called")
                  (members? test (others test node))))
