@@ -73,7 +73,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private boolean astray;
     private int greetings;
     private int backoffMillis;
-    private long notBeforeNanos;
+    private long notBeforeNanos = System.nanoTime();
     private long lastUsedNanos;
     private long attempt;
     private long clientId;

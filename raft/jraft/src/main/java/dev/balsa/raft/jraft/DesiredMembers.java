@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,57 +23,70 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class DesiredMembers {
+public final class DesiredMembers {
     private static final Logger LOG = LoggerFactory.getLogger(DesiredMembers.class);
 
-    private final GroupView group;
-    private final MemberNames names;
-    private final AddressBook book;
+    private final Group group;
     /** Ids by address. */
     private volatile Map<String, String> desired = Map.of();
     private int turn;
 
-    DesiredMembers(GroupView group, MemberNames names, AddressBook book) {
+    /** The members of the group, by their names. */
+    public interface Group {
+        String name();
+
+        String self();
+
+        List<String> members();
+
+        GroupStatus status();
+
+        String addressOf(String member);
+
+        /** Returns an empty string if the id is unknown. */
+        String idOf(String member);
+    }
+
+    public DesiredMembers(Group group) {
         this.group = group;
-        this.names = names;
-        this.book = book;
     }
 
     /** @param idsByAddress empty to leave the membership unchanged */
-    void setDesiredMembers(Map<String, String> idsByAddress) {
+    public void setDesiredMembers(Map<String, String> idsByAddress) {
         desired = Map.copyOf(idsByAddress);
     }
 
     /** Returns whether the replica at that address should be a member, or null if no desired members are set. */
-    @Nullable Boolean isDesired(String address) {
+    public @Nullable Boolean isDesired(String address) {
         return desired.isEmpty() ? null : desired.containsKey(address);
     }
 
     /** Returns whether the membership needs no further change. */
-    boolean areThere() {
+    public boolean areThere() {
         return desired.isEmpty() || missing().isEmpty() && surplus().isEmpty();
     }
 
     /** On the leader: performs the next step. Completes when it is done, or immediately if there is none. */
-    CompletableFuture<Void> step(Membership membership) {
+    public CompletableFuture<Void> step(Function<String, CompletableFuture<Void>> add,
+            Function<String, CompletableFuture<Void>> remove) {
         List<String> missing = missing();
         if (!missing.isEmpty()) {
-            return membership.add(next(missing));
+            return add.apply(next(missing));
         }
         String leaving = desired.isEmpty() ? null : leaving();
         if (leaving == null) {
             return CompletableFuture.completedFuture(null);
         }
         LOG.info("group {}: removing member {}", group.name(), leaving);
-        return membership.remove(leaving);
+        return remove.apply(leaving);
     }
 
     /** The addresses of the desired members that have not been added yet. */
     private List<String> missing() {
         Map<String, String> missing = new HashMap<>(desired);
         for (String member : group.members()) {
-            missing.values().remove(book.idOf(member));
-            missing.remove(names.addressOf(member));
+            missing.values().remove(group.idOf(member));
+            missing.remove(group.addressOf(member));
         }
         return new ArrayList<>(missing.keySet());
     }
@@ -80,8 +94,8 @@ final class DesiredMembers {
     /** Names of members that are not desired. */
     private List<String> surplus() {
         List<String> surplus = new ArrayList<>(group.members());
-        surplus.removeIf(member -> desired.containsValue(book.idOf(member))
-                || book.idOf(member).isEmpty() && desired.containsKey(names.addressOf(member)));
+        surplus.removeIf(member -> desired.containsValue(group.idOf(member))
+                || group.idOf(member).isEmpty() && desired.containsKey(group.addressOf(member)));
         return surplus;
     }
 
@@ -98,17 +112,17 @@ final class DesiredMembers {
         if (leaving.isEmpty()) {
             return null;
         }
-        Set<String> alive = new HashSet<>(Set.of(names.self()));
+        Set<String> alive = new HashSet<>(Set.of(group.addressOf(group.self())));
         for (GroupStatus.Follower follower : group.status().followers()) {
             if (follower.alive()) {
                 alive.add(follower.peer());
             }
         }
         String first = leaving.stream()
-                .filter(member -> !alive.contains(names.addressOf(member))).findFirst().orElse(leaving.getFirst());
+                .filter(member -> !alive.contains(group.addressOf(member))).findFirst().orElse(leaving.getFirst());
         List<String> others = new ArrayList<>(group.members());
         others.remove(first);
-        long left = others.stream().filter(member -> alive.contains(names.addressOf(member))).count();
+        long left = others.stream().filter(member -> alive.contains(group.addressOf(member))).count();
         if (left <= others.size() / 2) {
             throw new IllegalStateException("cannot remove " + first + ": the remaining members would have no quorum");
         }

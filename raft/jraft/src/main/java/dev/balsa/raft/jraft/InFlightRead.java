@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A read barrier in flight. Completes exactly once. Thread-safe by compare-and-set. */
-final class InFlightRead extends ReadIndexClosure {
+final class InFlightRead extends ReadIndexClosure implements ReadIndexRounds.Read {
     private final GroupView group;
     private final Consumer<InFlightRead> onEnd;
     private final RaftGroup.ReadDone done;
@@ -43,7 +43,8 @@ final class InFlightRead extends ReadIndexClosure {
         }
     }
 
-    void ready(long index) {
+    @Override
+    public void ready(long index) {
         if (ended.compareAndSet(false, true)) {
             onEnd.accept(this);
             times.confirmed(System.nanoTime() - sinceNanos);

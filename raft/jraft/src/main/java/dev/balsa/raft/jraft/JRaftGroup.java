@@ -17,6 +17,7 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import dev.balsa.raft.jraft.patch.DirectAppend;
+import dev.balsa.raft.jraft.rpc.RaftRpc;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The JRaft node may be absent at any time, and then the replica reports that it is not the leader.
  */
 final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftReplica.Group, Membership.Group,
-        ReadIndexRounds.Group, DiskSpaceMonitor.Group {
+        ReadIndexRounds.Group<InFlightRead>, DesiredMembers.Group, DiskSpaceMonitor.Group {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftGroup.class);
     private static final byte[] NO_CONTEXT = new byte[0];
     private static final Leadership NOBODY = new Leadership(0, null, false);
@@ -53,7 +54,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     private final Membership membership;
     private final DesiredMembers desiredMembers;
     private final DiskSpaceMonitor room;
-    private final ReadIndexRounds readIndexRounds;
+    private final ReadIndexRounds<InFlightRead> readIndexRounds;
     private final JRaftLocalReads localReads;
     private final PeerId self;
     private final MemberNames names;
@@ -90,10 +91,10 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         this.self = new PeerId(Endpoints.parse(config.self()), 0);
         this.adapter = new JRaftStateMachine(this, machine);
         this.replica = new JRaftReplica(host, this, config, adapter);
-        this.desiredMembers = new DesiredMembers(this, names, host.book());
+        this.desiredMembers = new DesiredMembers(this);
         this.membership = new Membership(host, this, config, desiredMembers);
         this.room = new DiskSpaceMonitor(host, this, config);
-        this.readIndexRounds = new ReadIndexRounds(this, config, host.port().readRpc());
+        this.readIndexRounds = new ReadIndexRounds<>(this, host.port().readRpc().timer());
         this.localReads = new JRaftLocalReads(host, this, adapter, replica::logManager, readIndexRounds);
         this.stallTicks = Math.max(1, config.limits().applyStallMaxMillis() / ApplyWatchdog.TICK_MILLIS);
         this.watchdog = new ApplyWatchdog(stallTicks);
@@ -236,7 +237,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         } else {
             var inFlight = new InFlightRead(this, this::ended, done, tick, config.times());
             reads.add(inFlight);
-            if (!seen.isLeader() || !readIndexRounds.start(node, seen.term(), inFlight)) {
+            if (!seen.isLeader() || !readIndexRounds.start(seen.term(), inFlight)) {
                 readByJRaft(node, inFlight);
             }
             if (closed != null) {
@@ -253,6 +254,19 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     @Override
     public long roundTripNanos() {
         return readIndexRounds.roundTripNanos();
+    }
+
+    @Override
+    public long committedIndex() {
+        Node node = replica.node();
+        return node == null ? 0 : NodeIndexes.committed(node);
+    }
+
+    @Override
+    public ReadIndexRounds.Confirmation confirmation(long term) {
+        RaftRpc rpc = host.port().readRpc();
+        byte[] question = RaftRpc.question(config.group(), term);
+        return (member, answer) -> rpc.confirm(member, question, answer, config.limits().readTimeoutMillis());
     }
 
     /** Falls back to JRaft's ReadIndex when one of Balsa's own rounds is inconclusive. */
@@ -326,9 +340,10 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
 
     private void onVotersKnown(long term) {
         List<PeerId> voters = replica.steadyMembers();
-        readIndexRounds.leads(term, voters);
-        localReads.leases().leads(term, voters == null || !voters.contains(self) ? List.of()
-                : voters.stream().filter(voter -> !voter.equals(self)).map(PeerId::toString).toList());
+        List<String> others = voters == null || !voters.contains(self) ? List.of()
+                : voters.stream().filter(voter -> !voter.equals(self)).map(PeerId::toString).toList();
+        readIndexRounds.leads(term, others);
+        localReads.leases().leads(term, others);
     }
 
     @Override
@@ -460,7 +475,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
             }
         }
         room.tick(now);
-        readIndexRounds.measure(host.port().rpc());
+        readIndexRounds.measure(host.port().rpc()::roundTripNanos);
         readIndexRounds.handed();
         Node node = replica.node();
         if (node != null && closed == null) {
@@ -556,6 +571,11 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     }
 
     @Override
+    public String idOf(String name) {
+        return host.book().idOf(name);
+    }
+
+    @Override
     public @Nullable String memberAt(String address) {
         List<String> members = members();
         String name = names.nameOf(address, members);
@@ -647,7 +667,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
 
     @Override
     public CompletableFuture<Void> changeMembers() {
-        return desiredMembers.step(membership);
+        return desiredMembers.step(membership::add, membership::remove);
     }
 
     @Override

@@ -29,13 +29,13 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
     private final JRaftGroup group;
     private final JRaftStateMachine adapter;
     private final Supplier<@Nullable LogManager> log;
-    private final ReadIndexRounds rounds;
+    private final ReadIndexRounds<?> rounds;
     private final EventLoop timer;
     private final Leases leases;
 
     /** @param log returns null while the replica is not open */
     JRaftLocalReads(HostResources host, JRaftGroup group, JRaftStateMachine adapter,
-            Supplier<@Nullable LogManager> log, ReadIndexRounds rounds) {
+            Supplier<@Nullable LogManager> log, ReadIndexRounds<?> rounds) {
         this.host = host;
         this.group = group;
         this.adapter = adapter;

@@ -1,18 +1,15 @@
 package dev.balsa.raft.jraft;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.util.Endpoint;
-import dev.balsa.raft.RaftConfig;
-import dev.balsa.raft.jraft.rpc.RaftRpc;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +32,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe through volatile fields and concurrent queues.
  */
-final class ReadIndexRounds {
+public final class ReadIndexRounds<R extends ReadIndexRounds.Read> {
     /** After this time and two round trips without a response, the other members are queried too. */
     private static final int TIMEOUT_MILLIS = 3;
 
-    private final Group group;
-    private final RaftConfig config;
-    private final RaftRpc rpc;
+    private final Group<R> group;
     private final EventLoop timer;
     private final Queue<Round> out = new ConcurrentLinkedQueue<>();
     /** Confirmed rounds whose read index the state machine has not reached yet. */
@@ -51,50 +46,58 @@ final class ReadIndexRounds {
     private volatile int preferred;
     private volatile long roundTripNanos;
 
-    /** The other voters in this leader's term, and the encoded request for them. */
-    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Voters(long term, List<Endpoint> others, int needed, byte[] question) {}
+    /** The other voters in this leader's term, and the request for them. */
+    private record Voters(long term, List<Endpoint> others, int needed, Confirmation confirmation) {}
 
-    /** The progress of the group, and the fallback to JRaft's own ReadIndex. */
-    interface Group extends GroupView {
+    /** The progress of the group, its transport, and the fallback to JRaft's own ReadIndex. */
+    public interface Group<R> {
         long writtenTerm();
+
+        /** Returns the commit index, or 0 if it is unknown. */
+        long committedIndex();
 
         boolean hasHanded(long index);
 
-        void readByJRaft(InFlightRead read);
+        Confirmation confirmation(long term);
+
+        void readByJRaft(R read);
     }
 
-    ReadIndexRounds(Group group, RaftConfig config, RaftRpc rpc) {
+    /** The request that asks a member whether it has persisted exactly the leader's term. */
+    public interface Confirmation {
+        /** {@code answer} gets a Boolean or an error, never on the caller's stack. */
+        void send(Endpoint member, InvokeCallback answer) throws RemotingException;
+    }
+
+    /** A read barrier. */
+    public interface Read {
+        /** May be called more than once. */
+        void ready(long index);
+    }
+
+    public ReadIndexRounds(Group<R> group, EventLoop timer) {
         this.group = group;
-        this.config = config;
-        this.rpc = rpc;
-        this.timer = rpc.timer();
+        this.timer = timer;
     }
 
     /**
-     * Called when this replica is the leader with these members.
+     * Called when this replica is the leader.
      *
-     * @param members null to leave the rounds to JRaft
+     * @param others the other voters; empty to leave the rounds to JRaft
      */
-    void leads(long term, @Nullable List<PeerId> members) {
-        if (members == null || !members.contains(group.selfPeer())) {
-            voters = null;
-            return;
-        }
-        List<Endpoint> others = members.stream()
-                .filter(member -> !member.equals(group.selfPeer()))
-                .map(member -> member.getEndpoint().copy())
-                .toList();
-        voters = new Voters(term, others, members.size() / 2, RaftRpc.question(config.group(), term));
+    public void leads(long term, List<String> others) {
+        roundTripNanos = others.isEmpty() ? 0 : roundTripNanos;
+        voters = others.isEmpty() ? null : new Voters(term, others.stream().map(Endpoints::parse).toList(),
+                (others.size() + 1) / 2, group.confirmation(term));
     }
 
     /** Called before a membership change, and when this replica steps down. */
-    void stop() {
+    public void stop() {
         voters = null;
     }
 
     /** Returns whether this replica and one other member, which has persisted that term, confirm its leadership. */
-    boolean isQuorum(String member, long term) {
+    public boolean isQuorum(String member, long term) {
         Voters now = voters;
         if (now == null || now.term != term || now.needed != 1 || group.writtenTerm() != term) {
             return false;
@@ -108,25 +111,25 @@ final class ReadIndexRounds {
     }
 
     /** Updates the round-trip time to the nearest quorum. */
-    void measure(RaftRpc heartbeats) {
+    public void measure(ToLongFunction<Endpoint> roundTrips) {
         Voters now = voters;
         if (now != null) {
-            roundTripNanos = now.needed == 0 ? 0 : now.others.stream().mapToLong(heartbeats::roundTripNanos)
+            roundTripNanos = now.others.stream().mapToLong(roundTrips)
                     .filter(nanos -> nanos > 0).sorted().skip(now.needed - 1L).findFirst().orElse(0);
         }
     }
 
-    long roundTripNanos() {
+    public long roundTripNanos() {
         return roundTripNanos;
     }
 
     /** Starts a round for the read; returns false if JRaft must handle it. */
-    boolean start(Node node, long term, InFlightRead read) {
+    public boolean start(long term, R read) {
         Voters now = voters;
-        if (now == null || now.term != term || now.needed == 0) {
+        if (now == null || now.term != term) {
             return false;
         }
-        long index = NodeIndexes.committed(node);
+        long index = group.committedIndex();
         // Checked after the read arrived and the index was taken: while this is the persisted term, this replica has
         // not voted in a later one.
         if (index == 0 || group.writtenTerm() != term) {
@@ -141,13 +144,13 @@ final class ReadIndexRounds {
 
     private final class Round extends ReadIndexQuorum {
         private final Voters voters;
-        private final InFlightRead read;
+        private final R read;
         /** The read index: the commit index when the read arrived, which the state machine must reach first. */
         private final long index;
 
         private final long startNanos = System.nanoTime();
 
-        Round(Voters voters, InFlightRead read, long index) {
+        Round(Voters voters, R read, long index) {
             super(voters.others, preferred, voters.needed);
             this.voters = voters;
             this.read = read;
@@ -160,7 +163,7 @@ final class ReadIndexRounds {
 
         @Override
         void send(Endpoint endpoint, InvokeCallback answer) throws RemotingException {
-            rpc.confirm(endpoint, voters.question, answer, config.limits().readTimeoutMillis());
+            voters.confirmation.send(endpoint, answer);
         }
 
         /** Completes the read if its index is reached, and returns whether it is. Idempotent. */
@@ -192,7 +195,7 @@ final class ReadIndexRounds {
     }
 
     /** Called when the state machine has received more entries. */
-    void handed() {
+    public void handed() {
         if (!early.isEmpty()) {
             early.removeIf(Round::readIfHanded);
         }

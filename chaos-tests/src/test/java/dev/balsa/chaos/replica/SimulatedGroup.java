@@ -1,4 +1,4 @@
-package dev.balsa.chaos.simulation;
+package dev.balsa.chaos.replica;
 
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;

@@ -1,4 +1,4 @@
-package dev.balsa.chaos.simulation;
+package dev.balsa.chaos.replica;
 
 import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.history.Value;

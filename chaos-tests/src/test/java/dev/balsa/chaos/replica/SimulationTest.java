@@ -1,4 +1,4 @@
-package dev.balsa.chaos.simulation;
+package dev.balsa.chaos.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.balsa.chaos.simulation;
+package dev.balsa.chaos.replica;
 
 import static dev.balsa.proto.resp.RequestBytes.request;
 import static dev.balsa.proto.resp.RequestBytes.words;

@@ -3,6 +3,6 @@
  * run.
  */
 @NullMarked
-package dev.balsa.chaos.simulation;
+package dev.balsa.chaos.replica;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.balsa.chaos.simulation;
+package dev.balsa.chaos.replica;
 
 import dev.balsa.node.controller.MigrationPolicy;
 import dev.balsa.node.engine.Keyspace;

@@ -1,0 +1,231 @@
+package dev.balsa.chaos.simulation;
+
+import java.lang.classfile.AccessFlags;
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.constant.DynamicCallSiteDesc;
+import java.lang.constant.MethodHandleDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link Substitutions} to the bytecode of a class, and adds the counters of {@link RareState}. */
+final class Rewriter {
+    private static final MethodTypeDesc TAKES_OBJECT =
+            MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Object);
+    private static final String REAL_SOCKET = "java/net/Socket";
+
+    private final ClassFile files;
+
+    /** @param source has the original classes */
+    Rewriter(ClassLoader source) {
+        files = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(ClassHierarchyResolver.defaultResolver()
+                .orElse(ClassHierarchyResolver.ofResourceParsing(source)).cached(ConcurrentHashMap::new)));
+    }
+
+    byte[] rewrite(byte[] original) {
+        ClassModel model = files.parse(original);
+        String owner = model.thisClass().asInternalName();
+        return files.transformClass(model, (out, element) -> {
+            if (element instanceof MethodModel method && method.code().isPresent()) {
+                rewrite(out, owner, method);
+            } else {
+                out.with(element);
+            }
+        });
+    }
+
+    /** Builds a class that has nothing but the public constructors of another, which it extends. */
+    byte[] subclass(String name, ClassDesc parent, byte[] parentBytes) {
+        return files.build(ClassDesc.of(name), out -> {
+            out.withSuperclass(parent);
+            for (MethodModel method : files.parse(parentBytes).methods()) {
+                MethodTypeDesc type = method.methodTypeSymbol();
+                if (method.methodName().equalsString(ConstantDescs.INIT_NAME)) {
+                    out.withMethodBody(ConstantDescs.INIT_NAME, type, ClassFile.ACC_PUBLIC, code -> {
+                        IntStream.rangeClosed(0, type.parameterCount()).forEach(code::aload);
+                        code.invokespecial(parent, ConstantDescs.INIT_NAME, type).return_();
+                    });
+                }
+            }
+        });
+    }
+
+    private static void rewrite(ClassBuilder out, String owner, MethodModel method) {
+        String name = method.methodName().stringValue();
+        MethodTypeDesc type = method.methodTypeSymbol();
+        int flags = method.flags().flagsMask() & ~ClassFile.ACC_SYNCHRONIZED;
+        CodeModel body = method.code().orElseThrow();
+        CodeTransform transform = Rewriter::substitute;
+        if (Substitutions.isOmitted(owner + "." + name)) {
+            out.withMethodBody(name, type, flags, code -> {
+                CodeBuilder _ = type.returnType().isPrimitive() ? code.return_() : code.aconst_null().areturn();
+            });
+            return;
+        } else if (method.flags().has(AccessFlag.SYNCHRONIZED)) {
+            Consumer<CodeBuilder> monitor = method.flags().has(AccessFlag.STATIC)
+                    ? code -> code.loadConstant(ClassDesc.ofInternalName(owner)) : code -> code.aload(0);
+            transform = transform.andThen(new Around(
+                    monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "enter", TAKES_OBJECT)),
+                    monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "exit", TAKES_OBJECT))));
+        } else if (name.equals(ConstantDescs.CLASS_INIT_NAME)) {
+            transform = transform.andThen(new Around(
+                    code -> code.invokestatic(Substitutions.FIBER, "beginInitializer", ConstantDescs.MTD_void),
+                    code -> code.invokestatic(Substitutions.FIBER, "endInitializer", ConstantDescs.MTD_void)));
+        } else if (RareState.in(owner, name).isEmpty() && body.elementStream().noneMatch(Rewriter::isSubstituted)) {
+            out.with(method);
+            return;
+        }
+        CodeTransform all = counting(RareState.in(owner, name)).andThen(transform);
+        out.transformMethod(method, (rewritten, element) -> {
+            switch (element) {
+                case CodeModel _ -> rewritten.transformCode(body, all);
+                case AccessFlags _ -> rewritten.withFlags(flags);
+                default -> rewritten.with(element);
+            }
+        });
+    }
+
+    private static boolean isSubstituted(CodeElement element) {
+        return switch (element) {
+            case MonitorInstruction _ -> true;
+            case InvokeInstruction call -> Substitutions.substitute(nameOf(call)) != null
+                    || Substitutions.isUnordered(nameOf(call)) || call.owner().asInternalName().equals(REAL_SOCKET);
+            case InvokeDynamicInstruction lambda ->
+                    lambda.bootstrapArgs().stream().anyMatch(argument -> !substitute(argument).equals(argument));
+            default -> false;
+        };
+    }
+
+    private static String nameOf(InvokeInstruction call) {
+        return call.owner().asInternalName() + "." + call.name().stringValue();
+    }
+
+    private static void substitute(CodeBuilder code, CodeElement element) {
+        switch (element) {
+            case MonitorInstruction monitor -> code.invokestatic(Substitutions.MONITORS,
+                    monitor.opcode() == Opcode.MONITORENTER ? "enter" : "exit", TAKES_OBJECT);
+            case NewObjectInstruction object when object.className().asInternalName().equals(REAL_SOCKET) ->
+                    code.new_(Substitutions.SOCKET);
+            case InvokeInstruction call -> substitute(code, call);
+            case InvokeDynamicInstruction lambda -> code.invokedynamic(DynamicCallSiteDesc.of(lambda.bootstrapMethod(),
+                    lambda.name().stringValue(), lambda.typeSymbol(),
+                    lambda.bootstrapArgs().stream().map(Rewriter::substitute).toArray(ConstantDesc[]::new)));
+            default -> code.with(element);
+        }
+    }
+
+    private static void substitute(CodeBuilder code, InvokeInstruction call) {
+        String method = nameOf(call);
+        MethodTypeDesc type = call.typeSymbol();
+        ClassDesc substitute = Substitutions.substitute(method);
+        if (substitute != null) {
+            code.invokestatic(substitute, call.name().stringValue(), call.opcode() == Opcode.INVOKESTATIC ? type
+                    : type.insertParameterTypes(0, call.owner().asSymbol()));
+        } else if (method.equals(REAL_SOCKET + "." + ConstantDescs.INIT_NAME)) {
+            code.invokespecial(Substitutions.SOCKET, ConstantDescs.INIT_NAME, type);
+        } else {
+            code.with(call);
+            if (Substitutions.isUnordered(method)) {
+                code.invokestatic(Substitutions.ENTROPY, "ordered",
+                        MethodTypeDesc.of(type.returnType(), type.returnType()));
+            }
+        }
+    }
+
+    /** Substitutes the target of a method reference. */
+    private static ConstantDesc substitute(ConstantDesc constant) {
+        if (constant instanceof DirectMethodHandleDesc handle && handle.owner().isClassOrInterface()) {
+            String descriptor = handle.owner().descriptorString();
+            ClassDesc substitute = Substitutions
+                    .substitute(descriptor.substring(1, descriptor.length() - 1) + "." + handle.methodName());
+            if (substitute != null) {
+                return MethodHandleDesc.ofMethod(DirectMethodHandleDesc.Kind.STATIC, substitute, handle.methodName(),
+                        handle.invocationType());
+            }
+        }
+        return constant;
+    }
+
+    private static CodeTransform counting(List<RareState> states) {
+        return new CodeTransform() {
+            @Override
+            public void atStart(CodeBuilder code) {
+                count(code, "");
+            }
+
+            @Override
+            public void accept(CodeBuilder code, CodeElement element) {
+                if (element instanceof InvokeInstruction call) {
+                    count(code, nameOf(call));
+                }
+                code.with(element);
+            }
+
+            private void count(CodeBuilder code, String callee) {
+                for (RareState state : states) {
+                    if (state.isAt(callee)) {
+                        code.loadConstant(state.ordinal()).invokestatic(ClassDesc.of(RareState.class.getName()),
+                                "reached", MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_int));
+                    }
+                }
+            }
+        };
+    }
+
+    /** Wraps a method's code like {@code before; try { ... } finally { after; }}. */
+    private static final class Around implements CodeTransform {
+        private final Consumer<CodeBuilder> before;
+        private final Consumer<CodeBuilder> after;
+        private @Nullable Label start;
+
+        Around(Consumer<CodeBuilder> before, Consumer<CodeBuilder> after) {
+            this.before = before;
+            this.after = after;
+        }
+
+        @Override
+        public void atStart(CodeBuilder code) {
+            before.accept(code);
+            start = code.newBoundLabel();
+        }
+
+        @Override
+        public void accept(CodeBuilder code, CodeElement element) {
+            if (element instanceof ReturnInstruction) {
+                after.accept(code);
+            }
+            code.with(element);
+        }
+
+        @Override
+        public void atEnd(CodeBuilder code) {
+            Label handler = code.newBoundLabel();
+            after.accept(code);
+            code.athrow().exceptionCatchAll(Objects.requireNonNull(start), handler, handler);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.balsa.chaos.simulation;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Loads Balsa's classes a second time, {@linkplain Rewriter rewritten} for the simulation. */
+final class SimulationLoader extends ClassLoader {
+    /** The options without which runs would not be deterministic, or finished threads would never be collected. */
+    static final List<String> JVM_OPTIONS = List.of("--add-opens=java.base/java.lang=ALL-UNNAMED",
+            "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-Djdk.trackAllThreads=false");
+
+    private static final String PACKAGE = SimulationLoader.class.getPackageName();
+
+    private final Rewriter rewriter = new Rewriter(getParent());
+    private final Overlay overlay;
+
+    /** Changes classes before they are rewritten, to plant a bug or to measure coverage. */
+    @FunctionalInterface
+    interface Overlay {
+        Overlay NONE = (_, original) -> original;
+
+        byte[] apply(String className, byte[] original) throws IOException;
+    }
+
+    private SimulationLoader(Overlay overlay) {
+        super("simulation", SimulationLoader.class.getClassLoader());
+        this.overlay = overlay;
+        setDefaultAssertionStatus(true);
+    }
+
+    /** @param scratch an existing directory for the files of the nodes */
+    static Simulator load(Overlay overlay, Path scratch) {
+        if (System.identityHashCode(overlay) != System.identityHashCode(scratch)) {
+            throw new IllegalStateException("the simulation needs the JVM options " + String.join(" ", JVM_OPTIONS));
+        }
+        try {
+            return new SimulationLoader(overlay).loadClass(PACKAGE + ".cluster.ClusterSimulator")
+                    .asSubclass(Simulator.class).getConstructor(Path.class).newInstance(scratch);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot load the simulation", e);
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.startsWith("dev.balsa.") || name.substring(0, name.lastIndexOf('.')).equals(PACKAGE)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded != null ? loaded : findClass(name);
+        }
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        try {
+            byte[] bytes = bytes(name);
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+
+    private byte[] bytes(String name) throws IOException {
+        if (name.equals("dev.balsa.raft.jraft.JRaftHost")) {
+            return rewriter.subclass(name, Substitutions.RAFT_HOST, read(PACKAGE + ".raft.RaftHostModel"));
+        }
+        return Substitutions.isModel(name) ? read(name) : rewriter.rewrite(overlay.apply(name, read(name)));
+    }
+
+    private byte[] read(String name) throws IOException {
+        try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+            if (in == null) {
+                throw new FileNotFoundException(name);
+            }
+            return in.readAllBytes();
+        }
+    }
+}

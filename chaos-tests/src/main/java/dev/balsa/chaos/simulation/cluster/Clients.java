@@ -1,0 +1,176 @@
+package dev.balsa.chaos.simulation.cluster;
+
+import dev.balsa.chaos.check.Verdict;
+import dev.balsa.chaos.client.Client;
+import dev.balsa.chaos.client.Refused;
+import dev.balsa.chaos.history.Edn;
+import dev.balsa.chaos.history.Recorder;
+import dev.balsa.chaos.history.Value;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.workload.Workload;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients of one workload, one thread each, and their history. After an indeterminate operation a client continues
+ * under a new process number, as in Jepsen.
+ */
+final class Clients {
+    private static final int INSIST_SECONDS = 30;
+    private static final int BACKOFF_MILLIS = 50;
+    private static final int SHOWN_MAX = 300;
+
+    private final Scenario.Load load;
+    private final Workload workload;
+    private final Cluster cluster;
+    private final Random random;
+    private final Recorder recorder = new Recorder(System::nanoTime);
+    private final List<Thread> threads = new ArrayList<>();
+    private final Map<Integer, Client> connections = new TreeMap<>();
+    private int lastProcess;
+    private long successes;
+    private String lastError = "";
+    private boolean stopped;
+
+    Clients(Scenario.Load load, Cluster cluster) {
+        this.load = load;
+        this.workload = load.workload();
+        this.cluster = cluster;
+        this.random = new Random(load.seed());
+    }
+
+    long successes() {
+        return successes;
+    }
+
+    Collection<Client> connections() {
+        return List.copyOf(connections.values());
+    }
+
+    void first() throws InterruptedException {
+        for (Workload.Operation operation : workload.first()) {
+            insist(operation, new Recorder(System::nanoTime));
+        }
+    }
+
+    void start() {
+        for (int i = 0; i < load.clients(); i++) {
+            int number = i;
+            threads.add(SimulatedProcess.current().spawn(() -> work(number)));
+        }
+    }
+
+    void stop() throws InterruptedException {
+        stopped = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+    }
+
+    void last() throws InterruptedException {
+        for (Workload.Operation operation : workload.last()) {
+            insist(operation, recorder);
+        }
+    }
+
+    void check() {
+        Verdict verdict = workload.checker().check(recorder.history());
+        if (verdict.outcome() == Verdict.Outcome.INVALID) {
+            Verdict.Anomaly anomaly = verdict.anomalies().getFirst();
+            throw new Violation(load.name() + ": " + anomaly.name() + ": " + anomaly.explanation()
+                    + anomaly.ops().stream().map(op -> "\n    " + shown(op.text())).collect(Collectors.joining()));
+        }
+    }
+
+    private void work(int number) throws InterruptedException {
+        int process = ++lastProcess;
+        while (!stopped) {
+            Client client = connections.containsKey(number) ? connections.get(number)
+                    : connect(workload.readsOnly(number));
+            if (client != null) {
+                connections.put(number, client);
+                if (!run(client, workload.next(random, number), process, recorder)) {
+                    connections.remove(number).close();
+                    process = client.unsure() ? ++lastProcess : process;
+                }
+            }
+            TimeUnit.MICROSECONDS.sleep(random.nextLong(2L * load.pauseMicros())
+                    + (connections.containsKey(number) ? 0 : TimeUnit.MILLISECONDS.toMicros(BACKOFF_MILLIS)));
+        }
+        Optional.ofNullable(connections.remove(number)).ifPresent(Client::close);
+    }
+
+    /** Returns false if the connection cannot be used any more. */
+    private boolean run(Client client, Workload.Operation operation, int process, Recorder history) {
+        String f = operation.f();
+        history.invoke(process, f, operation.argument());
+        say(process, "invokes", f, operation.argument());
+        try {
+            Value result = operation.body().run(client);
+            history.ok(process, f, result);
+            say(process, "ok", f, result);
+            successes++;
+            return true;
+        } catch (Refused refused) {
+            lastError = refused.reason();
+            history.fail(process, f, operation.argument(), lastError);
+        } catch (IOException broken) {
+            lastError = String.valueOf(broken.getMessage());
+            if (client.unsure()) {
+                history.info(process, f, operation.argument(), lastError);
+            } else {
+                history.fail(process, f, operation.argument(), lastError);
+            }
+        }
+        say(process, client.unsure() ? "unknown" : "failed", f, Value.text(lastError));
+        // After an error, a transaction may be open.
+        return lastError.isEmpty();
+    }
+
+    private void say(int process, String event, String f, Value value) {
+        if (cluster.log().isShown()) {
+            cluster.log().say(load.name() + " " + process + " " + event + " " + f + " " + shown(Edn.write(value)));
+        }
+    }
+
+    private static String shown(String text) {
+        return text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + " ..." : text;
+    }
+
+    /** @param readsReplica whether the client reads from any replica, at the cluster port */
+    private @Nullable Client connect(boolean readsReplica) {
+        List<Server> servers = readsReplica ? cluster.nodes() : cluster.servers();
+        Server server = servers.get(random.nextInt(servers.size()));
+        Client client = null;
+        try {
+            client = Client.connect(server.address(readsReplica ? Server.CLUSTER_PORT : Server.PORT), !server.isNode(),
+                    workload.timeoutMillis());
+            if (readsReplica) {
+                Value _ = client.read("READONLY");
+            }
+            return client;
+        } catch (IOException | Refused e) {
+            lastError = server + ": " + e.getMessage();
+            Optional.ofNullable(client).ifPresent(Client::close);
+            return null;
+        }
+    }
+
+    private void insist(Workload.Operation operation, Recorder history) throws InterruptedException {
+        Convergence.await(load.name() + " must succeed without faults", INSIST_SECONDS, () -> {
+            try (Client client = connect(false)) {
+                return client != null && run(client, operation, ++lastProcess, history) ? ""
+                        : operation.f() + " fails with " + lastError;
+            }
+        });
+    }
+}

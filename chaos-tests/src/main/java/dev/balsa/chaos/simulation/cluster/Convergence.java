@@ -1,0 +1,138 @@
+package dev.balsa.chaos.simulation.cluster;
+
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.metadata.SharedMap;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.config.UserError;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The state that a cluster must reach after its faults have ended. Stateless. */
+final class Convergence {
+    private static final int POLL_MILLIS = 100;
+
+    private Convergence() {}
+
+    /** Waits until an obstacle is gone, which is when the supplier returns an empty string. */
+    static void await(String goal, int seconds, Supplier<String> obstacle) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        for (String problem = obstacle.get(); !problem.isEmpty(); problem = obstacle.get()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new Violation("no progress: " + goal + " within " + seconds + " s, but " + problem);
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Returns the newest map that a running node has stored, or null if the configuration is still in force. */
+    static @Nullable ClusterMap map(Cluster cluster) {
+        return replicas(cluster, 0).stream().map(replica -> replica.state().cluster().map())
+                .max(Comparator.comparingLong(SharedMap::epoch)).filter(shared -> shared.epoch() > 1)
+                .map(shared -> ClusterMapCodec.decode(shared.bytes())).orElse(null);
+    }
+
+    private static List<Replica> replicas(Cluster cluster, int group) {
+        return cluster.nodes().stream().flatMap(node -> cluster.replicas(node).stream())
+                .filter(replica -> replica.id() == group).toList();
+    }
+
+    /** Returns the groups that the cluster should have now. */
+    static List<ClusterMap.Group> groups(Cluster cluster) {
+        ClusterMap map = map(cluster);
+        return map != null ? map.groups() : cluster.nodes().stream().map(cluster::replicas)
+                .max(Comparator.comparingInt(List::size)).orElseThrow().stream().map(Replica::spec).toList();
+    }
+
+    /** Describes a group that lacks a leader or a member, or has a surplus one. */
+    static String incompleteGroup(Cluster cluster) {
+        List<ClusterMap.Group> groups = groups(cluster);
+        for (ClusterMap.Group group : groups) {
+            Set<String> members = cluster.nodes().stream().map(Server::machine)
+                    .filter(machine -> group.members().contains(Server.id(machine)))
+                    .map(machine -> machine.host() + ":" + Server.RAFT_PORT).collect(Collectors.toSet());
+            if (!cluster.raft().isComplete(Replica.name(group.id()), members)) {
+                return "group " + group.id() + " lacks a leader, or its members are not " + new TreeSet<>(members);
+            }
+        }
+        return groups.isEmpty() ? "no node is running" : "";
+    }
+
+    /** Describes work that the controllers have not finished. */
+    static String unfinishedWork(Cluster cluster) {
+        String incomplete = incompleteGroup(cluster);
+        if (!incomplete.isEmpty()) {
+            return incomplete;
+        }
+        BitSet owned = new BitSet();
+        for (ClusterMap.Group group : groups(cluster)) {
+            owned.or(group.slotSet());
+            for (Replica replica : replicas(cluster, group.id())) {
+                String problem = problem(replica, group);
+                if (!problem.isEmpty()) {
+                    return "group " + group.id() + " " + problem;
+                }
+            }
+        }
+        return owned.cardinality() == Slots.COUNT ? "" : "the map assigns only the slots " + Slots.text(owned);
+    }
+
+    private static String problem(Replica replica, ClusterMap.Group group) {
+        ReplicaState state = replica.state();
+        if (!replica.raft().peers().contains(replica.raft().localReads().member())
+                || replica.raft().leadership().leader() == null) {
+            return "has a replica that is no member";
+        }
+        if (!state.transactions().preparedTerms().isEmpty()) {
+            return "has locked slots";
+        }
+        if (state.slots().isMigrating() || !state.cluster().groups().isDone()) {
+            return "is still migrating slots";
+        }
+        BitSet held = ReplicaWatch.held(replica);
+        return held.equals(group.slotSet()) ? ""
+                : "owns the slots " + Slots.text(held) + ", and the map says " + Slots.text(group.slotSet());
+    }
+
+    /**
+     * Describes replicas that are not at the same index yet.
+     *
+     * @throws Violation if two replicas at the same index have different data
+     */
+    static String laggingReplica(Cluster cluster) {
+        Map<Long, NodeReport> first = new HashMap<>();
+        for (Server node : cluster.nodes().stream().filter(node -> !cluster.replicas(node).isEmpty()).toList()) {
+            try (RespClient client = new RespClient(node.machine().host(), Server.CLUSTER_PORT, 1_000)) {
+                for (RespReply item : ((RespReply.Array) client.ask("BALSA", "DIGEST")).items()) {
+                    NodeReport own = NodeReport.of(item);
+                    NodeReport other = first.computeIfAbsent(own.number("group"), _ -> own);
+                    if (own.number("index") != other.number("index")) {
+                        return "the replicas of group " + own.number("group") + " are at different indexes";
+                    }
+                    if (!own.text("digest").equals(other.text("digest"))) {
+                        throw new Violation("the replicas of group " + own.number("group") + " differ at index "
+                                + own.number("index"));
+                    }
+                }
+            } catch (IOException | UserError e) {
+                return node + " has no digest: " + e.getMessage();
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,5 @@
+/** The simulated network: TCP connections for Netty and for blocking sockets, and datagrams for the Raft model. */
+@NullMarked
+package dev.balsa.chaos.simulation.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,109 @@
+package dev.balsa.chaos.simulation.runtime;
+
+import dev.balsa.node.metrics.ProcessStats;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.RuntimeMXBean;
+import java.lang.management.ThreadMXBean;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Substitutes for memory, disks and the statistics of the JVM, which are constant in a simulation. */
+public final class Resources {
+    private static final long HEAP_BYTES = 1L << 30;
+    private static final long DISK_BYTES = 1L << 40;
+
+    private Resources() {}
+
+    /** The death of a process unmaps its memory. */
+    public static Arena ofShared() {
+        Arena arena = Arena.ofShared();
+        SimulatedProcess.current().onDeath(() -> {
+            if (arena.scope().isAlive()) {
+                arena.close();
+            }
+        });
+        return arena;
+    }
+
+    public static long maxMemory(Runtime receiver) {
+        return HEAP_BYTES;
+    }
+
+    public static long totalMemory(Runtime receiver) {
+        return HEAP_BYTES;
+    }
+
+    public static long freeMemory(Runtime receiver) {
+        return HEAP_BYTES / 2;
+    }
+
+    public static int availableProcessors(Runtime receiver) {
+        return 2;
+    }
+
+    public static long maxDirectMemory() {
+        return HEAP_BYTES;
+    }
+
+    public static boolean has(long heapBytes) {
+        return heapBytes < HEAP_BYTES / 4;
+    }
+
+    public static List<GarbageCollectorMXBean> getGarbageCollectorMXBeans() {
+        return List.of();
+    }
+
+    public static long getUptime(RuntimeMXBean receiver) {
+        SimulatedProcess process = SimulatedProcess.current();
+        return TimeUnit.NANOSECONDS.toMillis(process.machine().nanos() - process.startNanos());
+    }
+
+    /** The event loops of the first machine look busy, so that the load balancer has a reason to act. */
+    public static long getThreadCpuTime(ThreadMXBean receiver, long thread) {
+        Machine machine = SimulatedProcess.current().machine();
+        return machine.scheduler().nanos() / (machine.number() == 1 ? 1 : 10);
+    }
+
+    public static long pid(ProcessHandle receiver) {
+        return SimulatedProcess.current().machine().number();
+    }
+
+    public static ProcessStats now() {
+        return new ProcessStats(HEAP_BYTES, 0, 0, 16 * HEAP_BYTES);
+    }
+
+    public static long getUsableSpace(@Nullable FileStore receiver) {
+        return DISK_BYTES;
+    }
+
+    public static @Nullable FileStore getFileStore(Path path) {
+        return null;
+    }
+
+    public static void force(FileChannel receiver, boolean metadata) {}
+
+    /** Directives in the environment must not reach a simulated process. */
+    public static Map<String, String> getenv() {
+        return Map.of();
+    }
+
+    public static @Nullable String getenv(String name) {
+        return null;
+    }
+
+    /** The order of a directory depends on the file system. */
+    public static Stream<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList().stream();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.balsa.chaos.simulation.runtime;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Substitutes for the clocks, and for every way of waiting for a time. The first parameter is often the receiver. */
+public final class Waits {
+    private Waits() {}
+
+    public static long nanoTime() {
+        Fiber.preemptionPoint();
+        return SimulatedProcess.current().machine().nanos();
+    }
+
+    public static long currentTimeMillis() {
+        Fiber.preemptionPoint();
+        return SimulatedProcess.current().machine().wallMillis();
+    }
+
+    public static Instant now() {
+        return Instant.ofEpochMilli(currentTimeMillis());
+    }
+
+    public static void sleep(long millis) throws InterruptedException {
+        sleep(TimeUnit.MILLISECONDS, millis);
+    }
+
+    public static void sleep(Duration duration) throws InterruptedException {
+        sleep(TimeUnit.NANOSECONDS, duration.toNanos());
+    }
+
+    public static void sleep(TimeUnit unit, long duration) throws InterruptedException {
+        boolean _ = Fiber.await(() -> false, unit.toNanos(duration));
+    }
+
+    public static void parkNanos(long nanos) {
+        try {
+            sleep(TimeUnit.NANOSECONDS, nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    // -- the JDK's futures ------------------------------------------------------------------------------------------
+
+    public static <T> T get(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+        return future.get();
+    }
+
+    public static <T> T get(CompletableFuture<T> future, long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        Thread waiting = Thread.currentThread();
+        var _ = future.whenComplete((_, _) -> LockSupport.unpark(waiting));
+        if (!Fiber.await(future::isDone, unit.toNanos(timeout))) {
+            throw new TimeoutException();
+        }
+        return future.get();
+    }
+
+    public static boolean await(CountDownLatch latch, long timeout, TimeUnit unit) throws InterruptedException {
+        Thread waiting = Thread.currentThread();
+        Thread _ = SimulatedProcess.current().spawn(() -> {
+            latch.await();
+            LockSupport.unpark(waiting);
+        });
+        return Fiber.await(() -> latch.getCount() == 0, unit.toNanos(timeout));
+    }
+
+    public static void await(CountDownLatch latch) throws InterruptedException {
+        latch.await();
+    }
+
+    public static <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long timeout, TimeUnit unit) {
+        unless(future::isDone, unit.toNanos(timeout), () -> future.completeExceptionally(new TimeoutException()));
+        return future;
+    }
+
+    public static <T> CompletableFuture<T> completeOnTimeout(CompletableFuture<T> future, T value, long timeout,
+            TimeUnit unit) {
+        unless(future::isDone, unit.toNanos(timeout), () -> future.complete(value));
+        return future;
+    }
+
+    public static Executor delayedExecutor(long delay, TimeUnit unit) {
+        return task -> unless(() -> false, unit.toNanos(delay), task);
+    }
+
+    private static void unless(BooleanSupplier done, long delayNanos, Runnable task) {
+        SimulatedProcess process = SimulatedProcess.current();
+        process.machine().after(delayNanos, () -> {
+            if (process.isAlive() && !done.getAsBoolean()) {
+                Thread _ = process.spawn(task::run);
+            }
+        });
+    }
+
+    // -- Netty's futures, which wait on real monitors ---------------------------------------------------------------
+
+    public static boolean awaitUninterruptibly(Future<?> future, long timeout, TimeUnit unit) {
+        Thread waiting = Thread.currentThread();
+        if (!future.isDone()) {
+            var _ = future.addListener(_ -> LockSupport.unpark(waiting));
+        }
+        return Fiber.awaitUninterruptibly(future::isDone, unit.toNanos(timeout));
+    }
+
+    public static ChannelFuture awaitUninterruptibly(ChannelFuture future) {
+        boolean _ = awaitUninterruptibly(future, Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+        return future;
+    }
+
+    public static Future<?> syncUninterruptibly(Future<?> future) {
+        boolean _ = awaitUninterruptibly(future, Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+        return future.syncUninterruptibly();
+    }
+}
