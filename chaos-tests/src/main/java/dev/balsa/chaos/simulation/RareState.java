@@ -4,21 +4,75 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
  * The states of the protocols that only faults or races produce. The class loader adds a counter to the method that
  * handles each, so the product has no code for them.
  */
+@SuppressWarnings("ImmutableEnumChecker") // One simulation runs at a time.
 public enum RareState {
-    SNAPSHOT_INSTALLED("SlotGroup.restored");
+    SNAPSHOT_LOADED("SlotGroup.restored"),
+    WRITE_OF_DEPOSED_LEADER_UNDECIDED("InFlightProposals.inspect", ".readIndex"),
+    WRITE_OF_DEPOSED_LEADER_GIVEN_UP("InFlightProposals.giveUp"),
+    READ_INDEX_ROUND_HOPELESS("ReadIndexRounds$Round.hopeless"),
+    READ_CONFIRMED_BY_WITNESS("ReadPath.leaderIndex", ".countWitnessed"),
+    READ_UNDER_REPLICA_LEASE("ReadPath.followerIndex", ".onLeased"),
+    LEASE_HOLDER_ON_PROBATION("CommitBarrier$Follower.beginProbation"),
+    LEASE_EXPIRED_DURING_COMMIT("CommitBarrier.expire"),
 
-    private static final long[] COUNTS = new long[values().length];
+    SESSION_RECOVERED_A_REPLY("SessionRecovery$Recovery.complete", "ReplyChannel.reply"),
+    SESSION_RESENT_A_WRITE("SessionRecovery$Recovery.complete", ".notExecuted"),
+    SESSION_LOST_AN_OUTCOME("SessionRecovery$Recovery.complete", ".outcomeUnknown"),
+    LINKS_CLOSED_AFTER_PING_TIMEOUT("LoopLinks.overdue", ".closeAll"),
+    LONG_REPLY_TOOK_OVER_A_LINK("NodeLink.sendOthersElsewhere"),
+
+    TRANSACTION_PREPARED("CrossGroupTransaction.onPrepared"),
+    TRANSACTION_COMMITTING("CrossGroupTransaction.commit"),
+    TRANSACTION_COMMITTED("CrossGroupTransaction.onCommitted"),
+    TRANSACTION_OUTCOME_QUERIED("CrossGroupTransaction.askOutcome"),
+    TRANSACTION_RESTARTED_AS_LARGE("CrossGroupTransaction.restartAsLarge"),
+    TRANSACTION_DISCOVERED_KEYS("CrossGroupTransaction.onMissingKeys"),
+    ORPHANED_PARTICIPANT_RESOLVED("TransactionRecovery.resolve"),
+    ORPHANED_COMMIT_COMPLETED("TransactionRecovery.releaseParticipants"),
+    COMMAND_WAITED_FOR_A_LOCK("SlotLockQueue.hold"),
+    LOCK_WAIT_TIMED_OUT("SlotLockQueue.goOn", ".notExecuted"),
+
+    MIGRATION_BEGUN("MigrationAttempt.begin"),
+    MIGRATION_CATCHING_UP("MigrationAttempt.catchUp"),
+    MIGRATION_FENCING("MigrationAttempt.fence"),
+    MIGRATION_FENCED("MigrationAttempt.transferOwnership"),
+    MIGRATION_ENDING("SlotMigration.end"),
+    MIGRATION_OUTCOME_QUERIED("SlotMigration.end", "SlotMigration.outcome"),
+    MIGRATION_SENT_A_VALUE_IN_PIECES("MigrationAttempt.copyLarge", "FrozenValue.send"),
+    MIGRATION_FORWARDED_A_COMMAND("OneKeyCommand.words"),
+    COMMAND_RESTARTED_BY_MIGRATION("EverySlot.again"),
+    GROUP_REMOVED("LocalReplicas.end", "Replica.end"),
+    REPLICA_MOVED_AWAY("LocalReplicas.leave", "Replica.end"),
+    MEMBER_REMOVED("DesiredMembers.step", "Logger.info"),
+    LONELY_NODE_ASKED_FOR_THE_MAP("MembershipReconciler.askAround"),
+    NODE_WITHOUT_DATA_REJOINED("PeerProbe.join"),
+
+    SCRIPT_AWAITED_A_VERDICT("ScriptVerdicts.await"),
+    BACKUP_CUT_MET_A_PARTIAL_COMMIT("WriteHold.hold", ".pauseCommits");
+
+    /** The steps at which faults interrupt a cross-group transaction. */
+    public static final List<RareState> COMMIT_STEPS =
+            List.of(TRANSACTION_PREPARED, TRANSACTION_COMMITTING, TRANSACTION_COMMITTED);
+    /** The steps at which faults interrupt a slot migration. */
+    public static final List<RareState> MIGRATION_STEPS =
+            List.of(MIGRATION_BEGUN, MIGRATION_CATCHING_UP, MIGRATION_FENCING, MIGRATION_FENCED, MIGRATION_ENDING);
+
+
+    private static final RareState[] ALL = values();
     private static final Map<String, List<RareState>> BY_METHOD =
             Arrays.stream(values()).collect(Collectors.groupingBy(state -> state.method));
 
     private final String method;
     private final String callee;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private long count;
 
     /** The state is reached when the method, given as {@code Class.method}, is entered. */
     RareState(String method) {
@@ -33,15 +87,22 @@ public enum RareState {
 
     /** Called by the rewritten classes. */
     public static void reached(int ordinal) {
-        COUNTS[ordinal]++;
+        ALL[ordinal].count++;
+        ALL[ordinal].listeners.forEach(Runnable::run);
     }
 
-    @SuppressWarnings("EnumOrdinal") // The bytecode needs a constant.
+    /** Calls a listener on each thread that reaches the state. Returns the action that removes it. */
+    public Runnable listen(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
     long count() {
-        return COUNTS[ordinal()];
+        return count;
     }
 
-    String label() {
+    @Override
+    public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation;
 
+import io.netty.util.concurrent.EventExecutor;
 import java.lang.classfile.AccessFlags;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
@@ -12,6 +13,7 @@ import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
@@ -37,6 +39,7 @@ final class Rewriter {
     private static final MethodTypeDesc TAKES_OBJECT =
             MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Object);
     private static final String REAL_SOCKET = "java/net/Socket";
+    private static final String GLOBAL_EXECUTOR = "io/netty/util/concurrent/GlobalEventExecutor";
 
     private final ClassFile files;
 
@@ -112,6 +115,7 @@ final class Rewriter {
     private static boolean isSubstituted(CodeElement element) {
         return switch (element) {
             case MonitorInstruction _ -> true;
+            case FieldInstruction field -> field.owner().asInternalName().equals(GLOBAL_EXECUTOR);
             case InvokeInstruction call -> Substitutions.substitute(nameOf(call)) != null
                     || Substitutions.isUnordered(nameOf(call)) || call.owner().asInternalName().equals(REAL_SOCKET);
             case InvokeDynamicInstruction lambda ->
@@ -130,6 +134,9 @@ final class Rewriter {
                     monitor.opcode() == Opcode.MONITORENTER ? "enter" : "exit", TAKES_OBJECT);
             case NewObjectInstruction object when object.className().asInternalName().equals(REAL_SOCKET) ->
                     code.new_(Substitutions.SOCKET);
+            case FieldInstruction field when field.owner().asInternalName().equals(GLOBAL_EXECUTOR) ->
+                    code.invokestatic(Substitutions.THREADS, "globalEventExecutor",
+                            MethodTypeDesc.of(ClassDesc.of(EventExecutor.class.getName())));
             case InvokeInstruction call -> substitute(code, call);
             case InvokeDynamicInstruction lambda -> code.invokedynamic(DynamicCallSiteDesc.of(lambda.bootstrapMethod(),
                     lambda.name().stringValue(), lambda.typeSymbol(),

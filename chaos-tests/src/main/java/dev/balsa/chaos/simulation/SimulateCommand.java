@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,6 +69,10 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--keep-going", description = "List all failing seeds, instead of shrinking the first one.")
     private boolean keepGoing;
 
+    @Option(names = "--bug", paramLabel = "NAME",
+            description = "Plant a bug of chaos-tests/planted-bugs.txt, and stop at the first seed that finds it.")
+    private @Nullable String bug;
+
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     private boolean unusedHelp;
 
@@ -107,12 +112,21 @@ public final class SimulateCommand implements Callable<Integer> {
         Path scratch = Files.isWritable(memory) ? Files.createTempDirectory(memory, "balsa-simulation")
                 : Files.createTempDirectory("balsa-simulation");
         try {
-            Simulator simulator = SimulationLoader.load(overlay, scratch);
+            Simulator simulator = SimulationLoader.load(bug == null ? overlay : plant(scratch), scratch);
             return seed != null ? replay(simulator, new Simulator.Run(seed, new TreeSet<>(without)))
                     : search(simulator, limit);
         } finally {
             Directories.remove(scratch);
         }
+    }
+
+    private SimulationLoader.Overlay plant(Path scratch) throws IOException {
+        Path checkout = Path.of(System.getProperty("balsa.checkout", "."));
+        List<PlantedBug> all = PlantedBug.all(checkout);
+        return all.stream().filter(planted -> planted.name().equals(bug)).findAny()
+                .orElseThrow(() -> new ParameterException(spec.commandLine(), "unknown bug '" + bug + "'; use one of "
+                        + all.stream().map(PlantedBug::name).collect(Collectors.joining(", "))))
+                .compile(checkout, scratch);
     }
 
     private Duration duration() {
@@ -146,9 +160,9 @@ public final class SimulateCommand implements Callable<Integer> {
                 say("seed " + run.seed() + " FAILED: " + outcome.failure().lines().findFirst().orElseThrow());
             }
             if (!outcome.passed() && !keepGoing) {
-                Simulator.Run smallest = Shrinker.shrink(simulator, run);
+                Simulator.Run smallest = bug == null ? Shrinker.shrink(simulator, run) : run;
                 int _ = replay(simulator, smallest);
-                say("To replay it: " + smallest.command() + " --log");
+                say("To replay it: " + smallest.command() + (bug == null ? "" : " --bug " + bug) + " --log");
                 return 1;
             }
             if (System.nanoTime() - saidNanos > PROGRESS_NANOS) {
@@ -158,7 +172,7 @@ public final class SimulateCommand implements Callable<Integer> {
         } while ((seeds == null || totals.nextSeed() - first < seeds)
                 && System.nanoTime() - startNanos < limit.toNanos());
         for (RareState state : RareState.values()) {
-            say(String.format(Locale.ROOT, "%,12d  %s", state.count(), state.label()));
+            say(String.format(Locale.ROOT, "%,12d  %s", state.count(), state));
         }
         say(totals.toString());
         return totals.failures() == 0 ? 0 : 1;

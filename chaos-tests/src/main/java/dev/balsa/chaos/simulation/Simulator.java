@@ -36,9 +36,10 @@ public interface Simulator {
      * @param trace equal for two runs only if all their events had the same times
      * @param operations the operations of clients that have succeeded
      * @param millis the simulated time
+     * @param events the steps of threads, and the deliveries of packets and timers
      */
     record Outcome(String failure, String topology, SortedMap<Integer, String> parts, long trace, long operations,
-            long millis) {
+            long millis, long events) {
         public boolean passed() {
             return failure.isEmpty();
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Substitutions {
     static final ClassDesc MONITORS = model("runtime.Monitors");
+    static final ClassDesc THREADS = model("runtime.Threads");
     static final ClassDesc FIBER = model("runtime.Fiber");
     static final ClassDesc ENTROPY = model("runtime.Entropy");
     static final ClassDesc SOCKET = model("network.SimulatedSocket");
@@ -81,6 +82,9 @@ final class Substitutions {
         calls("network.SimulatedServerChannel", "dev/balsa/proxy/transport/IoTransport", "listening", "connected");
         calls("raft.RaftCluster", "dev/balsa/node/bootstrap/RecoveryFile", "hasData");
         calls("cluster.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");
+        calls("cluster.Knobs", "dev/balsa/node/reshard/MoveLimits", "at");
+        calls("cluster.Knobs", "dev/balsa/node/lua/Budget", "pause");
+        calls("cluster.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
     }
 
     private Substitutions() {}
@@ -110,7 +114,7 @@ final class Substitutions {
 
     /** Returns whether a class belongs to the models, which call the real JDK. */
     static boolean isModel(String className) {
-        return Stream.of(".runtime.", ".network.", ".raft.", ".cluster.ReplicaWatch")
+        return Stream.of(".runtime.", ".network.", ".raft.", ".cluster.ReplicaWatch", ".cluster.Knobs")
                 .anyMatch(part -> className.startsWith(Substitutions.class.getPackageName() + part));
     }
 }

@@ -10,13 +10,11 @@ import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.workload.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * The clients of one workload, one thread each, and their history. After an indeterminate operation a client continues
  * under a new process number, as in Jepsen.
  */
-final class Clients {
+final class Clients implements Load {
     private static final int INSIST_SECONDS = 30;
     private static final int BACKOFF_MILLIS = 50;
     private static final int SHOWN_MAX = 300;
 
-    private final Scenario.Load load;
+    private final Plan load;
     private final Workload workload;
     private final Cluster cluster;
     private final Random random;
@@ -41,48 +39,47 @@ final class Clients {
     private String lastError = "";
     private boolean stopped;
 
-    Clients(Scenario.Load load, Cluster cluster) {
+    Clients(Plan load, Workload workload, Cluster cluster) {
         this.load = load;
-        this.workload = load.workload();
+        this.workload = workload;
         this.cluster = cluster;
         this.random = new Random(load.seed());
     }
 
-    long successes() {
+    @Override
+    public long successes() {
         return successes;
     }
 
-    Collection<Client> connections() {
-        return List.copyOf(connections.values());
-    }
-
-    void first() throws InterruptedException {
+    @Override
+    public void start() throws InterruptedException {
         for (Workload.Operation operation : workload.first()) {
             insist(operation, new Recorder(System::nanoTime));
         }
-    }
-
-    void start() {
         for (int i = 0; i < load.clients(); i++) {
             int number = i;
             threads.add(SimulatedProcess.current().spawn(() -> work(number)));
         }
     }
 
-    void stop() throws InterruptedException {
+    @Override
+    public void cut(boolean withinCommand) {
+        connections.values().forEach(withinCommand ? Client::cutWithinCommand : Client::cut);
+    }
+
+    @Override
+    public void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
             thread.join();
         }
     }
 
-    void last() throws InterruptedException {
+    @Override
+    public void check() throws InterruptedException {
         for (Workload.Operation operation : workload.last()) {
             insist(operation, recorder);
         }
-    }
-
-    void check() {
         Verdict verdict = workload.checker().check(recorder.history());
         if (verdict.outcome() == Verdict.Outcome.INVALID) {
             Verdict.Anomaly anomaly = verdict.anomalies().getFirst();
@@ -103,8 +100,8 @@ final class Clients {
                     process = client.unsure() ? ++lastProcess : process;
                 }
             }
-            TimeUnit.MICROSECONDS.sleep(random.nextLong(2L * load.pauseMicros())
-                    + (connections.containsKey(number) ? 0 : TimeUnit.MILLISECONDS.toMicros(BACKOFF_MILLIS)));
+            Thread.sleep(connections.containsKey(number) ? 0 : BACKOFF_MILLIS);
+            load.pause(random, successes);
         }
         Optional.ofNullable(connections.remove(number)).ifPresent(Client::close);
     }

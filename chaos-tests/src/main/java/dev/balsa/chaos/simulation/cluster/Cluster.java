@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /** The machines of a run, and what connects them. */
 final class Cluster {
     private static final int FIRST_PROXY = 101;
+    private static final int REFERENCE = 199;
     private static final int CLIENTS = 200;
     /** Leases tolerate a clock that runs at 90 % of the rate of another. */
     private static final double RATE_MIN = 0.95;
@@ -44,7 +45,7 @@ final class Cluster {
         raft = new RaftCluster(scheduler, network, Files.createDirectories(directory.resolve("snapshots")),
                 scenario.syncNanos());
         clients = network.addMachine(CLIENTS);
-        List.of(network, raft, replicas).forEach(scheduler::provide);
+        List.of(network, raft, replicas, new Knobs(scenario.tinyPieces())).forEach(scheduler::provide);
     }
 
     Network network() {
@@ -107,6 +108,22 @@ final class Cluster {
         }
     }
 
+    /** Starts a standalone node that is no part of the cluster, and that no fault affects. */
+    Server reference() {
+        Machine machine = network.addMachine(REFERENCE);
+        Path data = directory.resolve("reference");
+        Server reference = new Server("reference", machine, data, Stream.concat(
+                Stream.of("dir " + data, "bind *", "protected-mode no"),
+                DifferentialLoad.directives().stream()).toList(), log);
+        reference.start(0);
+        return reference;
+    }
+
+    /** Returns whether a machine belongs to the cluster, rather than to its clients. */
+    static boolean isServer(Machine machine) {
+        return machine.number() < REFERENCE;
+    }
+
     /** Starts a further node, which joins the cluster. */
     Server join() throws IOException {
         int number = (int) servers.stream().filter(Server::isNode).count() + 1;
@@ -131,6 +148,7 @@ final class Cluster {
     private Server addNode(Machine machine, List<String> membership) throws IOException {
         String name = "node" + machine.number();
         Path data = Files.createDirectories(directory.resolve(name));
+        Files.writeString(data.resolve("level"), scenario.clusterVersion() + "\n");
         List<String> directives = new ArrayList<>(List.of("dir " + data, "node-id " + Server.id(machine),
                 "port " + Server.PORT, "cluster-port " + Server.CLUSTER_PORT, "raft-port " + Server.RAFT_PORT, "bind *",
                 "protected-mode no", "cluster-secret secret", "bootstrap-delay-millis 1", "arena-max-bytes 256mb"));
@@ -139,6 +157,12 @@ final class Cluster {
                 .replace("$ZONE", "zone" + machine.number() % 3)));
         servers.add(new Server(name, machine, data, directives, log));
         return servers.getLast();
+    }
+
+    /** The other servers hear nothing. Clients notice at once, so a silent subscriber has really lost a message. */
+    void powerOff(Server server) {
+        server.machine().powerOff();
+        network.keepAlive(clients);
     }
 
     /** Kills all processes, which releases their memory. */

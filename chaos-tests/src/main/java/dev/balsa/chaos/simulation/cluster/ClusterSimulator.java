@@ -31,13 +31,17 @@ public final class ClusterSimulator implements Simulator {
         try {
             trial.start();
             failure = scheduler.run(trial::isDone, STEPS_MAX);
+            if (failure != null && log != null) {
+                trial.logState();
+            }
         } finally {
             trial.close();
             Directories.remove(directory);
         }
         Scenario scenario = trial.scenario();
         return new Outcome(failure == null ? "" : describe(failure), scenario.topology(), scenario.parts(),
-                scheduler.trace(), trial.operations(), TimeUnit.NANOSECONDS.toMillis(scheduler.nanos()));
+                scheduler.trace(), trial.operations(), TimeUnit.NANOSECONDS.toMillis(scheduler.nanos()),
+                scheduler.steps());
     }
 
     private static String describe(Throwable failure) {

@@ -31,12 +31,17 @@ final class Convergence {
 
     /** Waits until an obstacle is gone, which is when the supplier returns an empty string. */
     static void await(String goal, int seconds, Supplier<String> obstacle) throws InterruptedException {
+        await(goal, seconds, POLL_MILLIS, obstacle);
+    }
+
+    static void await(String goal, int seconds, int pollMillis, Supplier<String> obstacle)
+            throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         for (String problem = obstacle.get(); !problem.isEmpty(); problem = obstacle.get()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new Violation("no progress: " + goal + " within " + seconds + " s, but " + problem);
             }
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(pollMillis);
         }
     }
 
@@ -107,6 +112,24 @@ final class Convergence {
         BitSet held = ReplicaWatch.held(replica);
         return held.equals(group.slotSet()) ? ""
                 : "owns the slots " + Slots.text(held) + ", and the map says " + Slots.text(group.slotSet());
+    }
+
+    /** Describes a node or proxy that cannot write to some group, or read from it. */
+    static String refusal(Cluster cluster) {
+        List<List<String>> commands = List.of(List.of("DEL", "{a}probe"), List.of("DEL", "{b}probe"),
+                List.of("DEL", "{c}probe"), List.of("DEL", "{d}probe"), List.of("DBSIZE"));
+        for (Server server : cluster.servers()) {
+            try (Session session = new Session(server, Server.PORT, cluster.log(), "probe")) {
+                for (RespReply reply : session.call(commands)) {
+                    if (reply instanceof RespReply.Error(String line)) {
+                        return server + " replies " + line;
+                    }
+                }
+            } catch (IOException e) {
+                return server + " fails: " + e.getMessage();
+            }
+        }
+        return "";
     }
 
     /**

@@ -1,20 +1,19 @@
 package dev.balsa.chaos.simulation.cluster;
 
-import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
 
 /** What can happen to a cluster: failures, and the commands of an operator. */
 @SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
 enum Fault {
     KILL(t -> t.stop(List.of(t.victim()), server -> server.signal(SimulatedProcess::kill))),
-    POWER_OFF(t -> t.stop(List.of(t.victim()), server -> server.machine().powerOff())),
-    POWER_OFF_ALL(t -> t.stop(t.announced(t.cluster.nodes()), server -> server.machine().powerOff())),
+    POWER_OFF(t -> t.stop(List.of(t.victim()), t.cluster::powerOff)),
+    POWER_OFF_ALL(t -> t.stop(t.announced(t.cluster.nodes()), t.cluster::powerOff)),
     TERMINATE(Fault::terminate),
     PAUSE(Fault::pause),
     ISOLATE(t -> partition(t, (victim, from, to) -> from.equals(victim) || to.equals(victim))),
@@ -26,8 +25,7 @@ enum Fault {
         t.until(() -> t.cluster.network().loss(0));
     }),
     RESET_CONNECTIONS(t -> t.cluster.network().reset(t.victim().machine(), t.random.nextDouble())),
-    CUT_CLIENTS(t -> t.clients.stream().flatMap(clients -> clients.connections().stream())
-            .forEach(t.announced(t.random.nextBoolean()) ? Client::cut : Client::cutWithinCommand)),
+    CUT_CLIENTS(t -> t.loads.forEach(load -> load.cut(t.announced(t.random.nextBoolean())))),
     SLOW_DISK(t -> t.until(t.cluster.raft().slowDownDisk(t.victim().machine()))),
     OVERLOAD(t -> t.until(t.cluster.raft().overload(t.victim().machine()))),
     CLOCK_JUMP(t -> {
@@ -35,16 +33,44 @@ enum Fault {
         machine.setWallClock(t.random.nextLong(-1_000, 1_000) * t.any(List.of(1, 10, 1_000)));
         t.until(() -> machine.setWallClock(0));
     }),
-    SNAPSHOT(t -> t.announced(t.cluster.nodes()).forEach(node -> t.send(node, "BGREWRITEAOF"))),
     TRANSFER(t -> t.send(t.victim(), "FAILOVER")),
+    WIPE(Fault::wipe),
+    SNAPSHOT(t -> t.announced(t.cluster.nodes()).forEach(node -> t.send(node, "BGREWRITEAOF"))),
+    SET_READ_CONSISTENCY(t -> t.send(t.victim(), "CONFIG", "SET", "read-consistency",
+            t.any(List.of("quorum", "leader-lease", "replica-lease")))),
     MOVE_SLOTS(t -> {
         int first = t.random.nextInt(Slots.COUNT / 2);
-        t.operate("move", first + "-" + t.random.nextInt(first, Slots.COUNT), "--to", t.random.nextInt(3));
+        t.operate("move", first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT), "--to",
+                t.random.nextInt(2));
     }),
     RESHARD(t -> t.operate("groups", t.random.nextInt(1, 5), "--force")),
-    JOIN(t -> t.announced(t.cluster.join())),
-    REMOVE(t -> t.operate("remove", t.any(t.cluster.nodes()).machine().host(), "--wait", 0)),
-    REPLICAS(t -> t.operate("replicas", t.any(List.of("1", "3", "3", "all"))));
+    CANCEL(t -> t.operate("cancel")),
+    JOIN(t -> {
+        Server _ = t.announced(t.cluster.join());
+        t.awaitControllers();
+    }),
+    REMOVE(t -> t.operate("remove", t.anyHost())),
+    REPLACE(t -> {
+        String old = t.anyHost();
+        Server successor = t.announced(t.cluster.join());
+        t.awaitControllers();
+        t.operate("replace", old, successor.machine().host());
+    }),
+    REPLICAS(t -> t.operate(t.random.nextInt(4) > 0 ? List.of("replicas", t.any(List.of(1, 1, 3, "all"))).toArray()
+            : List.of("replicas", t.any(List.of(1, 3)), "--full-replica", t.anyHost()).toArray())),
+    DRAIN(t -> t.operate("drain", t.anyHost(), "--undo=" + (t.random.nextInt(3) == 0))),
+    LEAD(t -> t.operate("lead", t.random.nextInt(2), t.anyHost())),
+    BALANCE(t -> t.operate("balance", t.any(List.of("now", "now", "on", "off")))),
+    FINALIZE_UPGRADE(t -> t.operate("finalize-upgrade"));
+
+    /** The faults that a process or the network can have. */
+    static final List<Fault> FAILURES = List.copyOf(EnumSet.range(KILL, WIPE));
+    /** The faults that start a slot migration. */
+    static final List<Fault> MIGRATIONS = List.of(MOVE_SLOTS, RESHARD);
+    /** The faults that reduce the number of copies. With {@link #WIPE}, they could destroy the last one. */
+    static final List<Fault> SHRINKING = List.of(REMOVE, REPLACE, REPLICAS);
+    /** What an operator does. */
+    static final List<Fault> COMMANDS = List.copyOf(EnumSet.range(SNAPSHOT, FINALIZE_UPGRADE));
 
     private final Action action;
 
@@ -59,11 +85,6 @@ enum Fault {
 
     Fault(Action action) {
         this.action = action;
-    }
-
-    /** Chooses the kinds of faults of a scenario. */
-    static List<Fault> some(Random random) {
-        return random.ints(random.nextInt(1, 6), 0, values().length).mapToObj(i -> values()[i]).toList();
     }
 
     /** Returns when the fault has healed. */
@@ -81,6 +102,16 @@ enum Fault {
         }
     }
 
+    /** The guarantees hold only while a majority keeps its data, so the other replicas must be complete. */
+    private static void wipe(Target target) throws IOException, InterruptedException {
+        Server victim = target.victim();
+        if (victim.isNode() && Convergence.unfinishedWork(target.cluster).isEmpty()
+                && Convergence.groups(target.cluster).stream().allMatch(group -> group.members().size() >= 3)) {
+            victim.wipe();
+            target.stop(List.of(victim), _ -> {});
+        }
+    }
+
     private static void pause(Target target) throws InterruptedException {
         Server victim = target.victim();
         victim.signal(SimulatedProcess::pause);
@@ -90,9 +121,8 @@ enum Fault {
     /** The clients reach every server, also one that is cut off. */
     private static void partition(Target target, Cut cut) throws InterruptedException {
         Machine victim = target.victim().machine();
-        Machine clients = target.cluster.clientMachine();
-        target.until(target.cluster.network()
-                .partition((from, to) -> !from.equals(clients) && !to.equals(clients) && cut.drops(victim, from, to)));
+        target.until(target.cluster.network().partition(
+                (from, to) -> Cluster.isServer(from) && Cluster.isServer(to) && cut.drops(victim, from, to)));
     }
 
     /** Cuts a random set of links, which yields halves, bridges and rings. */

@@ -6,12 +6,14 @@ import java.util.List;
 
 /** Injects the faults of a scenario, each on its own thread, so that they overlap. */
 final class Nemesis {
-    private final Cluster cluster;
-    private final List<Clients> clients;
+    private static final int TRIGGER_MILLIS = 3_000;
 
-    Nemesis(Cluster cluster, List<Clients> clients) {
+    private final Cluster cluster;
+    private final List<Load> loads;
+
+    Nemesis(Cluster cluster, List<Load> loads) {
         this.cluster = cluster;
-        this.clients = clients;
+        this.loads = loads;
     }
 
     /** Returns when all faults have healed. */
@@ -20,7 +22,11 @@ final class Nemesis {
         for (Scenario.Injection injection : scenario.injections()) {
             threads.add(SimulatedProcess.current().spawn(() -> {
                 Thread.sleep(injection.atMillis());
-                injection.fault().inject(new Target(cluster, clients, injection));
+                Target target = new Target(cluster, loads, injection);
+                if (injection.trigger() != null) {
+                    target.await(injection.trigger(), TRIGGER_MILLIS);
+                }
+                injection.fault().inject(target);
             }));
         }
         Thread.sleep(scenario.millis());

@@ -23,7 +23,9 @@ public final class ReplicaWatch {
 
     /** The substitute for {@link Replica#open}. */
     public static void open(Replica replica, RaftGroup log) {
-        Scheduler.current().service(ReplicaWatch.class).watch(replica);
+        if (Cluster.isServer(SimulatedProcess.current().machine())) {
+            Scheduler.current().service(ReplicaWatch.class).watch(replica);
+        }
         replica.open(log);
     }
 

@@ -1,8 +1,10 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.Simulator;
 import dev.balsa.chaos.workload.Workload;
 import dev.balsa.chaos.workload.Workloads;
+import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +15,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a seed chooses: a topology, and numbered parts, which are settings, workloads and faults. Each seed uses only a
@@ -35,12 +39,32 @@ final class Scenario {
             "write-recovery-timeout-millis 0 500 2000",
             "cross-group-atomicity atomic",
             "balance-after-seconds 1 3",
+            "replace-dead-after-seconds 1",
+            "busy-reply-threshold 60",
+            "feed-max-bytes 1mb",
             "zone $ZONE")
             .map(row -> List.of(row.split(" ", -1))).toList();
 
+    /** The settings under which a cluster loses keys or refuses commands by design. */
+    private static final List<List<String>> DESTRUCTIVE_SETTINGS = Stream.of(
+            "maxmemory 20kb 100kb 400kb 2mb",
+            "maxmemory-policy allkeys-lru allkeys-lfu allkeys-random volatile-ttl volatile-lru volatile-random",
+            "cross-group-commands no",
+            "cross-group-max-bytes 100 2mb",
+            "blocked-clients-max 1",
+            "waiting-max-bytes 1mb",
+            "apply-queue-max-bytes 1mb",
+            "command-max-bytes 1mb",
+            "batch-max-bytes 1kb",
+            "notify-keyspace-events KEA KEAm")
+            .map(row -> List.of(row.split(" ", -1))).toList();
+
+    /** The workloads of the chaos harness, and those of the simulation. Repeated names are chosen more often. */
     private static final List<String> WORKLOADS = List.of("register", "register", "counter", "counter", "append",
             "bank", "set", "queue", "stream", "expiry", "lock", "pubsub", "pubsub", "multi", "append-groups",
-            "append-groups", "bank-groups", "pair-groups", "queue-groups", "commands");
+            "append-groups", "bank-groups", "pair-groups", "queue-groups", "differential", "differential",
+            "differential", "differential", "pipeline", "pipeline", "pipeline", "arbitrary", "arbitrary", "backup",
+            "backup");
 
     private static final long SLACK_MILLIS = 10;
 
@@ -54,19 +78,23 @@ final class Scenario {
     private final long syncNanos;
     private final int windowBytes;
     private final boolean drifts;
+    private final boolean tinyPieces;
+    private final int clusterVersion;
     private final int preemptionInterval;
     private final long preemptionNanos;
     private final SortedMap<Integer, String> parts = new TreeMap<>();
     private final List<String> directives = new ArrayList<>();
-    private final List<Load> loads = new ArrayList<>();
+    private final List<Function<Cluster, Load>> loads = new ArrayList<>();
     private final List<Injection> injections = new ArrayList<>();
     private int partCount;
 
-    /** @param pauseMicros the mean time between two operations of a client */
-    record Load(String name, Workload workload, int clients, long pauseMicros, long seed) {}
-
-    /** @param seed chooses the victim and the details */
-    record Injection(int atMillis, Fault fault, int forMillis, long seed) {}
+    /**
+     * A fault of the scenario.
+     *
+     * @param trigger the state that the fault waits for after its time has come; null for none
+     * @param seed chooses the victim and the details
+     */
+    record Injection(int atMillis, @Nullable RareState trigger, Fault fault, int forMillis, long seed) {}
 
     Scenario(Simulator.Run run) {
         this.run = run;
@@ -82,10 +110,19 @@ final class Scenario {
         drifts = random.nextBoolean();
         preemptionInterval = pick(Integer.MAX_VALUE, 1_000, 100);
         preemptionNanos = pick(100_000, 3_000_000, preemptionInterval * 100_000);
-        List<Fault> kinds = Fault.some(random);
-        chooseSettings();
-        chooseLoads(kinds.contains(Fault.CLOCK_JUMP));
+        tinyPieces = random.nextBoolean();
+        boolean destructive = random.nextInt(10) == 0;
+        clusterVersion = destructive ? pick(1, 2, 3, 3, 3) : ClusterVersion.NEWEST;
+        List<Fault> kinds = chooseKinds();
+        chooseSettings(SETTINGS, 4);
+        chooseSettings(destructive ? DESTRUCTIVE_SETTINGS.subList(0, 2) : List.of(), 2);
+        chooseSettings(destructive ? DESTRUCTIVE_SETTINGS.subList(2, DESTRUCTIVE_SETTINGS.size()) : List.of(), 4);
+        chooseLoads(destructive, kinds.contains(Fault.CLOCK_JUMP));
         chooseInjections(kinds);
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
     }
 
     private int pick(int... choices) {
@@ -101,40 +138,84 @@ final class Scenario {
         return included;
     }
 
-    private void chooseSettings() {
-        for (List<String> row : SETTINGS) {
-            String line = row.getFirst() + " " + row.get(random.nextInt(1, row.size()));
-            if (random.nextInt(4) == 0 && includes(line)) {
+    private List<Fault> chooseKinds() {
+        List<Fault> kinds = new ArrayList<>();
+        Stream.generate(() -> any(Fault.FAILURES)).limit(pick(1, 1, 2, 3, 5)).forEach(kinds::add);
+        Stream.generate(() -> any(Fault.COMMANDS)).limit(pick(0, 0, 1, 2)).forEach(kinds::add);
+        if (kinds.contains(Fault.WIPE)) {
+            kinds.removeAll(Fault.SHRINKING);
+        }
+        return kinds;
+    }
+
+    private void chooseSettings(List<List<String>> rows, int oneIn) {
+        for (List<String> row : rows) {
+            String line = row.getFirst() + " " + any(row.subList(1, row.size()));
+            if (random.nextInt(oneIn) == 0 && includes(line)) {
                 directives.add(line);
             }
         }
     }
 
-    private void chooseLoads(boolean clocksJump) {
-        Workloads.Limits limits = new Workloads.Limits(clocksJump ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS, 1);
+    private void chooseLoads(boolean destructive, boolean clocksJump) {
         Set<String> names = new TreeSet<>();
         for (int i = pick(1, 1, 2, 3); i > 0; i--) {
-            names.add(WORKLOADS.get(random.nextInt(WORKLOADS.size())));
+            names.add(destructive ? "destructive" : any(WORKLOADS));
         }
         for (String name : names) {
             int clients = pick(2, 3, 5, 5);
-            // The operations of a run stay few enough to check, and some runs still have concurrent ones.
             long pauseMicros = 1_000L * millis * clients * names.size() / pick(100, 200, 400);
-            Load load = new Load(name, Workloads.named(name).make(limits), clients, pauseMicros, random.nextLong());
+            Load.Plan plan = new Load.Plan(name, clients, pauseMicros, random.nextLong());
             if (includes(clients + " clients of the workload " + name)) {
-                loads.add(load);
-                directives.addAll(load.workload.directives());
+                loads.add(load(plan, clocksJump ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS));
             }
         }
     }
 
-    private void chooseInjections(List<Fault> kinds) {
-        for (int at : random.ints(pick(1, 2, 4, 8), 0, millis).sorted().toArray()) {
-            Injection injection = new Injection(at, kinds.get(random.nextInt(kinds.size())),
-                    random.nextInt(1, pick(100, 1_000, 1_000, 3_000, 7_000)), random.nextLong());
-            if (includes(injection.fault + " at " + at + " ms, for " + injection.forMillis + " ms")) {
-                injections.add(injection);
+    /** Adds the directives that a workload needs, and returns its factory. */
+    private Function<Cluster, Load> load(Load.Plan plan, long slackMillis) {
+        switch (plan.name()) {
+            case "arbitrary", "destructive" -> {
+                return cluster -> new ArbitraryLoad(plan, cluster, plan.name().equals("destructive"));
             }
+            case "differential" -> {
+                directives.addAll(DifferentialLoad.directives());
+                return cluster -> new DifferentialLoad(plan, cluster);
+            }
+            case "pipeline" -> {
+                return cluster -> new PipelineLoad(plan, cluster);
+            }
+            case "backup" -> {
+                directives.addAll(BackupLoad.directives());
+                return cluster -> new BackupLoad(plan, cluster);
+            }
+            default -> {
+                Workload workload = Workloads.named(plan.name()).make(new Workloads.Limits(slackMillis, 1));
+                directives.addAll(workload.directives());
+                return cluster -> new Clients(plan, workload, cluster);
+            }
+        }
+    }
+
+    /** A quarter of the scenarios begins with a slot migration, so that the other faults meet it. */
+    private void chooseInjections(List<Fault> kinds) {
+        boolean migrates = random.nextInt(4) == 0;
+        if (migrates) {
+            inject(random.nextInt(millis / 2), null, groups == 1 ? Fault.RESHARD : any(Fault.MIGRATIONS));
+        }
+        List<RareState> triggers = migrates ? RareState.MIGRATION_STEPS : RareState.COMMIT_STEPS;
+        for (int at : random.ints(pick(1, 2, 4, 8), 0, millis).sorted().toArray()) {
+            Fault fault = any(kinds);
+            inject(at, random.nextInt(migrates ? 2 : 8) == 0 ? any(triggers) : null, fault);
+        }
+    }
+
+    private void inject(int atMillis, @Nullable RareState trigger, Fault fault) {
+        int forMillis = random.nextInt(1, pick(100, 1_000, 1_000, 1_000, 3_000, 3_000, 12_000));
+        Injection injection = new Injection(atMillis, trigger, fault, forMillis, random.nextLong());
+        if (includes(fault + " at " + atMillis + " ms" + (trigger == null ? "" : " and then at '" + trigger + "'")
+                + (Fault.FAILURES.contains(fault) ? ", for " + forMillis + " ms" : ""))) {
+            injections.add(injection);
         }
     }
 
@@ -142,7 +223,9 @@ final class Scenario {
         return "nodes " + nodes + ", groups " + groups + ", proxies " + proxies + ", latency "
                 + TimeUnit.NANOSECONDS.toMicros(latencyNanos) + " us, fsync " + TimeUnit.NANOSECONDS.toMicros(syncNanos)
                 + " us" + (drifts ? ", drifting clocks" : "")
-                + (preemptionInterval == Integer.MAX_VALUE ? "" : ", preempted threads");
+                + (preemptionInterval == Integer.MAX_VALUE ? "" : ", preempted threads")
+                + (tinyPieces ? ", tiny pieces" : "")
+                + (clusterVersion == ClusterVersion.NEWEST ? "" : ", cluster version " + clusterVersion);
     }
 
     SortedMap<Integer, String> parts() {
@@ -154,11 +237,11 @@ final class Scenario {
     }
 
     List<String> proxyDirectives() {
-        return directives.stream().filter(line -> ConnectionDirectives.ALL.stream()
+        return directives.stream().filter(line -> line.startsWith("databases ") || ConnectionDirectives.ALL.stream()
                 .anyMatch(shared -> line.startsWith(shared.name() + " "))).toList();
     }
 
-    List<Load> loads() {
+    List<Function<Cluster, Load>> loads() {
         return loads;
     }
 
@@ -204,5 +287,13 @@ final class Scenario {
 
     long preemptionNanos() {
         return preemptionNanos;
+    }
+
+    boolean tinyPieces() {
+        return tinyPieces;
+    }
+
+    int clusterVersion() {
+        return clusterVersion;
     }
 }

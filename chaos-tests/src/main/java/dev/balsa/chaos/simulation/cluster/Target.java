@@ -3,7 +3,9 @@ package dev.balsa.chaos.simulation.cluster;
 import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.history.Value;
+import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.node.cli.cluster.ClusterCommand;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -15,22 +17,32 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The cluster as one injection of a fault sees it: the victims that it can choose, and its duration. */
 final class Target {
     private static final int BOOT_MILLIS_MAX = 1_000;
+    private static final int HOLD_NANOS = 100_000;
+    private static final int POLL_MILLIS = 250;
+    private static final int POLLS_MAX = 32;
 
     final Cluster cluster;
-    final List<Clients> clients;
+    final List<Load> loads;
     final Random random;
 
     private final Scenario.Injection injection;
+    private @Nullable Server caught;
 
-    Target(Cluster cluster, List<Clients> clients, Scenario.Injection injection) {
+    Target(Cluster cluster, List<Load> loads, Scenario.Injection injection) {
         this.cluster = cluster;
-        this.clients = clients;
+        this.loads = loads;
         this.injection = injection;
         this.random = new Random(injection.seed());
     }
@@ -39,8 +51,34 @@ final class Target {
         return choices.get(random.nextInt(choices.size()));
     }
 
+    /**
+     * Waits until some server reaches a state, and holds its thread there for a moment, so that the fault hits the
+     * middle of a protocol. In half of the cases, that server is the victim.
+     */
+    void await(RareState state, int timeoutMillis) throws InterruptedException {
+        CompletableFuture<Machine> reached = new CompletableFuture<>();
+        Runnable disarm = state.listen(() -> {
+            if (reached.complete(SimulatedProcess.current().machine())) {
+                LockSupport.parkNanos(HOLD_NANOS);
+            }
+        });
+        SimulatedProcess.current().onDeath(disarm);
+        try {
+            Machine machine = reached.get(timeoutMillis, TimeUnit.MILLISECONDS);
+            caught = cluster.servers().stream().filter(server -> server.machine().equals(machine))
+                    .filter(_ -> random.nextBoolean()).findAny().orElse(null);
+        } catch (ExecutionException | TimeoutException e) {
+            cluster.log().say("no server has reached the state " + state);
+        } finally {
+            disarm.run();
+        }
+    }
+
     /** Chooses a server. In most cases it is the leader of a group. */
     Server victim() {
+        if (caught != null) {
+            return announced(caught);
+        }
         List<ClusterMap.Group> groups = Convergence.groups(cluster);
         Machine leader = groups.isEmpty() || random.nextInt(3) == 0 ? null
                 : cluster.raft().leader(Replica.name(any(groups).id()));
@@ -75,11 +113,23 @@ final class Target {
         }
     }
 
-    /** Runs {@code balsa cluster}, which may refuse or fail. */
-    void operate(Object... arguments) {
+    String anyHost() {
+        return any(cluster.nodes()).machine().host();
+    }
+
+    /** Keeps the clients running while the controllers work, for a limited time. */
+    void awaitControllers() throws InterruptedException {
+        Thread.sleep(POLL_MILLIS);
+        for (int i = 0; i < POLLS_MAX && !Convergence.unfinishedWork(cluster).isEmpty(); i++) {
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Runs {@code balsa cluster}, which may refuse or fail, and lets the clients run while it takes effect. */
+    void operate(Object... arguments) throws InterruptedException {
         List<String> words = new ArrayList<>(Arrays.stream(arguments).map(String::valueOf).toList());
         String line = announced(String.join(" ", words));
-        words.addAll(List.of("--addr", any(cluster.nodes()).machine().host() + ":" + Server.CLUSTER_PORT));
+        words.addAll(List.of("--addr", anyHost() + ":" + Server.CLUSTER_PORT));
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output);
         int _ = new CommandLine(new ClusterCommand()).setOut(out).setErr(out)
@@ -94,5 +144,6 @@ final class Target {
                     return 1;
                 }).execute(words.toArray(String[]::new));
         cluster.log().say(line + ": " + output.toString().strip());
+        awaitControllers();
     }
 }

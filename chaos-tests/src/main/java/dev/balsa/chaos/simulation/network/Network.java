@@ -93,6 +93,12 @@ public final class Network {
         }
     }
 
+    /** Resets the connections of a machine to peers without power, as TCP keepalive does in the end. */
+    public void keepAlive(Machine machine) {
+        sockets.stream().filter(socket -> socket.machine().equals(machine) && socket.hasDeadPeer()).toList()
+                .forEach(TcpSocket::abort);
+    }
+
     // -- packets ----------------------------------------------------------------------------------------------------
 
     public boolean isReachable(Machine from, Machine to) {

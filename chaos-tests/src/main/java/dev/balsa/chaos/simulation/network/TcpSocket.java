@@ -63,6 +63,10 @@ final class TcpSocket {
         return connected;
     }
 
+    boolean hasDeadPeer() {
+        return peer != null && !peer.machine.isPowered();
+    }
+
     boolean isClosed() {
         return closed;
     }

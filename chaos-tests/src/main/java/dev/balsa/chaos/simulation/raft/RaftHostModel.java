@@ -88,7 +88,11 @@ public class RaftHostModel implements RaftHost {
     }
 
     @Override
-    public RaftGroup start(RaftConfig config, StateMachine machine) {
+    public RaftGroup start(RaftConfig given, StateMachine machine) {
+        // The groups of a standalone node have nothing to do with those of the same name in the cluster.
+        boolean standalone = given.self().startsWith("127.");
+        RaftConfig config = !standalone ? given : new RaftConfig(address + "/" + given.group(), given.directory(),
+                given.self(), given.initialPeers(), given.elections(), given.log(), given.limits());
         try {
             ReplicaModel replica = new ReplicaModel(this, config, cluster.open(config.directory()), machine);
             replica.start();

@@ -26,8 +26,10 @@ public final class Fiber implements Executor {
         this.scheduler = process.machine().scheduler();
         try {
             thread = ((Thread.Builder) BUILDER.newInstance(this)).unstarted(() -> {
+                process.threads().add(Thread.currentThread());
                 try {
                     body.run();
+                    process.threads().remove(Thread.currentThread());
                 } catch (Exception | Error e) {
                     scheduler.fail(new AssertionError("a thread of " + process.name() + " has failed: " + e, e));
                 }

@@ -11,6 +11,7 @@ public final class SimulatedProcess {
     private final List<Runnable> resources = new ArrayList<>();
     private final List<Runnable> deferred = new ArrayList<>();
     private final List<Thread> shutdownHooks = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
     private boolean alive = true;
     private boolean paused;
 
@@ -52,6 +53,11 @@ public final class SimulatedProcess {
         Thread thread = new Fiber(this, body).thread();
         thread.start();
         return thread;
+    }
+
+    /** Returns the threads that have started and not ended. */
+    public List<Thread> threads() {
+        return threads;
     }
 
     /** Registers the release of a resource. It must not block. */

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.runtime;
 
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
@@ -30,6 +31,11 @@ public final class Threads {
     }
 
     public static ExecutorService newSingleThreadExecutor(ThreadFactory factory) {
+        return new SimulatedLoop(SimulatedProcess.current());
+    }
+
+    /** The substitute for {@code GlobalEventExecutor.INSTANCE}. */
+    public static EventExecutor globalEventExecutor() {
         return new SimulatedLoop(SimulatedProcess.current());
     }
 

@@ -1,0 +1,201 @@
+package dev.balsa.chaos.simulation.cluster;
+
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Clients that own two databases each, and repeat every executed command on a standalone node without faults. The
+ * replies must be equal, so the cluster acts like one server: through failovers, across groups, in pipelines, and
+ * while slots migrate. A command that was refused is not repeated, and must therefore have had no effect.
+ */
+final class DifferentialLoad extends Sessions {
+    /** The databases below are those of the other workloads. */
+    private static final int FIRST_DATABASE = 2;
+    private static final int DATABASES = 32;
+    private static final int LARGE_BYTES = 1_100_000;
+    private static final Templates COMMANDS = new Templates("deterministic-commands.txt");
+    private static final Pattern REFUSAL = Pattern.compile("-(TRYAGAIN|CLUSTERDOWN|MISCONF|BUSY|EXECABORT) .*");
+    /** The commands that a refusal may have interrupted between two groups. */
+    private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "FLUSHDB");
+    private static final Set<String> UNORDERED = Set.of("SMEMBERS", "SUNION", "SINTER", "SDIFF", "KEYS", "HKEYS");
+    private static final Set<String> ARBITRARY = Set.of("RANDOMKEY", "SCAN");
+
+    private final List<Integer> intact = new ArrayList<>();
+    private final Server reference;
+    private final int keysOfAType = random.nextInt(1, 4);
+    private final int largeOneIn = any(List.of(60, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE));
+    private int nextDatabase = FIRST_DATABASE;
+    private long serial;
+
+    DifferentialLoad(Plan plan, Cluster cluster) {
+        super(plan, cluster);
+        reference = cluster.reference();
+    }
+
+    static List<String> directives() {
+        return List.of("databases " + DATABASES);
+    }
+
+    /** After an unknown outcome, the client leaves its databases for good, because the write may still arrive. */
+    @Override
+    void converse(String client) throws IOException, InterruptedException {
+        if (nextDatabase == DATABASES) {
+            return;
+        }
+        try (Session expected = new Session(reference, Server.PORT, cluster.log(), client);
+                Session actual = connect(any(cluster.servers()), Server.PORT, client)) {
+            List<List<String>> hello = List.of(List.of("HELLO", any(List.of("2", "3"))));
+            if (actual.call(hello).getFirst() instanceof RespReply.Error || nextDatabase == DATABASES) {
+                return;
+            }
+            int database = nextDatabase;
+            nextDatabase += 2;
+            var _ = expected.call(hello);
+            boolean exact = run(actual, expected, List.of(List.of(List.of("SELECT", Integer.toString(database)))));
+            while (exact && proceed()) {
+                exact = random.nextInt(40) == 0 ? scan(actual, expected) : run(actual, expected,
+                        Stream.generate(() -> next(database)).limit(any(List.of(1, 1, 1, 2, 8))).toList());
+            }
+            if (exact) {
+                intact.addAll(List.of(database, database + 1));
+            }
+        }
+    }
+
+    /** Returns one command or one transaction. */
+    private List<List<String>> next(int database) {
+        UnaryOperator<String> variables = name -> variable(name, database);
+        if (random.nextInt(6) > 0) {
+            return COMMANDS.next(random, variables);
+        }
+        List<List<String>> transaction = new ArrayList<>();
+        if (random.nextInt(4) == 0) {
+            transaction.add(List.of("WATCH", variables.apply("key"), variables.apply("key")));
+        }
+        transaction.add(List.of("MULTI"));
+        Stream.generate(() -> COMMANDS.next(random, variables).getFirst())
+                .filter(command -> !command.getFirst().equals("SPOP")).limit(random.nextInt(1, 5))
+                .forEach(transaction::add);
+        transaction.add(List.of("EXEC"));
+        return transaction;
+    }
+
+    private String variable(String name, int database) {
+        return switch (name) {
+            case "key" -> variable(any(List.of("string", "list", "set", "zset", "hash", "stream")), database);
+            case "n" -> Integer.toString(random.nextInt(1, 5));
+            case "member" -> "m" + random.nextInt(12);
+            case "value" -> ++serial + "v".repeat(random.nextInt(random.nextBoolean() ? 5 : 200));
+            case "large" -> ++serial + (random.nextInt(largeOneIn) < 20 ? "w".repeat(LARGE_BYTES) : "");
+            case "id" -> ++serial + "-0";
+            case "db" -> Integer.toString(database);
+            case "otherdb" -> Integer.toString(database + 1);
+            default -> name + ":" + random.nextInt(keysOfAType + 1);
+        };
+    }
+
+    /** Returns false if the state of the cluster is no longer known. */
+    private boolean run(Session actual, Session expected, List<List<List<String>>> pipeline) throws IOException {
+        Iterator<RespReply> replies = actual.call(pipeline.stream().flatMap(List::stream).toList()).iterator();
+        for (List<List<String>> unit : pipeline) {
+            List<Object> results = unit.stream().map(_ -> Session.plain(replies.next())).toList();
+            List<String> last = unit.getLast();
+            Object result = results.getLast();
+            boolean refused = result instanceof String line && REFUSAL.matcher(line).matches();
+            if (refused && SPLIT.contains(last.getFirst())) {
+                return false;
+            }
+            // WATCH may fail although nothing has changed, for example after a migration.
+            boolean aborted = unit.getFirst().getFirst().equals("WATCH") && !(result instanceof List);
+            if (last.getFirst().equals("SPOP") && result instanceof List<?> members) {
+                removePopped(expected, last.get(1), members);
+            } else if (!refused && !aborted) {
+                compare(unit, result, Session.plain(expected.call(unit).getLast()));
+            }
+        }
+        return true;
+    }
+
+    private static void removePopped(Session expected, String key, List<?> members) throws IOException {
+        for (Object member : members) {
+            compare(List.of(List.of("SPOP", key)), 1L, Session.plain(expected.call("SREM", key, member.toString())));
+        }
+    }
+
+    private static void compare(List<List<String>> unit, Object actual, Object expected) {
+        List<String> last = unit.getLast();
+        if (last.getFirst().equals("EXEC") && actual instanceof List<?> all && expected instanceof List<?> right
+                && all.size() == right.size()) {
+            for (int i = 0; i < all.size(); i++) {
+                compare(List.of(unit.get(unit.size() - 1 - all.size() + i)), all.get(i), right.get(i));
+            }
+        } else if (!normalized(last, actual).equals(normalized(last, expected))) {
+            throw new Violation("differential: " + Session.shown(unit) + "\n    returns " + Session.shown(actual)
+                    + "\n    and not " + Session.shown(expected));
+        }
+    }
+
+    private static Object normalized(List<String> command, Object reply) {
+        if (ARBITRARY.contains(command.getFirst())) {
+            return reply.toString().equals(new RespReply.Null().toString());
+        }
+        return UNORDERED.contains(command.getFirst()) && reply instanceof List<?> items
+                ? items.stream().map(String::valueOf).sorted().toList() : reply;
+    }
+
+    /** A complete iteration must return every key. */
+    private boolean scan(Session actual, Session expected) throws IOException {
+        Set<Object> keys = new HashSet<>();
+        String count = any(List.of("1", "3", "100"));
+        Object cursor = "0";
+        do {
+            if (!(Session.plain(actual.call("SCAN", cursor.toString(), "COUNT", count)) instanceof List<?> page)) {
+                return true;
+            }
+            cursor = page.getFirst();
+            keys.addAll((List<?>) page.getLast());
+        } while (!cursor.equals("0"));
+        compare(List.of(List.of("KEYS", "by SCAN")), List.copyOf(keys), Session.plain(expected.call("KEYS", "*")));
+        return true;
+    }
+
+    /** Compares all data of the clients that have never lost track of it. */
+    @Override
+    public void check() throws InterruptedException {
+        Convergence.await("the data must be readable", 30, () -> {
+            try (Session expected = new Session(reference, Server.PORT, cluster.log(), "last");
+                    Session actual = new Session(any(cluster.servers()), Server.PORT, cluster.log(), "last")) {
+                for (int database : intact) {
+                    var _ = run(actual, expected, List.of(List.of(List.of("SELECT", Integer.toString(database))),
+                            List.of(List.of("KEYS", "*"))));
+                    for (Object key : (List<?>) Session.plain(expected.call("KEYS", "*"))) {
+                        var _ = run(actual, expected, List.of(List.of(read(expected, key.toString())),
+                                List.of(List.of("PEXPIRETIME", key.toString()))));
+                    }
+                }
+                return "";
+            } catch (IOException e) {
+                return String.valueOf(e.getMessage());
+            }
+        });
+    }
+
+    private static List<String> read(Session expected, String key) throws IOException {
+        return switch (Session.plain(expected.call("TYPE", key)).toString()) {
+            case "list" -> List.of("LRANGE", key, "0", "-1");
+            case "set" -> List.of("SMEMBERS", key);
+            case "zset" -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
+            case "hash" -> List.of("HKEYS", key);
+            case "stream" -> List.of("XRANGE", key, "-", "+");
+            default -> List.of("GET", key);
+        };
+    }
+}

@@ -1,0 +1,40 @@
+package dev.balsa.chaos.simulation.cluster;
+
+import java.io.IOException;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/** Some clients, and the check of what they have seen. */
+interface Load {
+    /** Prepares the data, and starts the clients. */
+    void start() throws InterruptedException;
+
+    /** Closes the connections, whatever is in flight. */
+    void cut(boolean withinCommand);
+
+    /** Returns when the clients have finished their operations. */
+    void stop() throws InterruptedException;
+
+    /**
+     * Called after the cluster has recovered.
+     *
+     * @throws Violation if a guarantee was broken
+     */
+    void check() throws IOException, InterruptedException;
+
+    long successes();
+
+    /**
+     * The number and the pace of the clients.
+     *
+     * @param pauseMicros the mean time between two operations of a client
+     */
+    record Plan(String name, int clients, long pauseMicros, long seed) {
+        private static final int USUAL_OPERATIONS = 300;
+
+        /** Clients slow down in a long run, which keeps it cheap. */
+        void pause(Random random, long operations) throws InterruptedException {
+            TimeUnit.MICROSECONDS.sleep(random.nextLong(2 * pauseMicros << Math.min(6, operations / USUAL_OPERATIONS)));
+        }
+    }
+}
