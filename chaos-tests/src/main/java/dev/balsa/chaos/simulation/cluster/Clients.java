@@ -31,6 +31,7 @@ final class Clients implements Load {
     private final Workload workload;
     private final Cluster cluster;
     private final Random random;
+    private final Pace pace;
     private final Recorder recorder = new Recorder(System::nanoTime);
     private final List<Thread> threads = new ArrayList<>();
     private final Map<Integer, Client> connections = new TreeMap<>();
@@ -44,6 +45,7 @@ final class Clients implements Load {
         this.workload = workload;
         this.cluster = cluster;
         this.random = new Random(load.seed());
+        this.pace = new Pace(load.pauseMicros());
     }
 
     @Override
@@ -101,7 +103,7 @@ final class Clients implements Load {
                 }
             }
             Thread.sleep(connections.containsKey(number) ? 0 : BACKOFF_MILLIS);
-            load.pause(random, successes);
+            pace.pause(random);
         }
         Optional.ofNullable(connections.remove(number)).ifPresent(Client::close);
     }

@@ -33,6 +33,7 @@ final class Cluster {
     private final Network network;
     private final RaftCluster raft;
     private final ReplicaWatch replicas = new ReplicaWatch();
+    private final Knobs knobs;
     private final Machine clients;
     private final List<Server> servers = new ArrayList<>();
 
@@ -41,11 +42,12 @@ final class Cluster {
         this.directory = directory;
         this.log = log;
         this.random = scheduler.random();
+        this.knobs = new Knobs(scenario.tinyPieces());
         network = new Network(scheduler, scenario.latencyNanos(), scenario.windowBytes());
         raft = new RaftCluster(scheduler, network, Files.createDirectories(directory.resolve("snapshots")),
                 scenario.syncNanos());
         clients = network.addMachine(CLIENTS);
-        List.of(network, raft, replicas, new Knobs(scenario.tinyPieces())).forEach(scheduler::provide);
+        List.of(network, raft, replicas, knobs).forEach(scheduler::provide);
     }
 
     Network network() {
@@ -54,6 +56,10 @@ final class Cluster {
 
     RaftCluster raft() {
         return raft;
+    }
+
+    Knobs knobs() {
+        return knobs;
     }
 
     SimulatedLog log() {
@@ -112,9 +118,8 @@ final class Cluster {
     Server reference() {
         Machine machine = network.addMachine(REFERENCE);
         Path data = directory.resolve("reference");
-        Server reference = new Server("reference", machine, data, Stream.concat(
-                Stream.of("dir " + data, "bind *", "protected-mode no"),
-                DifferentialLoad.directives().stream()).toList(), log);
+        Server reference = new Server("reference", machine, data,
+                List.of("dir " + data, "bind *", "protected-mode no"), log);
         reference.start(0);
         return reference;
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class DifferentialLoad extends Sessions {
     /** The databases below are those of the other workloads. */
     private static final int FIRST_DATABASE = 2;
-    private static final int DATABASES = 32;
+    private static final int DATABASES = 16;
     private static final int LARGE_BYTES = 1_100_000;
     private static final Templates COMMANDS = new Templates("deterministic-commands.txt");
     private static final Pattern REFUSAL = Pattern.compile("-(TRYAGAIN|CLUSTERDOWN|MISCONF|BUSY|EXECABORT) .*");
@@ -31,17 +31,13 @@ final class DifferentialLoad extends Sessions {
     private final List<Integer> intact = new ArrayList<>();
     private final Server reference;
     private final int keysOfAType = random.nextInt(1, 4);
-    private final int largeOneIn = any(List.of(60, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE));
+    private final int largeOneIn = largeOneIn(3, Integer.MAX_VALUE, Integer.MAX_VALUE);
     private int nextDatabase = FIRST_DATABASE;
     private long serial;
 
     DifferentialLoad(Plan plan, Cluster cluster) {
         super(plan, cluster);
         reference = cluster.reference();
-    }
-
-    static List<String> directives() {
-        return List.of("databases " + DATABASES);
     }
 
     /** After an unknown outcome, the client leaves its databases for good, because the write may still arrive. */
@@ -58,11 +54,12 @@ final class DifferentialLoad extends Sessions {
             }
             int database = nextDatabase;
             nextDatabase += 2;
+            Templates commands = COMMANDS.some(random);
             var _ = expected.call(hello);
             boolean exact = run(actual, expected, List.of(List.of(List.of("SELECT", Integer.toString(database)))));
             while (exact && proceed()) {
                 exact = random.nextInt(40) == 0 ? scan(actual, expected) : run(actual, expected,
-                        Stream.generate(() -> next(database)).limit(any(List.of(1, 1, 1, 2, 8))).toList());
+                        Stream.generate(() -> next(commands, database)).limit(any(List.of(1, 1, 1, 2, 8))).toList());
             }
             if (exact) {
                 intact.addAll(List.of(database, database + 1));
@@ -71,17 +68,17 @@ final class DifferentialLoad extends Sessions {
     }
 
     /** Returns one command or one transaction. */
-    private List<List<String>> next(int database) {
+    private List<List<String>> next(Templates commands, int database) {
         UnaryOperator<String> variables = name -> variable(name, database);
         if (random.nextInt(6) > 0) {
-            return COMMANDS.next(random, variables);
+            return commands.next(random, variables);
         }
         List<List<String>> transaction = new ArrayList<>();
         if (random.nextInt(4) == 0) {
             transaction.add(List.of("WATCH", variables.apply("key"), variables.apply("key")));
         }
         transaction.add(List.of("MULTI"));
-        Stream.generate(() -> COMMANDS.next(random, variables).getFirst())
+        Stream.generate(() -> commands.next(random, variables).getFirst())
                 .filter(command -> !command.getFirst().equals("SPOP")).limit(random.nextInt(1, 5))
                 .forEach(transaction::add);
         transaction.add(List.of("EXEC"));
@@ -94,7 +91,7 @@ final class DifferentialLoad extends Sessions {
             case "n" -> Integer.toString(random.nextInt(1, 5));
             case "member" -> "m" + random.nextInt(12);
             case "value" -> ++serial + "v".repeat(random.nextInt(random.nextBoolean() ? 5 : 200));
-            case "large" -> ++serial + (random.nextInt(largeOneIn) < 20 ? "w".repeat(LARGE_BYTES) : "");
+            case "large" -> ++serial + (random.nextInt(largeOneIn) == 0 ? "w".repeat(LARGE_BYTES) : "");
             case "id" -> ++serial + "-0";
             case "db" -> Integer.toString(database);
             case "otherdb" -> Integer.toString(database + 1);

@@ -14,16 +14,25 @@ public final class Knobs {
     private static final int MILLIS_BETWEEN_PAUSES = 10;
     private static final int INSTRUCTION_WEIGHT = 20_000;
 
-    private final boolean tinyPieces;
+    private boolean tinyPieces;
 
     /** @param tinyPieces whether slots migrate in many batches, and most values in pieces */
     Knobs(boolean tinyPieces) {
         this.tinyPieces = tinyPieces;
     }
 
+    boolean hasTinyPieces() {
+        return tinyPieces;
+    }
+
+    /** Lets the remaining migrations run at the product's speed. */
+    void restoreLimits() {
+        tinyPieces = false;
+    }
+
     /** The substitute for {@link MoveLimits#at}. */
     public static MoveLimits at(long bytesPerSecond) {
-        return Scheduler.current().service(Knobs.class).tinyPieces ? new MoveLimits(8 << 10, 2 << 10, 256, 128)
+        return Scheduler.current().service(Knobs.class).tinyPieces ? new MoveLimits(4 << 10, 8 << 10, 256, 128)
                 : MoveLimits.at(bytesPerSecond);
     }
 

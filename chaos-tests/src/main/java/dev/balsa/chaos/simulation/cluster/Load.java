@@ -1,8 +1,6 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import java.io.IOException;
-import java.util.Random;
-import java.util.concurrent.TimeUnit;
 
 /** Some clients, and the check of what they have seen. */
 interface Load {
@@ -29,12 +27,5 @@ interface Load {
      *
      * @param pauseMicros the mean time between two operations of a client
      */
-    record Plan(String name, int clients, long pauseMicros, long seed) {
-        private static final int USUAL_OPERATIONS = 300;
-
-        /** Clients slow down in a long run, which keeps it cheap. */
-        void pause(Random random, long operations) throws InterruptedException {
-            TimeUnit.MICROSECONDS.sleep(random.nextLong(2 * pauseMicros << Math.min(6, operations / USUAL_OPERATIONS)));
-        }
-    }
+    record Plan(String name, int clients, long pauseMicros, long seed) {}
 }

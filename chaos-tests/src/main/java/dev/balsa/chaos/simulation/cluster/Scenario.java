@@ -179,7 +179,6 @@ final class Scenario {
                 return cluster -> new ArbitraryLoad(plan, cluster, plan.name().equals("destructive"));
             }
             case "differential" -> {
-                directives.addAll(DifferentialLoad.directives());
                 return cluster -> new DifferentialLoad(plan, cluster);
             }
             case "pipeline" -> {
@@ -237,7 +236,7 @@ final class Scenario {
     }
 
     List<String> proxyDirectives() {
-        return directives.stream().filter(line -> line.startsWith("databases ") || ConnectionDirectives.ALL.stream()
+        return directives.stream().filter(line -> ConnectionDirectives.ALL.stream()
                 .anyMatch(shared -> line.startsWith(shared.name() + " "))).toList();
     }
 

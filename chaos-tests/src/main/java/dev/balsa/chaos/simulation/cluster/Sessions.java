@@ -14,6 +14,7 @@ abstract class Sessions implements Load {
     final Random random;
 
     private final Plan plan;
+    private final Pace pace;
     private final List<Thread> threads = new ArrayList<>();
     private final List<Session> open = new ArrayList<>();
     private long successes;
@@ -21,6 +22,7 @@ abstract class Sessions implements Load {
 
     Sessions(Plan plan, Cluster cluster) {
         this.plan = plan;
+        this.pace = new Pace(plan.pauseMicros());
         this.cluster = cluster;
         this.random = new Random(plan.seed());
     }
@@ -30,12 +32,18 @@ abstract class Sessions implements Load {
 
     /** Counts an operation, pauses, and returns whether another one follows. */
     final boolean proceed() throws InterruptedException {
-        plan.pause(random, ++successes);
+        successes++;
+        pace.pause(random);
         return !stopped;
     }
 
     final <T> T any(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Chooses how often a value is large. A migration in tiny pieces would take minutes for one. */
+    final int largeOneIn(Integer... choices) {
+        return cluster.knobs().hasTinyPieces() ? Integer.MAX_VALUE : any(List.of(choices));
     }
 
     /** Opens a session that the faults of clients can cut. */

@@ -18,17 +18,33 @@ import java.util.stream.Stream;
 final class Templates {
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
 
-    /** For each line, its commands, their words, and the choices of each. */
-    private final List<List<List<List<String>>>> lines;
+    private final List<List<Line>> paragraphs;
+
+    /** @param commands for each command, its words, and the choices of each word */
+    private record Line(List<List<List<String>>> commands) {}
 
     Templates(String resource) {
         try (InputStream in = Objects.requireNonNull(Templates.class.getResourceAsStream(resource), resource)) {
-            lines = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .map(line -> Stream.of(line.split(" ; ", -1)).map(Templates::words).toList()).toList();
+            paragraphs = Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n\n", -1))
+                    .filter(text -> !text.startsWith("#")).map(text -> text.lines().map(Templates::line).toList())
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private Templates(List<List<Line>> paragraphs) {
+        this.paragraphs = paragraphs;
+    }
+
+    /** Returns all templates, or a few paragraphs, whose commands then meet each other more often. */
+    Templates some(Random random) {
+        return random.nextInt(3) == 0 ? this : new Templates(random.ints(random.nextInt(1, 4), 0, paragraphs.size())
+                .mapToObj(paragraphs::get).toList());
+    }
+
+    private static Line line(String text) {
+        return new Line(Stream.of(text.split(" ; ", -1)).map(Templates::words).toList());
     }
 
     private static List<List<String>> words(String command) {
@@ -39,7 +55,8 @@ final class Templates {
 
     /** @param variables returns the value of a variable, given its name; an empty choice yields no word */
     List<List<String>> next(Random random, UnaryOperator<String> variables) {
-        return lines.get(random.nextInt(lines.size())).stream()
+        List<Line> lines = paragraphs.get(random.nextInt(paragraphs.size()));
+        return lines.get(random.nextInt(lines.size())).commands.stream()
                 .map(command -> command.stream().map(choices -> choices.get(random.nextInt(choices.size())))
                         .filter(word -> !word.isEmpty())
                         .map(word -> word.length() > 1 && word.startsWith("$") ? variables.apply(word.substring(1))

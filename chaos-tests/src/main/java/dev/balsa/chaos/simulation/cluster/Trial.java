@@ -50,6 +50,7 @@ final class Trial {
         scheduler.preempt(scenario.preemptionInterval(), scenario.preemptionNanos());
         new Nemesis(cluster, loads).run(scenario);
         scheduler.preempt(Integer.MAX_VALUE, 1);
+        cluster.knobs().restoreLimits();
         cluster.log().say("all faults have ended");
 
         for (Load load : loads) {
@@ -77,8 +78,8 @@ final class Trial {
         for (Server server : cluster.servers()) {
             for (Replica replica : cluster.replicas(server)) {
                 SlotStates slots = replica.state().slots();
-                cluster.log().say(server + " " + replica.raft().name() + ": " + replica.raft().leadership() + ", members "
-                        + replica.raft().peers() + ", index " + replica.appliedIndex() + ", slots "
+                cluster.log().say(server + " " + replica.raft().name() + ": " + replica.raft().leadership()
+                        + ", members " + replica.raft().peers() + ", index " + replica.appliedIndex() + ", slots "
                         + Slots.text(ReplicaWatch.held(replica)) + (slots.isMigrating() ? ", migrating" : ""));
             }
             server.signal(process -> process.threads().stream().map(Trial::productFrames)

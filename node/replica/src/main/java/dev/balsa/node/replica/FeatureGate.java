@@ -36,6 +36,8 @@ final class FeatureGate {
     private final GroupEnvironment environment;
     private @Nullable HousekeepingTimer levelTimer;
     private int lowest;
+    /** The lowest format among the members that have responded, even if others have not. */
+    private int lowestHeard;
     private boolean asking;
     /** True if the members have been queried since this replica became leader. */
     private boolean asked;
@@ -88,8 +90,8 @@ final class FeatureGate {
         ReplicaState state = runner.state();
         return switch (feature) {
             case REDIS_7_2_EFFECTS, LEVEL_3 -> state.features().contains(feature);
-            case SESSIONS -> state.sessions().seen() || state.transactions().seen();
-            case TRANSACTIONS -> state.transactions().seen();
+            case SESSIONS -> state.sessions().seen() || isInUse(Feature.TRANSACTIONS);
+            case TRANSACTIONS -> state.transactions().seen() || isInUse(Feature.LEVEL_3);
             case SLOT_MIGRATION -> state.slots().version() != 0;
             case LONG_COMMANDS, CLUSTER_CHANGES, FOLLOW, LARGE_VALUE_MIGRATION -> false;
         };
@@ -130,6 +132,7 @@ final class FeatureGate {
                 asking = false;
                 askedNanos = environment.nanos();
                 asked = true;
+                lowestHeard = failure == null ? formats.lowest() : own();
                 lowest = failure == null && formats.complete() ? formats.lowest() : 0;
             }));
         }
@@ -148,7 +151,9 @@ final class FeatureGate {
                     ? "ERR '" + spec.name() + "' needs cluster version 3: run 'balsa cluster finalize-upgrade'"
                     : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
             case CLUSTER_CHANGES -> first ? "ERR " + environment.unfinalizedReason() : "";
-            case TRANSACTIONS -> leads ? unsupported(log, feature, ErrorCode.NO_TRANSACTIONS.line()) : "";
+            // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
+            case TRANSACTIONS -> !leads ? "" : unsupported(log, feature,
+                    lowestHeard < feature.format() ? ErrorCode.NO_TRANSACTIONS.line() : "TRYAGAIN");
             case SESSIONS -> leads ? unsupported(log, feature, "ERR") : "";
             default -> {
                 ask(log);
