@@ -1,6 +1,7 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.workload.RandomCommands;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,6 +111,28 @@ final class ArbitraryLoad extends Sessions {
                     + " redis.register_function('spin', function() for i = 1, 20000 do end end)";
             default -> "any-" + name + ":" + random.nextInt(3);
         };
+    }
+
+    /** A full group accepts no migrating slots, so the memory limit ends with the faults. */
+    @Override
+    public void stop() throws InterruptedException {
+        super.stop();
+        if (destructive) {
+            Convergence.await("maxmemory must be changed", 60, this::liftMemoryLimit);
+        }
+    }
+
+    private String liftMemoryLimit() {
+        for (Server node : cluster.nodes()) {
+            try (Session session = new Session(node, Server.CLUSTER_PORT, cluster.log(), "last")) {
+                if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)) {
+                    return line;
+                }
+            } catch (IOException e) {
+                return node + " fails: " + e.getMessage();
+            }
+        }
+        return "";
     }
 
     /** Every reply was checked when it arrived. */

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class DifferentialLoad extends Sessions {
             List<String> last = unit.getLast();
             Object result = results.getLast();
             boolean refused = result instanceof String line && REFUSAL.matcher(line).matches();
-            if (refused && SPLIT.contains(last.getFirst())) {
+            if (refused ? SPLIT.contains(last.getFirst()) : unit.size() > 1 && isLimited(result)) {
                 return false;
             }
             // WATCH may fail although nothing has changed, for example after a migration.
@@ -119,6 +120,12 @@ final class DifferentialLoad extends Sessions {
             }
         }
         return true;
+    }
+
+    /** Within a transaction, a SORT or a script may fail because its keys were not known in advance. */
+    private static boolean isLimited(Object replies) {
+        return replies instanceof List<?> all && all.stream().anyMatch(reply -> reply instanceof String line
+                && (line.startsWith("-TRYAGAIN") || line.startsWith("-ERR " + ScriptKeys.NON_LOCAL)));
     }
 
     private static void removePopped(Session expected, String key, List<?> members) throws IOException {

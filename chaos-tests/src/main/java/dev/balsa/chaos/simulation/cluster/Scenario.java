@@ -78,6 +78,8 @@ final class Scenario {
     private final long syncNanos;
     private final int windowBytes;
     private final boolean drifts;
+    /** Whether the scenario begins with a slot migration, so that the other faults meet it. */
+    private final boolean migrates;
     private final boolean tinyPieces;
     private final int clusterVersion;
     private final int preemptionInterval;
@@ -110,7 +112,8 @@ final class Scenario {
         drifts = random.nextBoolean();
         preemptionInterval = pick(Integer.MAX_VALUE, 1_000, 100);
         preemptionNanos = pick(100_000, 3_000_000, preemptionInterval * 100_000);
-        tinyPieces = random.nextBoolean();
+        migrates = random.nextInt(4) == 0;
+        tinyPieces = random.nextInt(4) < (migrates ? 3 : 1);
         boolean destructive = random.nextInt(10) == 0;
         clusterVersion = destructive ? pick(1, 2, 3, 3, 3) : ClusterVersion.NEWEST;
         List<Fault> kinds = chooseKinds();
@@ -160,7 +163,7 @@ final class Scenario {
     private void chooseLoads(boolean destructive, boolean clocksJump) {
         Set<String> names = new TreeSet<>();
         for (int i = pick(1, 1, 2, 3); i > 0; i--) {
-            names.add(destructive ? "destructive" : any(WORKLOADS));
+            names.add(destructive ? "destructive" : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
         }
         for (String name : names) {
             int clients = pick(2, 3, 5, 5);
@@ -196,9 +199,7 @@ final class Scenario {
         }
     }
 
-    /** A quarter of the scenarios begins with a slot migration, so that the other faults meet it. */
     private void chooseInjections(List<Fault> kinds) {
-        boolean migrates = random.nextInt(4) == 0;
         if (migrates) {
             inject(random.nextInt(millis / 2), null, groups == 1 ? Fault.RESHARD : any(Fault.MIGRATIONS));
         }

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** A client's connection. A server that stays alive must answer every request, sooner or later. */
 final class Session implements AutoCloseable {
     private static final int POLL_MILLIS = 1_000;
-    private static final int ANSWER_SECONDS = 60;
+    private static final int ANSWER_SECONDS = 90;
     private static final int SHOWN_MAX = 200;
 
     private final Server server;

@@ -77,7 +77,7 @@ abstract class Sessions implements Load {
     }
 
     @Override
-    public final void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
             thread.join();

@@ -8,7 +8,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class TcpSocket {
     /** One delivery in this many splits a segment, so that the reader sees a part of a message. */
     private static final int SPLIT_ONE_IN = 16;
+    /** After this time, a keepalive probe finds out that the peer's machine has restarted. */
+    private static final long KEEPALIVE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final Network network;
     private final Scheduler scheduler;
@@ -154,6 +158,7 @@ final class TcpSocket {
                 shutDownOutput();
             } else {
                 inFlight.clear();
+                Optional.ofNullable(peer).ifPresent(other -> scheduler.after(KEEPALIVE_NANOS, other::transmit));
             }
             onReady.run();
         }

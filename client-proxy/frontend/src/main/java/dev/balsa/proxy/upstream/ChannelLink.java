@@ -20,6 +20,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -222,7 +223,7 @@ final class ChannelLink {
         private boolean opened;
         private boolean refused;
         private long heardNanos = sinceNanos;
-
+        private long uploadedBytes;
         Attempt(boolean subscribes) {
             this.subscribes = subscribes;
         }
@@ -314,7 +315,17 @@ final class ChannelLink {
             words("PING");
         }
 
+        /** Returns whether the node has read more of a message that did not fit into the socket's buffer. */
+        private boolean isUploading() {
+            ChannelOutboundBuffer unsent = channel == null ? null : channel.unsafe().outboundBuffer();
+            long before = uploadedBytes;
+            uploadedBytes = unsent == null ? 0 : unsent.currentProgress();
+            return before > 0 && uploadedBytes != before;
+        }
+
         void tick(long nowNanos) {
+            // The node cannot answer a PING that waits behind a long message, but its reading shows that it is alive.
+            heardNanos = isUploading() ? nowNanos : heardNanos;
             if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(settings.connectTimeoutMillis())) {
                 lost("connect timeout after " + settings.connectTimeoutMillis() + " ms");
             } else if (nowNanos - heardNanos > SILENCE_MAX_NANOS && !waiting.isEmpty()
