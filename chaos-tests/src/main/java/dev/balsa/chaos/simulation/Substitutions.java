@@ -83,6 +83,7 @@ final class Substitutions {
         calls("raft.RaftCluster", "dev/balsa/node/bootstrap/RecoveryFile", "hasData");
         calls("cluster.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");
         calls("cluster.Knobs", "dev/balsa/node/reshard/MoveLimits", "at");
+        calls("cluster.Knobs", "dev/balsa/node/replica/GroupLoad$Counters", "workNanos");
         calls("cluster.Knobs", "dev/balsa/node/lua/Budget", "pause");
         calls("cluster.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
     }

@@ -4,6 +4,7 @@ import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.history.Edn;
+import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
@@ -62,6 +63,11 @@ final class Clients implements Load {
             int number = i;
             threads.add(SimulatedProcess.current().spawn(() -> work(number)));
         }
+    }
+
+    @Override
+    public void note(String event) {
+        recorder.info(Op.NEMESIS, event, Value.nil(), "");
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.balsa.chaos.simulation.cluster;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
@@ -84,6 +86,10 @@ final class Convergence {
         if (!incomplete.isEmpty()) {
             return incomplete;
         }
+        String misplaced = misplacedGroup(cluster);
+        if (!misplaced.isEmpty()) {
+            return misplaced;
+        }
         BitSet owned = new BitSet();
         for (ClusterMap.Group group : groups(cluster)) {
             owned.or(group.slotSet());
@@ -95,6 +101,17 @@ final class Convergence {
             }
         }
         return owned.cardinality() == Slots.COUNT ? "" : "the map assigns only the slots " + Slots.text(owned);
+    }
+
+    private static String misplacedGroup(Cluster cluster) {
+        PlacementPolicy policy = replicas(cluster, 0).stream().map(replica -> replica.state().cluster().groups())
+                .max(Comparator.comparingLong(ClusterSpec::version)).orElseThrow().policy();
+        List<ClusterMap.Group> groups = groups(cluster);
+        int desired = policy.spread().replicas();
+        boolean places = !policy.spread().isAll() && policy.balance() != PlacementPolicy.Balance.OFF
+                && groups.getFirst().members().size() >= desired;
+        return groups.stream().skip(1).filter(group -> places && group.members().size() != desired).findAny()
+                .map(group -> "group " + group.id() + " does not have " + desired + " replicas").orElse("");
     }
 
     private static String problem(Replica replica, ClusterMap.Group group) {

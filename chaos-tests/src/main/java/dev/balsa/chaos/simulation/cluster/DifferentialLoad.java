@@ -107,7 +107,8 @@ final class DifferentialLoad extends Sessions {
             List<Object> results = unit.stream().map(_ -> Session.plain(replies.next())).toList();
             List<String> last = unit.getLast();
             Object result = results.getLast();
-            boolean refused = result instanceof String line && REFUSAL.matcher(line).matches();
+            boolean refused = result instanceof String line && (REFUSAL.matcher(line).matches()
+                    || (unit.size() > 1 && isLimited(List.of(line))));
             if (refused ? SPLIT.contains(last.getFirst()) : unit.size() > 1 && isLimited(result)) {
                 return false;
             }

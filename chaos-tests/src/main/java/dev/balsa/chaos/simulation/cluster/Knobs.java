@@ -4,6 +4,7 @@ import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.Waits;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.lua.Budget;
+import dev.balsa.node.replica.GroupLoad;
 import dev.balsa.node.reshard.MoveLimits;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +14,7 @@ public final class Knobs {
     private static final int SCRIPT_SLOWDOWN = 1_000;
     private static final int MILLIS_BETWEEN_PAUSES = 10;
     private static final int INSTRUCTION_WEIGHT = 20_000;
+    private static final int WORK_WEIGHT = 100_000;
 
     private boolean tinyPieces;
 
@@ -47,5 +49,10 @@ public final class Knobs {
     /** The substitute for {@link RunningScript#used}: a few thousand instructions make a script killable. */
     public static long used(RunningScript script) {
         return script.used() * INSTRUCTION_WEIGHT;
+    }
+
+    /** The substitute for {@link GroupLoad.Counters#workNanos}: a few clients are enough load to balance. */
+    public static long workNanos(GroupLoad.Counters counters) {
+        return counters.workNanos() * WORK_WEIGHT;
     }
 }

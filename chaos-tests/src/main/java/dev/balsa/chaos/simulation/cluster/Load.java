@@ -10,6 +10,9 @@ interface Load {
     /** Closes the connections, whatever is in flight. */
     void cut(boolean withinCommand);
 
+    /** Notes the start or the end of a fault, for the checks that excuse delays. */
+    default void note(String event) {}
+
     /** Returns when the clients have finished their operations. */
     void stop() throws InterruptedException;
 

@@ -26,7 +26,10 @@ final class Nemesis {
                 if (injection.trigger() != null) {
                     target.await(injection.trigger(), TRIGGER_MILLIS);
                 }
+                String name = injection.fault() + "-" + injection.seed();
+                loads.forEach(load -> load.note(name));
                 injection.fault().inject(target);
+                loads.forEach(load -> load.note("heal-" + name));
             }));
         }
         Thread.sleep(scenario.millis());

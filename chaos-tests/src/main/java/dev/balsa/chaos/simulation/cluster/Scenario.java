@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scenario {
     /** Each row is a directive and its values. Small limits and short times bring rare paths within reach. */
-    private static final List<List<String>> SETTINGS = Stream.of(
+    private static final List<List<String>> SETTINGS = rows(
             "read-consistency leader-lease replica-lease replica-lease",
             "read-consistency leader-lease replica-lease replica-lease",
             "lease-millis 50 1000",
@@ -38,17 +38,18 @@ final class Scenario {
             "route-timeout-millis 300 1500",
             "write-recovery-timeout-millis 0 500 2000",
             "cross-group-atomicity atomic",
-            "balance-after-seconds 1 3",
-            "replace-dead-after-seconds 1",
             "busy-reply-threshold 60",
-            "feed-max-bytes 1mb",
-            "zone $ZONE")
-            .map(row -> List.of(row.split(" ", -1))).toList();
+            "feed-max-bytes 1mb");
 
-    /** The settings under which a cluster loses keys or refuses commands by design. */
-    private static final List<List<String>> DESTRUCTIVE_SETTINGS = Stream.of(
-            "maxmemory 20kb 100kb 400kb 2mb",
-            "maxmemory-policy allkeys-lru allkeys-lfu allkeys-random volatile-ttl volatile-lru volatile-random",
+    private static final List<List<String>> PLACEMENT_SETTINGS =
+            rows("balance-after-seconds 1 3", "replace-dead-after-seconds 1", "zone $ZONE");
+
+    /** The settings under which a cluster loses keys by design. */
+    private static final List<List<String>> MEMORY_SETTINGS = rows("maxmemory 20kb 100kb 400kb 2mb",
+            "maxmemory-policy allkeys-lru allkeys-lfu allkeys-random volatile-ttl volatile-lru volatile-random");
+
+    /** The settings under which a cluster refuses commands by design. */
+    private static final List<List<String>> LIMITS = rows(
             "cross-group-commands no",
             "cross-group-max-bytes 100 2mb",
             "blocked-clients-max 1",
@@ -56,8 +57,7 @@ final class Scenario {
             "apply-queue-max-bytes 1mb",
             "command-max-bytes 1mb",
             "batch-max-bytes 1kb",
-            "notify-keyspace-events KEA KEAm")
-            .map(row -> List.of(row.split(" ", -1))).toList();
+            "notify-keyspace-events KEA KEAm");
 
     /** The workloads of the chaos harness, and those of the simulation. Repeated names are chosen more often. */
     private static final List<String> WORKLOADS = List.of("register", "register", "counter", "counter", "append",
@@ -80,6 +80,8 @@ final class Scenario {
     private final boolean drifts;
     /** Whether the scenario begins with a slot migration, so that the other faults meet it. */
     private final boolean migrates;
+    /** Whether the scenario begins with fewer replicas than nodes, so that the controllers place them. */
+    private final boolean places;
     private final boolean tinyPieces;
     private final int clusterVersion;
     private final int preemptionInterval;
@@ -102,8 +104,9 @@ final class Scenario {
         this.run = run;
         // Consecutive seeds of Random begin with similar numbers.
         random = new Random(new SplittableRandom(run.seed()).split().nextLong());
-        nodes = pick(1, 3, 3, 3, 3, 3, 3, 4, 5);
-        groups = pick(1, 2, 2, 2, 3, 3);
+        places = random.nextInt(12) == 0;
+        nodes = places ? pick(4, 4, 5) : pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
+        groups = places ? pick(2, 3, 4) : pick(1, 2, 2, 2, 3, 3);
         proxies = pick(0, 1, 1, 2);
         millis = pick(1_000, 2_000, 2_000, 4_000);
         latencyNanos = pick(50_000, 500_000, 2_000_000, 8_000_000);
@@ -118,10 +121,17 @@ final class Scenario {
         clusterVersion = destructive ? pick(1, 2, 3, 3, 3) : ClusterVersion.NEWEST;
         List<Fault> kinds = chooseKinds();
         chooseSettings(SETTINGS, 4);
-        chooseSettings(destructive ? DESTRUCTIVE_SETTINGS.subList(0, 2) : List.of(), 2);
-        chooseSettings(destructive ? DESTRUCTIVE_SETTINGS.subList(2, DESTRUCTIVE_SETTINGS.size()) : List.of(), 4);
+        chooseSettings(PLACEMENT_SETTINGS, places ? 2 : 8);
+        if (destructive) {
+            chooseSettings(MEMORY_SETTINGS, 2);
+            chooseSettings(LIMITS, 4);
+        }
         chooseLoads(destructive, kinds.contains(Fault.CLOCK_JUMP));
         chooseInjections(kinds);
+    }
+
+    private static List<List<String>> rows(String... rows) {
+        return Stream.of(rows).map(row -> List.of(row.split(" ", -1))).toList();
     }
 
     private <T> T any(List<T> choices) {
@@ -145,7 +155,9 @@ final class Scenario {
         List<Fault> kinds = new ArrayList<>();
         Stream.generate(() -> any(Fault.FAILURES)).limit(pick(1, 1, 2, 3, 5)).forEach(kinds::add);
         Stream.generate(() -> any(Fault.COMMANDS)).limit(pick(0, 0, 1, 2)).forEach(kinds::add);
-        if (kinds.contains(Fault.WIPE)) {
+        if (places) {
+            kinds.replaceAll(kind -> kind == Fault.WIPE ? Fault.JOIN : kind);
+        } else if (kinds.contains(Fault.WIPE)) {
             kinds.removeAll(Fault.SHRINKING);
         }
         return kinds;
@@ -200,11 +212,14 @@ final class Scenario {
     }
 
     private void chooseInjections(List<Fault> kinds) {
+        if (places) {
+            inject(0, null, Fault.REPLICAS);
+        }
         if (migrates) {
             inject(random.nextInt(millis / 2), null, groups == 1 ? Fault.RESHARD : any(Fault.MIGRATIONS));
         }
         List<RareState> triggers = migrates ? RareState.MIGRATION_STEPS : RareState.COMMIT_STEPS;
-        for (int at : random.ints(pick(1, 2, 4, 8), 0, millis).sorted().toArray()) {
+        for (int at : random.ints(pick(1, 2, 4, 8), 0, places ? 3 * millis : millis).sorted().toArray()) {
             Fault fault = any(kinds);
             inject(at, random.nextInt(migrates ? 2 : 8) == 0 ? any(triggers) : null, fault);
         }

@@ -21,7 +21,7 @@ public final class Retry {
         boolean busy = refusal instanceof Refusal.Busy;
         if (pending.deadlineNanos() == 0) {
             long timeout = busy ? limits.busyWaitMillis() : limits.routeTimeoutMillis();
-            pending.deadlineNanos(Math.max(1, now + timeout * 1_000_000));
+            pending.deadlineNanos((now + timeout * 1_000_000) | 1);
         }
         if (now - pending.deadlineNanos() >= 0) {
             return -1;

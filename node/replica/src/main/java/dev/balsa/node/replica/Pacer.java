@@ -16,6 +16,7 @@ final class Pacer {
     Pacer(GroupContext group, Runnable onDue) {
         this.group = group;
         this.onDue = onDue;
+        this.sentNanos = group.runner.nanos() - TimeUnit.MINUTES.toNanos(1);
     }
 
     /** Returns whether the caller may send now, and records that it does. Otherwise schedules the callback. */

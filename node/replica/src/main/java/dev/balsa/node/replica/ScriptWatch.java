@@ -135,6 +135,7 @@ final class ScriptWatch {
         long now = System.nanoTime();
         if (beganNanos == 0) {
             beganNanos = now;
+            turnNanos = now;
         }
         long millis = settings.busyReplyMillis();
         boolean late = millis > 0 && now - beganNanos > TimeUnit.MILLISECONDS.toNanos(millis);
