@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
@@ -15,16 +16,17 @@ import javax.tools.ToolProvider;
  * {@code chaos-tests/planted-bugs.txt} of a checkout lists them.
  *
  * @param source relative to the checkout
- * @param correct a text that occurs once in the source
+ * @param replacements the wrong text for each correct one, which must occur once in the source
  */
-record PlantedBug(String name, String description, Path source, String correct, String wrong) {
-    private static final Pattern ENTRY =
-            Pattern.compile("(?m)^(\\S+): (.+)\n(\\S+\\.java)\n((?:- .*\n)+)((?:\\+.*\n)*)");
+record PlantedBug(String name, String description, Path source, Map<String, String> replacements) {
+    private static final Pattern ENTRY = Pattern.compile("(?m)^(\\S+): (.+)\n(\\S+\\.java)\n((?:[-+] .*\n)+)");
+    private static final Pattern HUNK = Pattern.compile("((?:- .*\n)+)((?:\\+ .*\n)*)");
 
     static List<PlantedBug> all(Path checkout) throws IOException {
         return ENTRY.matcher(Files.readString(checkout.resolve("chaos-tests/planted-bugs.txt"))).results()
                 .map(entry -> new PlantedBug(entry.group(1), entry.group(2), Path.of(entry.group(3)),
-                        withoutMarks(entry.group(4)), withoutMarks(entry.group(5))))
+                        HUNK.matcher(entry.group(4)).results().collect(Collectors.toMap(
+                                hunk -> withoutMarks(hunk.group(1)), hunk -> withoutMarks(hunk.group(2))))))
                 .toList();
     }
 
@@ -36,11 +38,15 @@ record PlantedBug(String name, String description, Path source, String correct, 
     String plant(Path checkout) throws IOException {
         String text = Files.readString(checkout.resolve(source)).lines().map(String::strip)
                 .collect(Collectors.joining("\n"));
-        if (!text.contains(correct) || text.indexOf(correct) != text.lastIndexOf(correct)) {
-            throw new IOException("cannot plant " + name + ": " + source + " must contain this exactly once: "
-                    + correct);
+        for (Map.Entry<String, String> replacement : replacements.entrySet()) {
+            String correct = replacement.getKey();
+            if (!text.contains(correct) || text.indexOf(correct) != text.lastIndexOf(correct)) {
+                throw new IOException("cannot plant " + name + ": " + source + " must contain this exactly once: "
+                        + correct);
+            }
+            text = text.replace(correct, replacement.getValue());
         }
-        return text.replace(correct, wrong);
+        return text;
     }
 
     /**

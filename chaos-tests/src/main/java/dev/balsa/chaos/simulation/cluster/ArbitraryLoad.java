@@ -123,7 +123,7 @@ final class ArbitraryLoad extends Sessions {
     }
 
     private String liftMemoryLimit() {
-        for (Server node : cluster.nodes()) {
+        for (Server node : cluster.nodes().stream().filter(node -> !cluster.replicas(node).isEmpty()).toList()) {
             try (Session session = new Session(node, Server.CLUSTER_PORT, cluster.log(), "last")) {
                 if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)) {
                     return line;

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The pauses between the operations of some clients. They grow during a long run, which keeps it cheap. */
 final class Pace {
-    private static final int OPERATIONS_AT_FULL_SPEED = 300;
-    private static final int DOUBLINGS_MAX = 6;
+    private static final int OPERATIONS_AT_FULL_SPEED = 150;
+    private static final int DOUBLINGS_MAX = 5;
     private static final int SPRINTS_MAX = 3;
 
     private final long meanMicros;

@@ -1,22 +1,24 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.stream.Stream;
 
 /**
- * Clients that stream INCR and GET on a few shared counters, with several commands in flight at all times. On one
+ * Clients that stream INCR and GET on a few shared counters, without waiting for replies. On one
  * connection a counter never goes back, no read misses an acknowledged increment, and each increment counts once.
  */
 final class PipelineLoad extends Sessions {
-    private static final int WINDOW_MAX = 6;
+    private static final int WINDOW_MAX = 40;
 
     private final List<Counter> counters =
             Stream.of("a", "b", "c").map(tag -> new Counter("{" + tag + "}pipeline")).toList();
@@ -47,25 +49,37 @@ final class PipelineLoad extends Sessions {
     @Override
     void converse(String client) throws IOException, InterruptedException {
         try (Session session = connect(any(cluster.servers()), Server.PORT, client)) {
-            Queue<Sent> inFlight = new ArrayDeque<>();
-            Map<Counter, Long> seen = new HashMap<>();
+            BlockingQueue<Optional<Sent>> inFlight = new ArrayBlockingQueue<>(WINDOW_MAX);
+            Thread receiver = SimulatedProcess.current().spawn(() -> receive(session, inFlight));
             List<Counter> used = random.nextBoolean() ? counters : List.of(any(counters));
-            while (!inFlight.isEmpty() || proceed()) {
-                for (int i = random.nextInt(inFlight.isEmpty() ? WINDOW_MAX : 3); i > 0; i--) {
-                    if (inFlight.size() < WINDOW_MAX && random.nextInt(5) > 0) {
-                        inFlight.add(send(session, any(used)));
+            boolean writes = random.nextInt(3) > 0;
+            try {
+                while (proceed()) {
+                    for (int i = any(List.of(1, 1, 3)); i > 0; i--) {
+                        inFlight.put(Optional.of(send(session, any(used), writes && random.nextBoolean())));
                     }
                 }
-                Sent next = inFlight.poll();
-                if (next != null) {
-                    check(next, session.receive(next.command()), seen);
-                }
+            } finally {
+                inFlight.put(Optional.empty());
+                receiver.join();
             }
         }
     }
 
-    private Sent send(Session session, Counter counter) throws IOException {
-        Sent sent = new Sent(counter, random.nextInt(3) == 0, counter.highest);
+    /** Checks the replies, up to the empty element that ends the queue. */
+    private static void receive(Session session, BlockingQueue<Optional<Sent>> inFlight) throws InterruptedException {
+        Map<Counter, Long> seen = new HashMap<>();
+        for (Optional<Sent> next = inFlight.take(); next.isPresent(); next = inFlight.take()) {
+            try {
+                check(next.get(), session.receive(next.get().command()), seen);
+            } catch (IOException e) {
+                session.close();
+            }
+        }
+    }
+
+    private static Sent send(Session session, Counter counter, boolean increments) throws IOException {
+        Sent sent = new Sent(counter, increments, counter.highest);
         counter.possible += sent.increments ? 1 : 0;
         session.send(List.of(sent.command()));
         return sent;

@@ -63,8 +63,8 @@ final class Scenario {
     private static final List<String> WORKLOADS = List.of("register", "register", "counter", "counter", "append",
             "bank", "set", "queue", "stream", "expiry", "lock", "pubsub", "pubsub", "multi", "append-groups",
             "append-groups", "bank-groups", "pair-groups", "queue-groups", "differential", "differential",
-            "differential", "differential", "pipeline", "pipeline", "pipeline", "arbitrary", "arbitrary", "backup",
-            "backup");
+            "differential", "differential", "pipeline", "pipeline", "pipeline", "pipeline", "pipeline", "arbitrary",
+            "arbitrary", "backup", "backup");
 
     private static final long SLACK_MILLIS = 10;
 
@@ -104,18 +104,18 @@ final class Scenario {
         this.run = run;
         // Consecutive seeds of Random begin with similar numbers.
         random = new Random(new SplittableRandom(run.seed()).split().nextLong());
-        places = random.nextInt(12) == 0;
+        places = random.nextInt(16) == 0;
         nodes = places ? pick(4, 4, 5) : pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
         groups = places ? pick(2, 3, 4) : pick(1, 2, 2, 2, 3, 3);
         proxies = pick(0, 1, 1, 2);
-        millis = pick(1_000, 2_000, 2_000, 4_000);
+        millis = pick(1_000, 1_000, 2_000, 2_000, 3_000);
         latencyNanos = pick(50_000, 500_000, 2_000_000, 8_000_000);
         syncNanos = pick(50_000, 1_000_000, 8_000_000);
         windowBytes = pick(4 << 10, 64 << 10, 1 << 20);
         drifts = random.nextBoolean();
         preemptionInterval = pick(Integer.MAX_VALUE, 1_000, 100);
         preemptionNanos = pick(100_000, 3_000_000, preemptionInterval * 100_000);
-        migrates = random.nextInt(4) == 0;
+        migrates = random.nextInt(5) == 0;
         tinyPieces = random.nextInt(4) < (migrates ? 3 : 1);
         boolean destructive = random.nextInt(10) == 0;
         clusterVersion = destructive ? pick(1, 2, 3, 3, 3) : ClusterVersion.NEWEST;
@@ -154,7 +154,7 @@ final class Scenario {
     private List<Fault> chooseKinds() {
         List<Fault> kinds = new ArrayList<>();
         Stream.generate(() -> any(Fault.FAILURES)).limit(pick(1, 1, 2, 3, 5)).forEach(kinds::add);
-        Stream.generate(() -> any(Fault.COMMANDS)).limit(pick(0, 0, 1, 2)).forEach(kinds::add);
+        Stream.generate(() -> any(Fault.COMMANDS)).limit(pick(0, 0, 0, 1, 1, 2)).forEach(kinds::add);
         if (places) {
             kinds.replaceAll(kind -> kind == Fault.WIPE ? Fault.JOIN : kind);
         } else if (kinds.contains(Fault.WIPE)) {
@@ -178,8 +178,8 @@ final class Scenario {
             names.add(destructive ? "destructive" : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
         }
         for (String name : names) {
-            int clients = pick(2, 3, 5, 5);
-            long pauseMicros = 1_000L * millis * clients * names.size() / pick(100, 200, 400);
+            int clients = name.matches("register|pipeline|pubsub") ? pick(5, 7) : pick(2, 3, 5);
+            long pauseMicros = 1_000L * millis * clients * names.size() / pick(60, 120, 240);
             Load.Plan plan = new Load.Plan(name, clients, pauseMicros, random.nextLong());
             if (includes(clients + " clients of the workload " + name)) {
                 loads.add(load(plan, clocksJump ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS));
@@ -226,7 +226,7 @@ final class Scenario {
     }
 
     private void inject(int atMillis, @Nullable RareState trigger, Fault fault) {
-        int forMillis = random.nextInt(1, pick(100, 1_000, 1_000, 1_000, 3_000, 3_000, 12_000));
+        int forMillis = random.nextInt(1, random.nextInt(25) == 0 ? 14_000 : pick(100, 1_000, 2_000, 3_000));
         Injection injection = new Injection(atMillis, trigger, fault, forMillis, random.nextLong());
         if (includes(fault + " at " + atMillis + " ms" + (trigger == null ? "" : " and then at '" + trigger + "'")
                 + (Fault.FAILURES.contains(fault) ? ", for " + forMillis + " ms" : ""))) {

@@ -26,6 +26,8 @@ final class RaftLeader {
     private final long term;
     /** The entry that starts the term. */
     private final long firstIndex;
+    /** The mean time for which this leader overlooks that it has no quorum. JRaft's timer can be late too. */
+    private final int heartbeatsAlone;
     private final Map<String, Follower> followers = new TreeMap<>();
     private @Nullable Change change;
     private @Nullable Follower successor;
@@ -54,6 +56,7 @@ final class RaftLeader {
         this.log = node.log();
         this.term = log.term;
         this.firstIndex = log.lastIndex() + 1;
+        this.heartbeatsAlone = replica.random().nextBoolean() ? 1 : 4 * HEARTBEATS_PER_TIMEOUT;
     }
 
     void start() {
@@ -105,8 +108,7 @@ final class RaftLeader {
         if (stopped) {
             return;
         }
-        // A leader may take longer than the others to notice that it is alone.
-        if (!node.isQuorum(this::isHeard) && replica.random().nextInt(HEARTBEATS_PER_TIMEOUT) == 0) {
+        if (!node.isQuorum(this::isHeard) && replica.random().nextInt(heartbeatsAlone) == 0) {
             node.loseLeader();
             return;
         }

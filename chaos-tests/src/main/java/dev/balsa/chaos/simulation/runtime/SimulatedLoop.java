@@ -94,7 +94,7 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
 
     @Override
     public void lazyExecute(Runnable task) {
-        if (isShutdown() && process.isAlive()) {
+        if (isShutdown() && process.isAlive() && !inEventLoop()) {
             throw new RejectedExecutionException("event executor terminated");
         }
         tasks.add(task);
