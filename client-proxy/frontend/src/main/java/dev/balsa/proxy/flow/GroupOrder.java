@@ -2,6 +2,7 @@ package dev.balsa.proxy.flow;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proxy.route.Pending;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts a connection's in-flight requests per group, so that they take effect in arrival order: a read that follows an
@@ -11,6 +12,7 @@ import dev.balsa.proxy.route.Pending;
 final class GroupOrder {
     private static final int PLACES = 64;
     private static final int[] NOTHING = {};
+    private static final @Nullable Object[] NO_PATHS = {};
 
     private int[] writes = NOTHING;
     private int[] freeReads = NOTHING;
@@ -18,6 +20,8 @@ final class GroupOrder {
     private int[] orderedReads = NOTHING;
     /** The part of the free reads that the local follower serves. */
     private int[] leasedReads = NOTHING;
+    /** The path that the free reads have taken; see {@code Router.path}. */
+    private @Nullable Object[] readPaths = NO_PATHS;
     private int inFlight;
 
     /** The number of requests in flight, over all groups. */
@@ -45,6 +49,17 @@ final class GroupOrder {
     /** Returns whether the command must wait for earlier requests of this connection. */
     boolean mustWait(CommandEntry entry, int group) {
         return entry.writes() ? hasReads(group) : !hasWrites(group) && hasOrderedReads(group);
+    }
+
+    /** Records the path of the first free read. */
+    void readsTake(int group, Object path) {
+        readPaths = readPaths.length == 0 ? new @Nullable Object[PLACES] : readPaths;
+        readPaths[place(group)] = path;
+    }
+
+    /** Returns whether a read on this path could overtake those in flight, for example at a new leader. */
+    boolean isOtherPath(int group, Object path) {
+        return readPaths.length > 0 && !path.equals(readPaths[place(group)]);
     }
 
     private boolean hasOrderedReads(int group) {
@@ -92,6 +107,7 @@ final class GroupOrder {
             freeReads = NOTHING;
             orderedReads = NOTHING;
             leasedReads = NOTHING;
+            readPaths = NO_PATHS;
         }
     }
 

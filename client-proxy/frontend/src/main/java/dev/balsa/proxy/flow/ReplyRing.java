@@ -48,9 +48,7 @@ public final class ReplyRing {
      */
     boolean isOvertaken(long position, Pending pending) {
         for (long i = position + 1; i < tail; i++) {
-            Pending later = at(i);
-            boolean executed = later.isExecuted(pending.group());
-            if (executed && (later.entry().writes() || pending.entry().writes())) {
+            if (at(i).isExecuted(pending.group())) {
                 return true;
             }
         }

@@ -63,7 +63,8 @@ public final class Submissions implements Split.Owner {
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
         return routedBy != router.slots() || order.mustWait(entry, group)
-                || order.hasLeasedReads(group) && !router.isLeasable(entry, group)
+                || (order.hasLeasedReads(group) ? !router.isLeasable(entry, group)
+                        : order.hasReads(group) && order.isOtherPath(group, router.path(group)))
                 || detours > DETOURS_MAX && !order.hasWrites(group) && order.hasLeaderRequests(group);
     }
 
@@ -84,6 +85,9 @@ public final class Submissions implements Split.Owner {
 
     public void submit(Pending pending, Args args) {
         boolean followerMayServe = session.readOnly() && !pending.entry().writes();
+        if (!pending.entry().writes() && pending.group() >= 0 && !order.hasReads(pending.group())) {
+            order.readsTake(pending.group(), router.path(pending.group()));
+        }
         pending.ordering(followerMayServe, order.hasWrites(pending.group()))
                 .readOrdering(order.hasReads(pending.group()), tryLease(pending));
         order.submitted(pending);

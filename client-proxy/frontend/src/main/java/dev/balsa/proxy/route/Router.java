@@ -402,6 +402,12 @@ public final class Router {
         return mode == Mode.PLAIN ? view.backend(group) : view.local(group);
     }
 
+    /** Returns a value that stays equal for as long as the group's requests go to the same replica in the same way. */
+    public Object path(int group) {
+        Backend backend = backendOf(group);
+        return backend != null && backend.equals(view.local(group)) ? backend : view.leaderAddress(group);
+    }
+
     /** Submits a part of a command, which never leaves its group. */
     public void submitPart(Pending part, Args args) {
         Backend backend = backendOf(part.group());

@@ -144,6 +144,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         entry.group = group;
         entry.begun = false;
         entry.seen = false;
+        entry.repeated = null;
         entry.waitsAnywhere = key.lane() == Lane.BLOCKING && StreamRead.mayBeRepeated(request.spec(), args);
         boolean isLong = key.lane() == Lane.BLOCKING && LongCommands.isOne(request.spec(), args);
         requests.add(entry, request, args, enveloped ? group : -1, isLong);
@@ -298,7 +299,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private void passOn() {
         InFlightRequest first = inFlight.peekFirst();
         if (replies.size() < PART_BYTES || state != State.READY || first == null || key.lane() == Lane.BLOCKING
-                || !first.request().spec().isReadOnly() || !first.request().takesParts()
+                || !first.request().spec().isReadOnly() || !first.request().takesParts() || first.repeated != null
                 || alone && longReply.isHeldUp()) {
             return;
         }
@@ -414,6 +415,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             return;
         }
         Refusal refusal = error.isEmpty() ? null : refusal(entry.group, error);
+        if (refusal != null && entry.repeated == null) {
+            repeatLaterReads(entry, refusal);
+        }
+        refusal = refusal == null ? entry.repeated : refusal;
         if (refusal == null) {
             requests.remove(entry);
             recycle(entry);
@@ -428,6 +433,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             lost(attempt, "a reply arrived before its request was fully sent");
         } else if (astray && inFlight.isEmpty()) {
             lost(attempt, "the address resolves to another node");
+        }
+    }
+
+    /** A node that has just become the leader may serve the reads behind those that it has refused. */
+    private void repeatLaterReads(InFlightRequest refused, Refusal why) {
+        if (key.lane() == Lane.READS && refused.group >= 0 && !(why instanceof Refusal.Migrating)) {
+            inFlight.stream().filter(later -> later.group == refused.group).forEach(later -> later.repeated = why);
         }
     }
 

@@ -270,6 +270,18 @@ class NodeLinkTest {
     }
 
     @Test
+    void a_read_behind_a_refused_read_comes_back_too() throws Exception {
+        try (ScriptedNode node = new ScriptedNode(r -> r.equals("GET a") ? "-TRYAGAIN later\r\n"
+                : r.equals("GET b") ? "$1\r\nb\r\n" : "")) {
+            Backend group = group(node.address(), CALM);
+            List<Asked> asked = List.of(read("GET a"), read("GET b"));
+            loop.submit(() -> asked.forEach(a -> a.to(group))).get();
+            assertThat(asked).extracting(Asked::outcome)
+                    .containsExactly("Busy(later) GET a", "Busy(later) GET b");
+        }
+    }
+
+    @Test
     void refusals_of_a_node_are_no_answers_and_other_errors_are() throws Exception {
         String[] error = {""};
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : error[0])) {
