@@ -148,6 +148,8 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
+      <!-- Tests: the branch coverage of the simulation, which instruments classes in its own class loader. -->
+      <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.core</artifactId><version>${plugin.jacoco.version}</version></dependency>
       <!-- Tests: widely used Redis clients. -->
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>

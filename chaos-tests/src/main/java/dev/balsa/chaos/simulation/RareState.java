@@ -64,7 +64,6 @@ public enum RareState {
     public static final List<RareState> MIGRATION_STEPS =
             List.of(MIGRATION_BEGUN, MIGRATION_CATCHING_UP, MIGRATION_FENCING, MIGRATION_FENCED, MIGRATION_ENDING);
 
-
     private static final RareState[] ALL = values();
     private static final Map<String, List<RareState>> BY_METHOD =
             Arrays.stream(values()).collect(Collectors.groupingBy(state -> state.method));

@@ -66,6 +66,9 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--log", description = "With --seed: print the log of all processes, and every operation.")
     private boolean log;
 
+    @Option(names = "--verbose", description = "Print a line for each seed.")
+    private boolean verbose;
+
     @Option(names = "--keep-going", description = "List all failing seeds, instead of shrinking the first one.")
     private boolean keepGoing;
 
@@ -141,8 +144,7 @@ public final class SimulateCommand implements Callable<Integer> {
         Simulator.Outcome outcome = simulator.run(run, log ? this::say : null);
         say("seed " + run.seed() + ": " + outcome.topology());
         outcome.parts().forEach((number, part) -> say(String.format(Locale.ROOT, "%4d  %s", number, part)));
-        say(String.format(Locale.ROOT, "%,d operations in %.1f simulated seconds, trace %016x", outcome.operations(),
-                outcome.millis() / 1e3, outcome.trace()));
+        say(summary(outcome));
         say(outcome.passed() ? "passed" : "FAILED: " + outcome.failure());
         return outcome.passed() ? 0 : 1;
     }
@@ -158,6 +160,8 @@ public final class SimulateCommand implements Callable<Integer> {
             totals.add(outcome);
             if (!outcome.passed()) {
                 say("seed " + run.seed() + " FAILED: " + outcome.failure().lines().findFirst().orElseThrow());
+            } else if (verbose) {
+                say("seed " + run.seed() + " passed: " + summary(outcome));
             }
             if (!outcome.passed() && !keepGoing) {
                 Simulator.Run smallest = bug == null ? Shrinker.shrink(simulator, run) : run;
@@ -176,6 +180,11 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         say(totals.toString());
         return totals.failures() == 0 ? 0 : 1;
+    }
+
+    private static String summary(Simulator.Outcome outcome) {
+        return String.format(Locale.ROOT, "%,d operations in %.1f simulated seconds, trace %016x", outcome.operations(),
+                outcome.millis() / 1e3, outcome.trace());
     }
 
     private void say(String line) {

@@ -39,6 +39,20 @@ final class BranchCoverage implements SimulationLoader.Overlay {
         runtime.startup(data);
     }
 
+    /** Runs {@code balsa simulate} with these arguments, and then prints the coverage. */
+    public static void main(String[] arguments) throws Exception {
+        BranchCoverage coverage = new BranchCoverage();
+        int status = new SimulateCommand(coverage).execute(arguments);
+        int covered = 0;
+        int total = 0;
+        for (IClassCoverage type : coverage.classes()) {
+            covered += type.getBranchCounter().getCoveredCount();
+            total += type.getBranchCounter().getTotalCount();
+        }
+        System.out.println("covered " + covered + " of " + total + " branches");
+        System.exit(status);
+    }
+
     private static boolean isInScope(String className) {
         String name = className.replaceFirst("^dev\\.balsa\\.", "").replaceFirst("\\$.*", "");
         return SCOPE.contains(name) || SCOPE.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))));

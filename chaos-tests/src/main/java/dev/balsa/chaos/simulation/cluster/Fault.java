@@ -105,6 +105,12 @@ enum Fault {
     /** The guarantees hold only while a majority keeps its data, so the other replicas must be complete. */
     private static void wipe(Target target) throws IOException, InterruptedException {
         Server victim = target.victim();
+        if (target.random.nextInt(4) == 0) {
+            // The victim's configuration does not name this leader.
+            Server joined = target.announced(target.cluster.join());
+            target.awaitControllers();
+            target.operate("lead", 0, joined.machine().host());
+        }
         if (victim.isNode() && Convergence.unfinishedWork(target.cluster).isEmpty()
                 && Convergence.groups(target.cluster).stream().allMatch(group -> group.members().size() >= 3)) {
             victim.wipe();

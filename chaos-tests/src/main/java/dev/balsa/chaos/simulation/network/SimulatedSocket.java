@@ -86,7 +86,7 @@ public final class SimulatedSocket extends Socket {
                 write(new byte[] {(byte) value}, 0, 1);
             }
 
-            /** Unlike a real write, this one times out, so that no client hangs on a dead machine. */
+            // Unlike a real write, this one times out, so that no client hangs on a dead machine.
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
                 for (int from = offset; from < offset + length; ) {

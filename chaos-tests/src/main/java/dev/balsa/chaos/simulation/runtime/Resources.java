@@ -24,6 +24,7 @@ public final class Resources {
     private Resources() {}
 
     /** The death of a process unmaps its memory. */
+    @SuppressWarnings("MustBeClosedChecker")
     public static Arena ofShared() {
         Arena arena = Arena.ofShared();
         SimulatedProcess.current().onDeath(() -> {

@@ -194,6 +194,7 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
 
     @Override
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public ChannelFuture register(Channel channel, ChannelPromise promise) {
         return register(promise);
     }

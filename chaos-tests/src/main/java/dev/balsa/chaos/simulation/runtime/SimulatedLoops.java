@@ -44,6 +44,7 @@ public final class SimulatedLoops extends AbstractEventExecutorGroup implements 
 
     @Override
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public ChannelFuture register(Channel channel, ChannelPromise promise) {
         return register(promise);
     }

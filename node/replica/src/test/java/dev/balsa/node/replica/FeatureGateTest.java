@@ -139,6 +139,17 @@ class FeatureGateTest extends LoopSteps {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
     }
 
+    @Test
+    void a_member_that_is_only_down_does_not_make_frontends_give_up_transactions() {
+        raft.formats = NOT_HEARD;
+        lead(group);
+        Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
+        submit(lend);
+        submit(lend);
+        assertThat(answers).hasSize(2).allSatisfy(answer -> assertThat(answer).contains("TRYAGAIN"));
+        assertThat(raft.proposed).isEmpty();
+    }
+
     private void leadAgain(MemberFormats formats) {
         raft.formats = formats;
         onLoop(() -> {

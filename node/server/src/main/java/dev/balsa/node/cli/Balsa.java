@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "Source checkout only:",
             "  balsa chaos                    run the fault-injection tests",
+            "  balsa simulate                 run the deterministic simulation of whole clusters",
             "  balsa install                  install under ~/.local or --prefix (see deploy/package/install)"
         },
         subcommands = {

@@ -1,0 +1,43 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+class SlotGroupStateMachineTest extends LoopSteps {
+    private final SlotGroupConfig config = new SlotGroupConfig(
+            16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+    private final SlotGroup group = new SlotGroup("g0", config, loop, new Surroundings(System::currentTimeMillis),
+            new EntryRunner(emptyState(), new LongReplies(loop), (_, _, _) -> {}, System::nanoTime), 42);
+    private final SlotGroupStateMachine machine = new SlotGroupStateMachine(group, config,
+            new SlotGroupStateMachine.Parts(SlotGroupStateMachineTest::emptyState, loop,
+                    new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(), new SavedState(),
+                    (_, _) -> {}, "self", failure -> answers.add(failure.toString())));
+
+    @Test
+    void entries_that_wait_when_a_replica_is_closed_are_not_applied_to_its_freed_memory() {
+        onLoop(() -> {
+            group.open(raft);
+            machine.apply(1, 1, increment(), null);
+            group.applied().execute(machine::close);
+            machine.apply(2, 1, increment(), null);
+            group.applied().execute(() -> answers.add("applied " + group.runner().appliedIndex()));
+        });
+        awaitOnLoop(() -> !answers.isEmpty());
+        assertThat(answers).containsExactly("applied 1");
+    }
+
+    private static ReplicaState emptyState() {
+        return new ReplicaState(16, 1 << 30);
+    }
+
+    private static ByteBuffer increment() {
+        EntryWriter entry = new EntryWriter();
+        entry.append(Args.of("INCR", "n"), 0);
+        return entry.finish(1, 1);
+    }
+}

@@ -1,5 +1,0 @@
-/** Tests of the simulated group. */
-@NullMarked
-package dev.balsa.raft.memory;
-
-import org.jspecify.annotations.NullMarked;
