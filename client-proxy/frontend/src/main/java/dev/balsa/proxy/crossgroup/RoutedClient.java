@@ -1,5 +1,6 @@
 package dev.balsa.proxy.crossgroup;
 
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
@@ -15,6 +16,7 @@ import dev.balsa.proxy.twophase.GroupClient;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Sends commands on behalf of a client's request, and outlives that request. Owned by the client's event loop. */
 record RoutedClient(Router router, EventLoopClock clock, int database, int protocol, long id, long origin)
@@ -27,6 +29,11 @@ record RoutedClient(Router router, EventLoopClock clock, int database, int proto
     @Override
     public SlotMap slots() {
         return router.slots();
+    }
+
+    @Override
+    public IntStream groups() {
+        return router.map().groups().stream().mapToInt(ClusterMap.Group::id);
     }
 
     @Override

@@ -126,7 +126,8 @@ public final class Router {
         return switch (entry.kind()) {
             case KEYED, SPLIT, TRANSACTION ->
                 slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP -> slots.single() != SlotMap.NONE ? slots.single() : KEYLESS;
+            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP ->
+                slots.single() != SlotMap.NONE && (isAlone(slots, entry) || !spansGroups()) ? slots.single() : KEYLESS;
             case SESSION, USERS, ADMIN, PUBSUB -> KEYLESS;
         };
     }

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,8 +127,10 @@ final class CrossGroupTransaction {
         participants.clear();
         slots = client.slots();
         databases = command.needsAllGroups() ? new WholeDatabases(client, command) : null;
-        for (int i = 0; databases != null && i < slots.count(); i++) {
-            participants.put(slots.group(i), new TreeSet<>(Arrays::compare));
+        if (databases != null) {
+            // A group without slots may have received some since the map was read, or receive some before the commit.
+            IntStream.concat(IntStream.range(0, slots.count()).map(slots::group), client.groups())
+                    .forEach(group -> participants.put(group, new TreeSet<>(Arrays::compare)));
         }
         Stream.concat(keys.stream(), discovered.stream()).forEach(key ->
                 participants.computeIfAbsent(slots.groupOf(key), _ -> new TreeSet<>(Arrays::compare)).add(key));
@@ -172,7 +175,7 @@ final class CrossGroupTransaction {
         if (databases == null) {
             commit();
         } else {
-            databases.read(participants, values, this::commit, this::failed);
+            databases.read(coordinatorGroup, participants, values, this::commit, this::failed);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.balsa.proxy.task.LoopClock;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Sends the messages of one client's transaction to group leaders. All callbacks run on the client's thread. */
 public interface GroupClient {
@@ -15,6 +16,9 @@ public interface GroupClient {
     String UNREACHABLE = "TRYAGAIN a group that owns some of the keys is not responding";
 
     SlotMap slots();
+
+    /** Returns all groups of the cluster, also those without slots. */
+    IntStream groups();
 
     RouteLimits limits();
 

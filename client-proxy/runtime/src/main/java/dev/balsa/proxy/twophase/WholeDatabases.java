@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.twophase.CrossGroupCommand.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class WholeDatabases {
     /** Indexed by step number. */
     private final Map<Integer, Found> found = new HashMap<>();
     private int unanswered = 1;
+    private long ownedSlots;
     private String error = "";
     private Runnable whenRead = () -> {};
 
@@ -92,20 +94,23 @@ final class WholeDatabases {
     }
 
     /**
-     * Reads from the participants.
+     * Reads from the participants, and checks that they and the coordinator own each slot once.
      *
      * @param participants the participants, each with the keys that the transaction names
      * @param values the values of those keys, as returned by the participants
      */
-    void read(Map<Integer, Set<byte[]>> participants, List<byte[]> values, Runnable then, Consumer<String> failed) {
+    void read(int coordinator, Map<Integer, Set<byte[]>> participants, List<byte[]> values, Runnable then,
+            Consumer<String> failed) {
         participants.values().forEach(named::addAll);
         whenRead = () -> {
-            if (error.isEmpty()) {
+            if (error.isEmpty() && ownedSlots == Slots.COUNT) {
                 then.run();
             } else {
-                failed.accept(error);
+                failed.accept(error.isEmpty() ? "TRYAGAIN slots are migrating between groups" : error);
             }
         };
+        countSlots(coordinator);
+        participants.keySet().forEach(this::countSlots);
         int[] origins = IntStream.range(0, client.limits().databases()).toArray();
         long[] remote = new long[origins.length];
         for (int at = 0; at < values.size(); at += TransactionMessages.VALUE_WORDS) {
@@ -126,6 +131,22 @@ final class WholeDatabases {
             follow(step, origins);
         }
         answered();
+    }
+
+    /** The map supplies the number for a group whose slots have never migrated. */
+    private void countSlots(int group) {
+        unanswered++;
+        client.ask(group, InternalCommand.OWNED_SLOTS.words(), reply -> {
+            if (reply[0] == '-') {
+                error = ReplyBytes.errorLine(reply);
+            } else if (ReplyBytes.number(reply, 0) > 0) {
+                ownedSlots += ReplyBytes.number(reply, ReplyBytes.lineEnd(reply, 0));
+            } else {
+                SlotMap slots = client.slots();
+                ownedSlots += IntStream.range(0, Slots.COUNT).filter(slot -> slots.groupOf(slot) == group).count();
+            }
+            answered();
+        });
     }
 
     /** Tracks which database holds each original database's keys after a step. */
