@@ -66,6 +66,11 @@ final class Cluster {
         return log;
     }
 
+    /** Returns the number of nodes that the cluster has started with. */
+    int configuredNodes() {
+        return scenario.nodes();
+    }
+
     Path backups() {
         return directory.resolve("backups");
     }

@@ -35,6 +35,7 @@ final class DifferentialLoad extends Sessions {
     private final int largeOneIn = largeOneIn(3, Integer.MAX_VALUE, Integer.MAX_VALUE);
     private int nextDatabase = FIRST_DATABASE;
     private long serial;
+    private boolean hadOneGroup;
 
     DifferentialLoad(Plan plan, Cluster cluster) {
         super(plan, cluster);
@@ -102,6 +103,7 @@ final class DifferentialLoad extends Sessions {
 
     /** Returns false if the state of the cluster is no longer known. */
     private boolean run(Session actual, Session expected, List<List<List<String>>> pipeline) throws IOException {
+        hadOneGroup |= Convergence.groups(cluster).stream().filter(group -> !group.slotSet().isEmpty()).count() == 1;
         Iterator<RespReply> replies = actual.call(pipeline.stream().flatMap(List::stream).toList()).iterator();
         for (List<List<String>> unit : pipeline) {
             List<Object> results = unit.stream().map(_ -> Session.plain(replies.next())).toList();
@@ -110,6 +112,10 @@ final class DifferentialLoad extends Sessions {
             boolean refused = result instanceof String line && (REFUSAL.matcher(line).matches()
                     || (unit.size() > 1 && isLimited(List.of(line))));
             if (refused ? SPLIT.contains(last.getFirst()) : unit.size() > 1 && isLimited(result)) {
+                return false;
+            }
+            // While the only group is being split by force, a script with undeclared keys may fail halfway.
+            if (hadOneGroup && unit.size() == 1 && !refused && isLimited(List.of(result))) {
                 return false;
             }
             // WATCH may fail although nothing has changed, for example after a migration.

@@ -111,7 +111,9 @@ enum Fault {
             target.awaitControllers();
             target.operate("lead", 0, joined.machine().host());
         }
-        if (victim.isNode() && Convergence.unfinishedWork(target.cluster).isEmpty()
+        // A node whose configuration lists only itself would bootstrap a new cluster.
+        if (victim.isNode() && target.cluster.configuredNodes() > 1
+                && Convergence.unfinishedWork(target.cluster).isEmpty()
                 && Convergence.groups(target.cluster).stream().allMatch(group -> group.members().size() >= 3)) {
             victim.wipe();
             target.stop(List.of(victim), _ -> {});

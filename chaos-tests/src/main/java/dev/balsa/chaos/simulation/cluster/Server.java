@@ -31,6 +31,7 @@ final class Server {
     static final int RAFT_PORT = 16_379;
 
     private static final int RESTART_MILLIS = 500;
+    private static final String JOIN_REFUSED = "the upgrade is not finalized";
     private static final MethodHandle SERVE = serverCommand();
 
     private final String name;
@@ -82,7 +83,7 @@ final class Server {
         return process != null && process.isAlive() ? process : null;
     }
 
-    /** Returns whether the node has been removed from the cluster, and has stopped for good. */
+    /** Returns whether the node has been removed from the cluster or may not join it, and has stopped for good. */
     boolean isRetired() {
         return retired;
     }
@@ -101,7 +102,7 @@ final class Server {
                 String exit = run();
                 log.say("exits: " + exit);
                 started.kill();
-                retired = directory != null && isRemoved(directory);
+                retired = directory != null && (isRemoved(directory) || exit.startsWith(JOIN_REFUSED));
                 start(RESTART_MILLIS);
             });
         }

@@ -9,7 +9,9 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import dev.balsa.chaos.simulation.runtime.Fiber;
 import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import java.io.IOException;
 import java.util.Locale;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -58,7 +60,8 @@ final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
         if (out != null) {
             say(event.getLevel() + " " + event.getFormattedMessage() + (cause == null ? "" : ": " + cause));
         }
-        boolean isBug = cause instanceof RuntimeException && event.getLevel().equals(Level.WARN);
+        boolean isIo = cause instanceof CompletionException && cause.getCause() instanceof IOException;
+        boolean isBug = cause instanceof RuntimeException && !isIo && event.getLevel().equals(Level.WARN);
         if ((isBug || event.getLevel().equals(Level.ERROR)) && Fiber.isCaller()) {
             String message = speaker() + " has logged an error: " + event.getFormattedMessage();
             scheduler.fail(cause == null ? new Violation(message) : new AssertionError(message, cause));
