@@ -119,8 +119,9 @@ class BrokenClusterTest {
     @Test
     void commands_and_settings_stop_writes() throws Exception {
         ask(1, "SET", "large", "x".repeat(900_000));
-        long used = Long.parseLong(cluster.node(1).ports().ask("INFO", "memory")
-                .replaceAll("(?s).*used_memory:(\\d+).*", "$1"));
+        // A follower applies the write after the reply.
+        long used = await().atMost(Until.TIMEOUT).until(() -> Long.parseLong(cluster.node(1).ports()
+                .ask("INFO", "memory").replaceAll("(?s).*used_memory:(\\d+).*", "$1")), bytes -> bytes > 900_000);
         ask(1, "CONFIG", "SET", "maxmemory", Long.toString(used * 21 / 20));
         expect("WARNING: " + cluster.node(1).ports().host() + " uses", "BalsaMemoryFull");
         ask(1, "CONFIG", "SET", "maxmemory", "1");
