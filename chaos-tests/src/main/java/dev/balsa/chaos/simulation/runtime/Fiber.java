@@ -88,7 +88,7 @@ public final class Fiber implements Executor {
     }
 
     /**
-     * Parks the running thread until a condition holds. Whoever makes it true must unpark the thread.
+     * Parks the running thread until a condition holds. The thread that makes it true must unpark this one.
      *
      * @param timeoutNanos on the machine's clock; {@link Long#MAX_VALUE} for none
      * @return false on timeout
