@@ -169,7 +169,7 @@ final class Cluster {
         return servers.getLast();
     }
 
-    /** The other servers hear nothing. Clients notice at once, so a silent subscriber has really lost a message. */
+    /** Only clients get a connection reset, so a subscriber that stays connected must receive every message. */
     void powerOff(Server server) {
         server.machine().powerOff();
         network.keepAlive(clients);
