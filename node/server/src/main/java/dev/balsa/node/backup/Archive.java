@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The backups in a store, and the change log that follows them. Thread-safe; other writers may share the store. */
 public record Archive(Store store) {
@@ -42,7 +43,25 @@ public record Archive(Store store) {
      *
      * @param backups not empty, the oldest first
      */
-    public record Catalog(List<Backup> backups, LogIndex log, List<UserVersion> users) {}
+    public record Catalog(List<Backup> backups, LogIndex log, List<UserVersion> users) {
+        /** A log that ends later than this after the present was written with a wrong clock. */
+        private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+
+        /**
+         * Returns the backup whose log comes closest to a time, or null if all backups are newer. That is not always
+         * the newest one: a former writer can finish a backup after its successor, and no log follows that backup.
+         */
+        @Nullable Backup baseFor(Instant time) {
+            return backups.reversed().stream().filter(backup -> !backup.recoveryPoint().isAfter(time))
+                    .reduce((newer, older) -> reachesFarther(older, newer, time) ? older : newer).orElse(null);
+        }
+
+        private boolean reachesFarther(Backup older, Backup newer, Instant time) {
+            Instant reached = log.end(newer);
+            return reached.isBefore(time) && log.end(older).isAfter(reached)
+                    && log.end(older).isBefore(Instant.now().plus(CLOCK_SKEW_MAX));
+        }
+    }
 
     /** Lists the destination once; throws a {@link UserError} if it has no backup. */
     public Catalog catalog() throws IOException {
@@ -72,9 +91,11 @@ public record Archive(Store store) {
      */
     record End(String stream, long place, Map<Integer, Long> last) {}
 
-    /** Returns the end of the log that follows a backup. */
-    End end(Backup backup) throws IOException {
-        List<LogIndex.Part> log = new LogIndex(store.list(LogPiece.FOLDER)).after(backup);
+    /** Returns the end of the log that reaches farthest. */
+    End end() throws IOException {
+        Catalog catalog = catalog();
+        Backup backup = Objects.requireNonNull(catalog.baseFor(Instant.MAX));
+        List<LogIndex.Part> log = catalog.log().after(backup);
         String name = log.isEmpty() ? backup.id() + Backup.CHANGES : log.getLast().piece().name();
         byte[] tail = {};
         try (InputStream in = store.open(name)) {
@@ -97,9 +118,9 @@ public record Archive(Store store) {
         Instant since = Instant.now().minus(keep);
         List<Store.Item> items = store.list("");
         List<Backup> all = backups(items);
-        int gone = 0;
-        while (gone + 1 < all.size() && !all.get(gone + 1).recoveryPoint().isAfter(since)) {
-            Backup old = all.get(gone++);
+        Backup needed = new Catalog(all, new LogIndex(items), List.of()).baseFor(since);
+        int gone = needed == null ? 0 : all.indexOf(needed);
+        for (Backup old : all.subList(0, gone)) {
             // The manifest goes first, so that an interruption leaves no partial backup.
             store.delete(old.id() + Backup.MANIFEST);
             store.delete(old.id() + Backup.CHANGES);

@@ -158,7 +158,7 @@ public final class ContinuousBackup {
     /** Resumes the stream at this node's offset or, initially, at the end of the previous writer's log. */
     private Origin.Changes changes() throws IOException {
         if (stream.isEmpty() && !backups.isEmpty()) {
-            Archive.End end = archive.end(backups.getLast());
+            Archive.End end = archive.end();
             Origin.Changes next =
                     end.last().isEmpty() || !origin.sharesHistory(end.stream()) ? null : origin.after(end.last());
             if (next != null && next.stream().equals(end.stream())) {

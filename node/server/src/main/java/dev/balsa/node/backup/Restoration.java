@@ -68,15 +68,16 @@ public final class Restoration {
 
     private Result until(Instant until) throws IOException {
         List<Backup> all = catalog.backups();
-        Backup base = all.stream().filter(backup -> !backup.recoveryPoint().isAfter(until)).reduce((_, last) -> last)
-                .orElseThrow(() -> new UserError(
-                        "there is no recovery point for " + until + ": the oldest one in " + archive
-                        + " is " + all.getFirst().recoveryPoint()));
+        Backup base = catalog.baseFor(until);
+        if (base == null) {
+            throw new UserError("there is no recovery point for " + until + ": the oldest one in " + archive
+                    + " is " + all.getFirst().recoveryPoint());
+        }
         Instant end = catalog.log().end(base);
         if (until.isAfter(end) && !until.equals(Instant.MAX)) {
-            int index = all.indexOf(base);
             throw new UserError("there is no recovery point for " + until + ": use --at " + end
-                    + (index + 1 < all.size() ? " or " + all.get(index + 1).recoveryPoint() : ""));
+                    + all.stream().map(Backup::recoveryPoint).filter(until::isBefore).findFirst()
+                            .map(next -> " or " + next).orElse(""));
         }
         LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
         if (stranded != null) {

@@ -100,6 +100,27 @@ class ArchiveTest {
     }
 
     @Test
+    void a_backup_that_a_former_writer_finished_late_does_not_hide_the_log_of_its_successor() throws IOException {
+        Archive archive = archive(directory, backup(1, "a", 0), backup(2, "b", 0), backup(3, "a", 50));
+        archive.store().put(piece("b", 0, 10, 9), _ -> {});
+
+        assertThat(archive.catalog().baseFor(Instant.MAX)).isEqualTo(backup(2, "b", 0));
+        assertThat(archive.catalog().baseFor(Instant.ofEpochSecond(5))).isEqualTo(backup(2, "b", 0));
+        assertThat(archive.catalog().baseFor(Instant.ofEpochSecond(3))).isEqualTo(backup(3, "a", 50));
+        assertThat(archive.end().stream()).isEqualTo("b");
+        assertThat(archive.prune(Duration.ofSeconds(1))).isEqualTo(1);
+        assertThat(archive.catalog().log().end(backup(2, "b", 0))).isEqualTo(Instant.ofEpochSecond(9));
+    }
+
+    @Test
+    void a_log_that_ends_in_the_future_does_not_hide_a_newer_backup() throws IOException {
+        Archive archive = archive(directory, backup(1, "a", 0), backup(2, "b", 0));
+        archive.store().put(new LogPiece("a", 0, 10, Instant.now().plusSeconds(3_600)).name(), _ -> {});
+
+        assertThat(archive.catalog().baseFor(Instant.MAX)).isEqualTo(backup(2, "b", 0));
+    }
+
+    @Test
     void a_missing_segment_is_found() {
         LogIndex index = index(Stream.of(piece("a", 0, 10, 2), piece("a", 20, 30, 4)));
         assertThat(index.behindGap(backup(1, "a", 0))).isEqualTo(LogPiece.of(piece("a", 20, 30, 4)));
