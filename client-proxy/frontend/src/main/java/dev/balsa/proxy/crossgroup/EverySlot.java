@@ -10,9 +10,11 @@ import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.route.GroupRequests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.twophase.OwnedSlots;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /*
  *     BALSA HELD to each group ─► the command to each group ─► BALSA HELD to each group
@@ -84,23 +86,14 @@ final class EverySlot {
         }.submit(entry, groups, request);
     }
 
-    /** Returns how many slots the groups own. The map supplies it for a group whose slots have never migrated. */
     private long slots(int[] groups, byte[][] held) {
-        long sum = 0;
-        for (int i = 0; i < groups.length; i++) {
-            ClusterMap.Group row = router.map().group(groups[i]);
-            if (held[i][0] == '*' && ReplyBytes.number(held[i], 0) > 0) {
-                sum += ReplyBytes.number(held[i], ReplyBytes.lineEnd(held[i], 0));
-            } else if (row != null) {
-                sum += row.slotSet().cardinality();
-            }
-        }
-        return sum;
+        return IntStream.range(0, groups.length).mapToLong(i -> OwnedSlots.count(held[i], groups[i], router.slots()))
+                .sum();
     }
 
     private void again() {
         if (System.nanoTime() - deadlineNanos >= 0) {
-            router.fail(whole, "TRYAGAIN slots are migrating between groups");
+            router.fail(whole, OwnedSlots.MIGRATING);
             return;
         }
         // Include groups that have received their first slots in the meantime.

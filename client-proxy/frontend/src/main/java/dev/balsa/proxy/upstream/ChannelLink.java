@@ -222,8 +222,9 @@ final class ChannelLink {
         private boolean greeted;
         private boolean opened;
         private boolean refused;
-        private long heardNanos = sinceNanos;
+        private long activeNanos = sinceNanos;
         private long uploadedBytes;
+
         Attempt(boolean subscribes) {
             this.subscribes = subscribes;
         }
@@ -315,8 +316,8 @@ final class ChannelLink {
             words("PING");
         }
 
-        /** Returns whether the node has read more of a message that did not fit into the socket's buffer. */
-        private boolean isUploading() {
+        /** Returns whether the node has read more of a long message since the last call. */
+        private boolean pollUploadProgress() {
             ChannelOutboundBuffer unsent = channel == null ? null : channel.unsafe().outboundBuffer();
             long before = uploadedBytes;
             uploadedBytes = unsent == null ? 0 : unsent.currentProgress();
@@ -325,12 +326,13 @@ final class ChannelLink {
 
         void tick(long nowNanos) {
             // The node cannot answer a PING that waits behind a long message, but its reading shows that it is alive.
-            heardNanos = isUploading() ? nowNanos : heardNanos;
+            activeNanos = pollUploadProgress() ? nowNanos : activeNanos;
             if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(settings.connectTimeoutMillis())) {
                 lost("connect timeout after " + settings.connectTimeoutMillis() + " ms");
-            } else if (nowNanos - heardNanos > SILENCE_MAX_NANOS && !waiting.isEmpty()
+            } else if (nowNanos - activeNanos > SILENCE_MAX_NANOS && !waiting.isEmpty()
                     && nowNanos - waiting.getFirst().nanos > SILENCE_MAX_NANOS - IDLE_NANOS) {
-                lost("timeout: no data received for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - heardNanos) + " s");
+                lost("timeout: no data received for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - activeNanos)
+                        + " s");
             } else if (greeted && waiting.isEmpty()
                     && (owner.hasSubscribers() || changesSinceConfirmed || nowNanos - confirmedNanos > IDLE_NANOS)) {
                 ask(() -> {});
@@ -341,7 +343,7 @@ final class ChannelLink {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             try {
-                heardNanos = System.nanoTime();
+                activeNanos = System.nanoTime();
                 replies.append(bytes);
                 deliver();
                 if (opened && !subscribes) {

@@ -7,7 +7,6 @@ import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.twophase.CrossGroupCommand.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -106,7 +105,7 @@ final class WholeDatabases {
             if (error.isEmpty() && ownedSlots == Slots.COUNT) {
                 then.run();
             } else {
-                failed.accept(error.isEmpty() ? "TRYAGAIN slots are migrating between groups" : error);
+                failed.accept(error.isEmpty() ? OwnedSlots.MIGRATING : error);
             }
         };
         countSlots(coordinator);
@@ -133,17 +132,13 @@ final class WholeDatabases {
         answered();
     }
 
-    /** The map supplies the number for a group whose slots have never migrated. */
     private void countSlots(int group) {
         unanswered++;
         client.ask(group, InternalCommand.OWNED_SLOTS.words(), reply -> {
             if (reply[0] == '-') {
                 error = ReplyBytes.errorLine(reply);
-            } else if (ReplyBytes.number(reply, 0) > 0) {
-                ownedSlots += ReplyBytes.number(reply, ReplyBytes.lineEnd(reply, 0));
             } else {
-                SlotMap slots = client.slots();
-                ownedSlots += IntStream.range(0, Slots.COUNT).filter(slot -> slots.groupOf(slot) == group).count();
+                ownedSlots += OwnedSlots.count(reply, group, client.slots());
             }
             answered();
         });

@@ -37,7 +37,7 @@ final class FeatureGate {
     private @Nullable HousekeepingTimer levelTimer;
     private int lowest;
     /** The lowest format among the members that have responded, even if others have not. */
-    private int lowestHeard;
+    private int lowestReported;
     private boolean asking;
     /** True if the members have been queried since this replica became leader. */
     private boolean asked;
@@ -132,7 +132,7 @@ final class FeatureGate {
                 asking = false;
                 askedNanos = environment.nanos();
                 asked = true;
-                lowestHeard = failure == null ? formats.lowest() : own();
+                lowestReported = failure == null ? formats.lowest() : own();
                 lowest = failure == null && formats.complete() ? formats.lowest() : 0;
             }));
         }
@@ -153,7 +153,7 @@ final class FeatureGate {
             case CLUSTER_CHANGES -> first ? "ERR " + environment.unfinalizedReason() : "";
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
             case TRANSACTIONS -> !leads ? "" : unsupported(log, feature,
-                    lowestHeard < feature.format() ? ErrorCode.NO_TRANSACTIONS.line() : "TRYAGAIN");
+                    lowestReported < feature.format() ? ErrorCode.NO_TRANSACTIONS.line() : "TRYAGAIN");
             case SESSIONS -> leads ? unsupported(log, feature, "ERR") : "";
             default -> {
                 ask(log);

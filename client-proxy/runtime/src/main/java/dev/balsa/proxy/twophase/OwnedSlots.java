@@ -1,0 +1,21 @@
+package dev.balsa.proxy.twophase;
+
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.SlotMap;
+import java.util.stream.IntStream;
+
+/** Reads the reply to BALSA HELD, with which a command on whole databases checks that it visits each slot once. */
+public final class OwnedSlots {
+    /** The error if the groups do not own each slot exactly once. */
+    public static final String MIGRATING = "TRYAGAIN slots are migrating between groups";
+
+    private OwnedSlots() {}
+
+    /** Returns how many slots a group owns. The map supplies it for a group whose slots have never migrated. */
+    public static long count(byte[] reply, int group, SlotMap map) {
+        return reply[0] == '*' && ReplyBytes.number(reply, 0) > 0
+                ? ReplyBytes.number(reply, ReplyBytes.lineEnd(reply, 0))
+                : IntStream.range(0, Slots.COUNT).filter(slot -> map.groupOf(slot) == group).count();
+    }
+}
