@@ -65,6 +65,8 @@ enum Fault {
 
     /** The faults that a process or the network can have. */
     static final List<Fault> FAILURES = List.copyOf(EnumSet.range(KILL, WIPE));
+    /** The faults after which a leader can miss that it was replaced. */
+    static final List<Fault> DEPOSING = List.of(ISOLATE, ISOLATE, DEAFEN, MUTE, PAUSE, CUT_LINKS);
     /** The faults that start a slot migration. */
     static final List<Fault> MIGRATIONS = List.of(MOVE_SLOTS, RESHARD);
     /** The faults that reduce the number of copies. With {@link #WIPE}, they could destroy the last one. */

@@ -82,6 +82,8 @@ final class Scenario {
     private final boolean migrates;
     /** Whether the scenario begins with fewer replicas than nodes, so that the controllers place them. */
     private final boolean places;
+    /** Whether the scenario begins by cutting off a leader for longer than an election, while clients read from it. */
+    private final boolean deposes;
     private final boolean tinyPieces;
     private final int clusterVersion;
     private final int preemptionInterval;
@@ -105,8 +107,9 @@ final class Scenario {
         // Consecutive seeds of Random begin with similar numbers.
         random = new Random(new SplittableRandom(run.seed()).split().nextLong());
         places = random.nextInt(16) == 0;
-        nodes = places ? pick(4, 4, 5) : pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
-        groups = places ? pick(2, 3, 4) : pick(1, 2, 2, 2, 3, 3);
+        deposes = !places && random.nextInt(8) == 0;
+        nodes = places ? pick(4, 4, 5) : deposes ? pick(3, 3, 3, 5) : pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
+        groups = places ? pick(2, 3, 4) : deposes ? 1 : pick(1, 2, 2, 2, 3, 3);
         proxies = pick(0, 1, 1, 2);
         millis = pick(1_000, 1_000, 2_000, 2_000, 3_000);
         latencyNanos = pick(50_000, 500_000, 2_000_000, 8_000_000);
@@ -115,11 +118,14 @@ final class Scenario {
         drifts = random.nextBoolean();
         preemptionInterval = pick(Integer.MAX_VALUE, 1_000, 100);
         preemptionNanos = pick(100_000, 3_000_000, preemptionInterval * 100_000);
-        migrates = random.nextInt(5) == 0;
+        migrates = !deposes && random.nextInt(5) == 0;
         tinyPieces = random.nextInt(4) < (migrates ? 3 : 1);
-        boolean destructive = random.nextInt(10) == 0;
+        boolean destructive = !deposes && random.nextInt(10) == 0;
         clusterVersion = destructive ? pick(1, 2, 3, 3, 3) : ClusterVersion.NEWEST;
         List<Fault> kinds = chooseKinds();
+        if (deposes) {
+            chooseSettings(rows("election-timeout-millis 100 200"), 1);
+        }
         chooseSettings(SETTINGS, 4);
         chooseSettings(PLACEMENT_SETTINGS, places ? 2 : 8);
         if (destructive) {
@@ -175,7 +181,8 @@ final class Scenario {
     private void chooseLoads(boolean destructive, boolean clocksJump) {
         Set<String> names = new TreeSet<>();
         for (int i = pick(1, 1, 2, 3); i > 0; i--) {
-            names.add(destructive ? "destructive" : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
+            names.add(destructive ? "destructive" : deposes ? "pipeline"
+                    : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
         }
         for (String name : names) {
             int clients = name.matches("register|pipeline|pubsub") ? pick(5, 7) : pick(2, 3, 5);
@@ -215,6 +222,9 @@ final class Scenario {
         if (places) {
             inject(0, null, Fault.REPLICAS);
         }
+        if (deposes) {
+            inject(random.nextInt(millis / 2), null, any(Fault.DEPOSING));
+        }
         if (migrates) {
             inject(random.nextInt(millis / 2), null, groups == 1 ? Fault.RESHARD : any(Fault.MIGRATIONS));
         }
@@ -226,7 +236,9 @@ final class Scenario {
     }
 
     private void inject(int atMillis, @Nullable RareState trigger, Fault fault) {
-        int forMillis = random.nextInt(1, random.nextInt(25) == 0 ? 14_000 : pick(100, 1_000, 2_000, 3_000));
+        boolean outlastsTimeouts = random.nextInt(trigger == null ? 25 : 5) == 0;
+        int forMillis = deposes && Fault.DEPOSING.contains(fault) ? random.nextInt(500, 1_500)
+                : random.nextInt(1, outlastsTimeouts ? 14_000 : pick(100, 1_000, 2_000, 3_000));
         Injection injection = new Injection(atMillis, trigger, fault, forMillis, random.nextLong());
         if (includes(fault + " at " + atMillis + " ms" + (trigger == null ? "" : " and then at '" + trigger + "'")
                 + (Fault.FAILURES.contains(fault) ? ", for " + forMillis + " ms" : ""))) {
