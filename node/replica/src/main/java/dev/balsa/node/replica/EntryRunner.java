@@ -527,7 +527,14 @@ public final class EntryRunner {
             batch = proposed;
             index = -1;
             readOffset = 0;
-            applier.apply(this);
+            try {
+                applier.apply(this);
+            } catch (ScriptWatch.Abandoned end) {
+                for (; index < batch.size(); index++) {
+                    batch.request(index).outcomeUnknown("this replica has left the log");
+                }
+                throw end;
+            }
             if (index != batch.size()) {
                 throw new IllegalStateException("the entry and its batch differ in their number of commands");
             }

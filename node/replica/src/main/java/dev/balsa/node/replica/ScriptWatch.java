@@ -40,6 +40,8 @@ final class ScriptWatch {
     private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long TURNS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long WORD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A replica that has had no leader for this long, and is not a member, was removed from its group. */
+    private static final long REMOVED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final String UNKILLABLE = "UNKILLABLE Sorry the script already executed write commands against the"
             + " dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN"
             + " NOSAVE command.";
@@ -56,11 +58,15 @@ final class ScriptWatch {
     private @Nullable RaftGroup log;
     private @Nullable RunningScript script;
     private volatile boolean busy;
+    private volatile boolean snapshotFollows;
+    private String self = "";
     private boolean logged;
     private boolean closed;
     private long beganNanos;
     private long turnNanos;
     private long saidNanos;
+    /** The last time at which the waiting script saw a leader; 0 before it has waited. */
+    private long ledNanos;
 
     /** Compared by identity, because a request object is reused after its reply. */
     private static final class Waiting {
@@ -82,6 +88,18 @@ final class ScriptWatch {
         }
     }
 
+    /**
+     * Thrown when a script waits for a verdict that cannot arrive: a snapshot replaces that part of the log, or the
+     * replica was removed from its group.
+     */
+    static final class Abandoned extends Error {
+        private static final long serialVersionUID = 1L;
+
+        Abandoned() {
+            super("a script was abandoned, because this replica receives no more of its log", null, false, false);
+        }
+    }
+
     ScriptWatch(EventLoop loop, ScriptSettings settings, LogClock clock, SeedSequence seeds, ApplyQueue applied) {
         this.loop = loop;
         this.settings = settings;
@@ -96,6 +114,16 @@ final class ScriptWatch {
 
     void close() {
         closed = true;
+    }
+
+    /** Sets whether a snapshot follows the committed entries, so that no further verdict can arrive. Thread-safe. */
+    void snapshotFollows(boolean value) {
+        snapshotFollows = value;
+    }
+
+    /** Sets the Raft address of this replica. */
+    void self(String address) {
+        self = address;
     }
 
     ScriptVerdicts verdicts() {
@@ -119,6 +147,7 @@ final class ScriptWatch {
         script = next;
         logged = fromLog;
         beganNanos = 0;
+        ledNanos = 0;
         saidNanos = 0;
     }
 
@@ -176,13 +205,30 @@ final class ScriptWatch {
         }
         while (verdicts.on(running.id()) == null) {
             say(running, killers.isEmpty());
-            verdicts.await(running.id(), ScriptVerdicts.MAY_WRITE, 1);
-            turn();
-            if (closed) {
-                throw new Closed();
-            }
+            awaitVerdict(running, ScriptVerdicts.MAY_WRITE);
         }
         endIfAsked(running);
+    }
+
+    /** Waits for a moment, and lets the loop run. */
+    private void awaitVerdict(RunningScript running, long call) {
+        // The flag is read first, because it is set after the last verdict has been recorded.
+        if ((snapshotFollows || isRemoved()) && verdicts.answer(running.id(), call) == null) {
+            throw new Abandoned();
+        }
+        verdicts.await(running.id(), call, 1);
+        turn();
+        if (closed) {
+            throw new Closed();
+        }
+    }
+
+    private boolean isRemoved() {
+        long now = System.nanoTime();
+        if (log == null || log.leadership().leader() != null || ledNanos == 0) {
+            ledNanos = now;
+        }
+        return log != null && now - ledNanos > REMOVED_NANOS && !log.peers().contains(self);
     }
 
     /**
@@ -199,11 +245,7 @@ final class ScriptWatch {
         byte[] told = verdicts.answer(running.id(), call);
         while (told == null) {
             say(() -> ScriptVerdicts.answer(running.id(), call, own.get(), clock.nowMillis(), seeds.next()));
-            verdicts.await(running.id(), call, 1);
-            turn();
-            if (closed) {
-                throw new Closed();
-            }
+            awaitVerdict(running, call);
             told = verdicts.answer(running.id(), call);
         }
         saidNanos = 0;

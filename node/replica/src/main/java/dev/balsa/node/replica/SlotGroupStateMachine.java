@@ -40,8 +40,12 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final String self;
     private final Lookahead lookahead = new Lookahead();
     private volatile long term;
+    /** Whether an entry was abandoned, so that only a snapshot or a restart can rebuild the state. */
+    private volatile boolean abandoned;
     /** Owned by the loop. */
     private boolean closed;
+    /** Whether the state has been released for a snapshot that is not loaded yet. Owned by the loop. */
+    private boolean released;
 
     /**
      * The dependencies of a state machine, apart from its group.
@@ -80,17 +84,23 @@ public final class SlotGroupStateMachine implements StateMachine {
         this.saved = parts.saved();
         this.leaders = parts.leaders();
         this.self = parts.self();
+        group.scripts().self(self);
         this.onFailure = parts.onFailure();
     }
 
     @Override
     public void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
+        if (abandoned) {
+            failed(new IllegalStateException("group " + group.name() + " has added this replica again while it was"
+                    + " being removed: a restart replays its log"));
+            return;
+        }
         group.scripts().verdicts().committed(data);
         int bytes = data.remaining();
         GroupTimes times = group.runner().times;
         GroupTimes.Way way = proposal == null ? null : times.committedWay();
         Runnable work = () -> {
-            if (closed) {
+            if (closed || released) {
                 return;
             }
             long began = System.nanoTime();
@@ -123,7 +133,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     @Override
     public void save(Path directory, SnapshotDone done) {
         queue.put(0, () -> {
-            if (!views.tryOpen()) {
+            if (released || !views.tryOpen()) {
                 done.failed(new IOException("another view of the data is open: try again"));
                 return;
             }
@@ -165,17 +175,17 @@ public final class SlotGroupStateMachine implements StateMachine {
     /** Loads a snapshot off the loop. The old state is released first, so that both are not in memory together. */
     @Override
     public boolean load(Path directory, long lastIndex, long lastTerm) {
-        onLoopAndWait(() -> {
-            ReplicaState old = group.state();
-            group.runner().restore(emptyState.get(), 0, 0);
-            views.whenClosed(old::close);
-        });
+        group.scripts().snapshotFollows(true);
+        onLoopAndWait(this::releaseState);
+        group.scripts().snapshotFollows(false);
+        abandoned = false;
         ReplicaState loading = emptyState.get();
         try {
             long logMillis = SnapshotFiles.load(directory, loading);
             onLoopAndWait(() -> {
                 group.state().close();
                 group.runner().restore(loading, lastIndex, logMillis);
+                released = false;
                 group.restored();
             });
             LOG.info("group {}: loaded the snapshot up to index {}", group.name(), lastIndex);
@@ -184,6 +194,15 @@ public final class SlotGroupStateMachine implements StateMachine {
             LOG.error("group {}: cannot load the snapshot in {}", group.name(), directory, e);
             loading.close();
             return false;
+        }
+    }
+
+    private void releaseState() {
+        if (!released) {
+            released = true;
+            ReplicaState old = group.state();
+            group.runner().restore(emptyState.get(), 0, 0);
+            views.whenClosed(old::close);
         }
     }
 
@@ -242,6 +261,10 @@ public final class SlotGroupStateMachine implements StateMachine {
             work.run();
         } catch (ScriptWatch.Closed end) {
             LOG.info("group {}: {}", group.name(), end.getMessage());
+        } catch (ScriptWatch.Abandoned end) {
+            LOG.info("group {}: {}", group.name(), end.getMessage());
+            abandoned = true;
+            releaseState(); // No read may see the part of the entry that was applied.
         } catch (RuntimeException | Error broken) {
             // This replica may have diverged from the others, so it must not serve any more requests.
             LOG.error("group {}: failed to apply a log entry, stopping this replica", group.name(), broken);

@@ -111,8 +111,12 @@ final class WaitingClients {
 
     private void ring() {
         alarm = null;
-        if (closed || group.scripts.isRunning()) {
-            return; // The timer is set again when the script's entry has been applied.
+        if (closed) {
+            return;
+        }
+        if (group.scripts.isRunning()) {
+            group.applied.execute(this::tick); // Runs after the script, which need not belong to an entry.
+            return;
         }
         Waiters waiters = runner.state().waiters();
         if (group.leads() && waiters.recheckMillis() <= group.clock.nowMillis()) {

@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.command.Commands;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +135,36 @@ class ScriptWatchTest extends LoopSteps {
         assertThat(told).containsExactly("+OK");
         follow(entry, answer);
         assertThat(value(leader)).startsWith("INFO server ").isEqualTo(value(follower));
+    }
+
+    @Test
+    void a_script_stops_waiting_for_a_verdict_that_a_snapshot_has_replaced() {
+        ask("EVAL", "return redis.call('SET', 'k', redis.call('INFO', 'server'))", "1", "k");
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        ScriptedRaft.Proposed entry = raft.proposed.remove();
+        leader.scripts().snapshotFollows(true);
+
+        onLoop(() -> assertThatThrownBy(() -> leader.apply(1, term, entry.entry(), entry.proposal()))
+                .isInstanceOf(ScriptWatch.Abandoned.class));
+
+        assertThat(told).containsExactly("unknown");
+        assertThat(leader.scripts().isRunning()).isFalse();
+    }
+
+    @Test
+    void a_blocked_command_times_out_although_a_read_only_script_ran_at_its_deadline() {
+        busyMillis = 600_000;
+        ask("XREAD", "BLOCK", "100", "STREAMS", "s", "$");
+        roundReady();
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(300);
+        ask("EVAL_RO", "while true do end", "0");
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        raft.rounds.remove().ready(index);
+        awaitOnLoop(() -> leader.scripts().isRunning() && System.nanoTime() - deadlineNanos > 0);
+
+        ask("SCRIPT", "KILL");
+
+        await().until(() -> told.contains("*-1"));
     }
 
     // -- steps ----------------------------------------------------------------------------------------------------
