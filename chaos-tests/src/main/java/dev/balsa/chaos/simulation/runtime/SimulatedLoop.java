@@ -132,7 +132,7 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
             super(SimulatedLoop.this);
             this.task = task;
             this.periodNanos = periodNanos;
-            if (isShutdown() && process.isAlive()) {
+            if (isShutdown() && process.isAlive() && !inEventLoop()) {
                 throw new RejectedExecutionException("event executor terminated");
             }
             set(delayNanos);
