@@ -23,6 +23,7 @@
     <module>client-proxy/frontend</module>
     <module>node/lua</module>
     <module>node/engine</module>
+    <module>node/types</module>
     <module>node/commands</module>
     <module>node/replica</module>
     <module>node/cluster</module>
@@ -52,6 +53,8 @@
     <aws.version>2.59.7</aws.version>
     <jackson.version>2.22.3</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
+    <re2j.version>1.8</re2j.version>
     <preact.version>10.27.2</preact.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -134,6 +137,10 @@
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- The JSON of the command line and of trace exports. -->
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <!-- Reads the doubles of JSON documents from bytes, exactly and several times faster than the JDK. -->
+      <dependency><groupId>ch.randelshofer</groupId><artifactId>fastdoubleparser</artifactId><version>${fastdoubleparser.version}</version></dependency>
+      <!-- The regular expressions of JSONPath. Unlike java.util.regex, it needs linear time and a bounded stack. -->
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <!-- Reads the key formats of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <!-- Updates the console's tables without losing focus or selection, in 5 KB and better than custom code would. Only one file of it goes into the jar. -->
@@ -182,6 +189,7 @@
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-cluster</artifactId><version>${project.version}</version></dependency>

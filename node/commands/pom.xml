@@ -7,7 +7,7 @@
   <description>The deterministic state machine: replicated state, commands and the apply loop.</description>
 
   <dependencies>
-    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-engine</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-lua</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><scope>test</scope></dependency>

@@ -69,3 +69,8 @@ export const KINDS = {
     put: null, drop: (key, [id]) => ['XDEL', key, id],
   },
 };
+
+/** The command that describes each type of filter or sketch. @type {Record<string, string>} */
+export const SKETCHES = {
+  'MBbloom--': 'BF.INFO', 'MBbloomCF': 'CF.INFO', 'CMSk-TYPE': 'CMS.INFO', 'TopK-TYPE': 'TOPK.INFO', 'TDIS-TYPE': 'TDIGEST.INFO',
+};

@@ -8,6 +8,9 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.RandomCommands;
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
@@ -25,6 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,7 +121,9 @@ class KeptCopiesTest {
     // -- background load ------------------------------------------------------------------------------------------
 
     private void write(TestCluster cluster, Random random) {
-        RandomCommands any = new RandomCommands(random, NEWER);
+        RandomCommands any = new RandomCommands(random, Stream.concat(NEWER.stream(),
+                Commands.TABLE.all().stream().filter(command -> !BuiltInModule.of(command.spec()).isEmpty())
+                        .map(Command::word)).collect(Collectors.toSet()));
         for (int attempt = 0; !stop; attempt++) {
             try (RespSocket socket = cluster.node(attempt % NODES + 1).ports().connect(TIMEOUT_MILLIS)) {
                 while (!stop) {

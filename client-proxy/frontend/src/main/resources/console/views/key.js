@@ -1,15 +1,14 @@
 import { Component, h } from '../lib/preact.module.js';
-import { escaped, text, unescaped } from '../bytes.js';
+import { escaped } from '../bytes.js';
+import { EDITED_MAX_BYTES, Editor } from '../editor.js';
 import { bytes, many, span } from '../format.js';
-import { Json, isJson } from '../json.js';
-import { KINDS } from '../kinds.js';
+import { KINDS, SKETCHES } from '../kinds.js';
 import { Bytes, Problem, Search, Section, Sure, Table, Value } from '../parts.js';
 import { plain } from '../resp.js';
 import { call } from '../session.js';
+import { Document, Sketch } from './modules.js';
 import { ConsumerGroups, EntryId } from './stream.js';
 
-/** Longer values are truncated and read-only, because saving sends the whole value. */
-const EDITED_MAX_BYTES = 256 << 10;
 const PIECE_BYTES = 1 << 20;
 const ENCODER = new TextEncoder();
 
@@ -32,7 +31,7 @@ export class Key extends Component {
     try {
       const [type, ttl, memory] = await Promise.all([call('TYPE', name), call('TTL', name), call('MEMORY', 'USAGE', name).catch(() => 0)]);
       const kind = KINDS[type];
-      const size = type === 'none' ? 0 : await call(kind?.size ?? 'STRLEN', name);
+      const size = kind === undefined && type !== 'string' ? 0 : await call(kind?.size ?? 'STRLEN', name);
       const value = type === 'string' ? await call('GETRANGE', name, 0, EDITED_MAX_BYTES - 1) : new Uint8Array();
       const page = kind === undefined ? { rows: [], next: '' } : await kind.read(call, name, '');
       this.setState({ type, ttl, memory, size, value, ...page, error: null, looks: this.state.looks + 1 });
@@ -83,9 +82,18 @@ export class Key extends Component {
     }
     return type === '' ? h('section', {}, h(Problem, { error })) : h(Section, {
       title: h(Bytes, { value: name }), aside: h('a', { href: '#/keys', class: 'back' }, 'All keys'),
-    }, h('p', { class: 'quiet' }, [type, type === 'string' ? bytes(size) : many(size, 'element'), memory ? `${bytes(memory)} in memory` : '',
+    }, h('p', { class: 'quiet' }, [type, type === 'string' ? bytes(size) : type in KINDS ? many(size, 'element') : '',
+      memory ? `${bytes(memory)} in memory` : '',
       ttl < 0 ? 'no expiry' : `expires in ${span(ttl)}`].filter(Boolean).join(' · ')),
-    h(Problem, { error }), type === 'string' ? this.#string() : this.#elements(), changes ? this.#actions() : null);
+    h(Problem, { error }), this.#value(), changes ? this.#actions() : null);
+  }
+
+  #value() {
+    const { type, looks } = this.state;
+    const { name, changes } = this.props;
+    return type === 'string' ? this.#string()
+      : type === 'ReJSON-RL' ? h(Document, { name, changes, looks, onChange: (/** @type {any[]} */ command) => this.change(command) })
+        : type in SKETCHES ? h(Sketch, { name, type }) : this.#elements();
   }
 
   #string() {
@@ -163,51 +171,5 @@ class Element extends Component {
         label: columns.length > 1 ? columns[1] : columns[0], value: row?.[1] ?? new Uint8Array(), action: row === null ? 'Add' : 'Save',
         onSave: (/** @type {Uint8Array} */ value) => onSave(columns.length > 1 ? [first, value] : [value]), onCancel: row === null ? null : onCancel,
       }));
-  }
-}
-
-/** Edits bytes as text, or as escapes if they are binary. An unedited value is saved byte for byte. */
-export class Editor extends Component {
-  /** @param {any} props */
-  constructor(props) {
-    super(props);
-    const plainly = text(props.value, true);
-    this.state = { shown: plainly ?? escaped(props.value), escapes: plainly === null, touched: false, formatted: null };
-  }
-
-  /** @param {boolean} escapes */
-  #bytes(escapes) {
-    return escapes ? unescaped(this.state.shown) : ENCODER.encode(this.state.shown);
-  }
-
-  switch = () => {
-    const value = this.#bytes(this.state.escapes);
-    const plainly = text(value, true);
-    if (!this.state.escapes || plainly !== null) {
-      this.setState({ escapes: !this.state.escapes, shown: this.state.escapes ? plainly : escaped(value) });
-    }
-  };
-
-  render() {
-    const { shown, escapes, touched } = this.state;
-    const { label, value, action, readOnly, onSave, onCancel } = this.props;
-    const json = !escapes && isJson(shown);
-    const formatted = json && (this.state.formatted ?? Boolean(readOnly));
-    return h('form', {
-      class: 'editor', onSubmit: (/** @type {Event} */ event) => {
-        event.preventDefault();
-        onSave(touched ? this.#bytes(escapes) : value);
-      },
-    }, formatted ? h(Json, { text: shown }) : h('textarea', {
-      'aria-label': label, value: shown, readOnly, spellcheck: false, rows: Math.min(16, Math.max(2, shown.split('\n').length, Math.ceil(shown.length / 90))),
-      onInput: (/** @type {any} */ event) => this.setState({ shown: event.currentTarget.value, touched: true, formatted: false }),
-    }), h('div', { class: 'line' }, readOnly ? null : h('button', { class: 'main' }, action),
-      onCancel ? h('button', { type: 'button', onClick: onCancel }, 'Cancel') : null,
-      !json ? null : h('label', { class: 'switch' }, h('input', {
-        type: 'checkbox', checked: formatted, onChange: () => this.setState({ formatted: !formatted }),
-      }), 'Format JSON'),
-      h('label', { class: 'switch' }, h('input', {
-        type: 'checkbox', checked: escapes, onChange: this.switch, disabled: escapes && text(this.#bytes(true), true) === null,
-      }), 'Show escapes (\\x00 for a byte)')));
   }
 }

@@ -1,6 +1,7 @@
 import { Component, h } from '../lib/preact.module.js';
 import { fromAddress, text, toAddress } from '../bytes.js';
 import { count } from '../format.js';
+import { SKETCHES } from '../kinds.js';
 import { Choice, Problem, Search, Section } from '../parts.js';
 import { plain } from '../resp.js';
 import { call } from '../session.js';
@@ -14,7 +15,7 @@ const SCANNED = 1000;
 /** A search stops after this time and offers to continue. */
 const PATIENCE_MILLIS = 1500;
 const ORDER = new Intl.Collator('en', { numeric: true });
-const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'];
+const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', 'ReJSON-RL', ...Object.keys(SKETCHES)];
 
 export class Keys extends Component {
   /**

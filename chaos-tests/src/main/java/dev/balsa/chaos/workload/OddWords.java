@@ -20,6 +20,11 @@ final class OddWords {
     private static final String[] RANGES = {"-inf", "+inf", "(1", "3", "[m1", "(m5", "-", "+", "nan", "m"};
     private static final String[] PATTERNS = {"*", "{any}*", "m?", "[", "[a-", "\\", "{any}1->m1", "#", "nosort", ""};
 
+    private static final String[] PATHS = {
+        "$", "$", "$", ".", "$.a", ".b", "$..a", "$..*", "$.b[-1]", "$.b[::2]", "$..[?@ > 1]", "$["};
+    private static final String[] DOCUMENTS = {
+        "1", "2.5", "null", "\"x\"", "[]", "{\"a\":1,\"b\":[true,\"x\",{\"a\":[2]}]}", "{\"a\":",
+        "{\"a\":\"" + "v".repeat(10_000) + "\",\"b\":[3]}"};
     /** Larger offsets would produce replies or values that test the machine's memory rather than the server. */
     private static final int OFFSET_MAX = 100_000;
 
@@ -36,6 +41,8 @@ final class OddWords {
         return switch (name) {
             case "id", "start", "end", "last-id", "min-idle-time" -> random.nextInt(3) == 0 ? one(RANGES) : one(IDS);
             case "min", "max" -> one(RANGES);
+            case "path" -> one(PATHS);
+            case "json" -> one(DOCUMENTS);
             case "group" -> "g" + random.nextInt(3);
             case "consumer" -> "c" + random.nextInt(3);
             case "operation" -> one("AND", "OR", "XOR", "NOT");
@@ -64,6 +71,9 @@ final class OddWords {
     String real(String name) {
         if (name.equals("timeout")) {
             return random.nextInt(12) == 0 ? one("-1", "abc", "", "nan") : "0." + (1 + random.nextInt(15));
+        }
+        if (name.matches("error-rate|probability|decay|.*quantile") && random.nextInt(8) > 0) {
+            return "0." + (1 + random.nextInt(99));
         }
         return random.nextInt(8) == 0 ? one(REALS) : Double.toString((random.nextInt(400) - 100) / 4.0);
     }

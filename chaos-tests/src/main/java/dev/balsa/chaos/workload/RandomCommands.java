@@ -22,7 +22,8 @@ public final class RandomCommands {
     private static final int KEYS = 14;
     private static final int MANY = 200;
     private static final Set<String> GROUPS = Set.of(
-            "bitmap", "generic", "geo", "hash", "hyperloglog", "list", "set", "sorted-set", "stream", "string");
+            "bitmap", "generic", "geo", "hash", "hyperloglog", "list", "set", "sorted-set", "stream", "string",
+            "json", "bf", "cf", "cms", "topk", "tdigest");
     /** Commands that contact or wait for other servers, or that are self-tests. */
     private static final Set<String> LEFT_OUT = Set.of(
             "migrate", "restore-asking", "waitaof", "pfdebug", "pfselftest", "help");

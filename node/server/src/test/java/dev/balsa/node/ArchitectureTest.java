@@ -63,7 +63,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("dev.balsa..")
                     .and(not(resideInAnyPackage("..node.command..", "..node.state..", "..node.engine..", "..node.lua..",
-                            "dev.balsa.proto.."))));
+                            "..node.type..", "dev.balsa.proto.."))));
 
     @ArchTest
     static final ArchRule commands_know_no_network_and_no_replication = classes()
@@ -76,7 +76,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule apply_has_no_clock_and_no_chance = noClasses()
             .that()
-            .resideInAnyPackage("..node.engine..", "..node.state..", "..node.command..", "..node.lua..")
+            .resideInAnyPackage("..node.engine..", "..node.type..", "..node.state..", "..node.command..",
+                    "..node.lua..")
             .should()
             .accessTargetWhere(target(owner(equivalentTo(System.class)))
                     .and(target(nameMatching("currentTimeMillis|nanoTime|identityHashCode|getenv|getProperty"))))
@@ -92,11 +93,20 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule apply_has_no_hash_order_and_no_threads = noClasses()
             .that()
-            .resideInAnyPackage("..node.engine..", "..node.state..", "..node.command..", "..node.lua..")
+            .resideInAnyPackage("..node.engine..", "..node.type..", "..node.state..", "..node.command..",
+                    "..node.lua..")
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|Random|SplittableRandom|UUID|Date)"
                     + "|java\\.util\\.concurrent\\..*|java\\.time\\..*|java\\.util\\.stream\\.Collectors|java\\.lang\\.Thread");
+
+    @ArchTest
+    static final ArchRule module_types_know_the_engine_and_two_deterministic_libraries_only = classes()
+            .that().resideInAPackage("..node.type..")
+            .should().onlyDependOnClassesThat(resideInAnyPackage("java..", "org.jspecify.annotations", "..node.type..",
+                    "..node.engine..", "ch.randelshofer.fastdoubleparser", "com.google.re2j")
+                    .and(not(resideInAPackage("java.util.regex"))))
+            .because("the time and the stack of java.util.regex are unbounded");
 
     @ArchTest
     static final ArchRule the_engine_has_no_streams = noClasses()

@@ -7,7 +7,8 @@ public final class Categories {
     public static final List<String> ALL = List.of(
             "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo",
             "stream", "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction",
-            "scripting");
+            "scripting",
+            "json", "bloom", "cuckoo", "cms", "topk", "tdigest");
 
     private Categories() {}
 }

@@ -98,6 +98,7 @@ final class ArbitraryLoad extends Sessions {
             case "member" -> "m" + random.nextInt(12);
             case "value" -> ++serial + "v".repeat(random.nextInt(200));
             case "large" -> "w".repeat(random.nextInt(largeOneIn) == 0 ? LARGE_BYTES : 1);
+            case "document" -> "{\"n\":1,\"list\":[]}";
             case "id" -> ++serial + "-0";
             case "db", "otherdb" -> DATABASE;
             case "fresh" -> "fresh:" + ++serial;

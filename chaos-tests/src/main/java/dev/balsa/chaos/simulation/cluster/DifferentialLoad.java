@@ -94,6 +94,7 @@ final class DifferentialLoad extends Sessions {
             case "member" -> "m" + random.nextInt(12);
             case "value" -> ++serial + "v".repeat(random.nextInt(random.nextBoolean() ? 5 : 200));
             case "large" -> ++serial + (random.nextInt(largeOneIn) == 0 ? "w".repeat(LARGE_BYTES) : "");
+            case "document" -> "{\"n\":1,\"list\":[\"" + "x".repeat(any(List.of(1, 1, 9_000))) + "\"]}";
             case "id" -> ++serial + "-0";
             case "db" -> Integer.toString(database);
             case "otherdb" -> Integer.toString(database + 1);

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.command;
 
 import dev.balsa.proto.acl.Denial;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
@@ -148,6 +149,6 @@ final class Login {
         reply.entry("mode", client.session().mode() == Mode.PLAIN ? "standalone" : "cluster");
         reply.entry("role", "master");
         reply.bulk("modules");
-        reply.array(0);
+        BuiltInModule.list(reply);
     }
 }

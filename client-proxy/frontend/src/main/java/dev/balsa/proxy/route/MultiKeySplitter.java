@@ -9,7 +9,7 @@ import dev.balsa.proxy.route.Split.Merge;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits MGET, MSET, DEL, UNLINK, EXISTS and TOUCH by group. Owned by an event loop. */
+/** Splits MGET, MSET, DEL, UNLINK, EXISTS, TOUCH and JSON.MGET by group. Owned by an event loop. */
 final class MultiKeySplitter {
     private final Keys keys;
 
@@ -46,6 +46,12 @@ final class MultiKeySplitter {
             request.add(args.offset(position), args.length(position));
             if (isMset(entry)) {
                 request.add(args.offset(position + 1), args.length(position + 1));
+            }
+        }
+        // Each part gets the arguments that follow the keys.
+        for (int i = args.count() + entry.spec().lastKey() + 1; i < args.count(); i++) {
+            for (Args request : requests) {
+                request.add(args.offset(i), args.length(i));
             }
         }
         return new Split(merge(entry), groups, requests, partOfKey);

@@ -2,7 +2,10 @@ package dev.balsa.node.reshard;
 
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.module.ModuleValue;
+import dev.balsa.node.engine.module.ModuleView;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.ModulePayload;
 import dev.balsa.node.engine.value.CountedTree;
 import dev.balsa.node.engine.value.Elements;
 import dev.balsa.node.engine.value.LargeHash;
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     string     APPEND name <1 MiB>          APPEND name <1 MiB>  ...
  *     list       RPUSH name e e e ...         RPUSH name e e e ...
  *     stream     RESTORE name <its groups>    XADD name id f v, XADD ...    XSETID name ...
+ *     module     APPEND name <1 MiB of the payload>  ...       RESTORE name 0 "" REPLACE INPLACE
  *
  * The value's size after each piece is known in advance, so a sender that lost a reply can find out what has arrived.
  */
@@ -81,7 +85,7 @@ public final class KeyPieces {
     /** The command that returns the size of a value. */
     public static byte[] sizeCommand(ValueType type) {
         return word(switch (type) {
-            case STRING -> "STRLEN";
+            case STRING, MODULE -> "STRLEN";
             case LIST -> "LLEN";
             case SET -> "SCARD";
             case HASH -> "HLEN";
@@ -105,6 +109,7 @@ public final class KeyPieces {
                 case LargeSet set -> set(set, value.memory, new Piece(out, "SADD", name));
                 case LargeHash hash -> hash(hash, value.memory, name, out);
                 case LargeSortedSet set -> sortedSet(set, new Piece(out, "ZADD", name));
+                case ModuleValue module -> module(module.view(), name, out);
                 default -> stream((Stream) value.large, name, out);
             }
         } catch (UncheckedIOException e) {
@@ -118,6 +123,20 @@ public final class KeyPieces {
             byte[] part = bytes(value.memory, value.offset + from, to - from);
             out.sink.piece(List.<byte[][]>of(new byte[][] {word("APPEND"), name, part}), to);
         }
+    }
+
+    private static void module(ModuleView value, byte[] name, Out out) throws IOException {
+        long[] size = {0};
+        ModulePayload.dump(value, bytes -> {
+            while (bytes.hasRemaining()) {
+                byte[] part = new byte[Math.min(bytes.remaining(), out.pieceBytes)];
+                bytes.get(part);
+                size[0] += part.length;
+                out.sink.piece(List.<byte[][]>of(new byte[][] {word("APPEND"), name, part}), size[0]);
+            }
+        });
+        out.sink.piece(List.<byte[][]>of(
+                new byte[][] {word("RESTORE"), name, word("0"), word(""), word("REPLACE"), word("INPLACE")}), ANY_SIZE);
     }
 
     private static void list(QuickList list, Piece piece) {

@@ -4,6 +4,10 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandTable;
 import dev.balsa.node.command.hash.HashCommands;
 import dev.balsa.node.command.hash.HashExpireCommands;
+import dev.balsa.node.command.json.JsonArrayCommands;
+import dev.balsa.node.command.json.JsonReadCommands;
+import dev.balsa.node.command.json.JsonScalarCommands;
+import dev.balsa.node.command.json.JsonWriteCommands;
 import dev.balsa.node.command.key.ExpireCommands;
 import dev.balsa.node.command.key.KeyCommands;
 import dev.balsa.node.command.key.ObjectCommands;
@@ -23,6 +27,11 @@ import dev.balsa.node.command.server.TransactionCommands;
 import dev.balsa.node.command.server.UserCommands;
 import dev.balsa.node.command.set.SetAlgebra;
 import dev.balsa.node.command.set.SetCommands;
+import dev.balsa.node.command.sketch.BloomCommands;
+import dev.balsa.node.command.sketch.CountMinCommands;
+import dev.balsa.node.command.sketch.CuckooCommands;
+import dev.balsa.node.command.sketch.TDigestCommands;
+import dev.balsa.node.command.sketch.TopKCommands;
 import dev.balsa.node.command.sortedset.GeoCommands;
 import dev.balsa.node.command.sortedset.SortedSetAlgebraCommands;
 import dev.balsa.node.command.sortedset.SortedSetCommands;
@@ -70,6 +79,9 @@ public final class Commands {
             StreamClaimCommands.TABLE,
             StreamInfoCommands.TABLE,
             IdempotencyCommands.TABLE,
+            JsonWriteCommands.TABLE, JsonReadCommands.TABLE, JsonScalarCommands.TABLE, JsonArrayCommands.TABLE,
+            BloomCommands.TABLE, CuckooCommands.TABLE, CountMinCommands.TABLE, TopKCommands.TABLE,
+            TDigestCommands.TABLE,
             KeyCommands.TABLE,
             ObjectCommands.TABLE,
             ExpireCommands.TABLE,

@@ -166,15 +166,17 @@ class AllTypesTest {
         private final Random random;
         private final RandomCommands any;
         private final RandomGrowth growth;
+        private final RandomRequests ofModules;
 
         Requests(long seed) {
             random = new Random(seed);
             any = new RandomCommands(seed, payloads());
             growth = new RandomGrowth(seed);
+            ofModules = RandomRequests.ofModules(seed);
         }
 
         List<String> next() {
-            return random.nextInt(100) < 40 ? growth.next() : any.next();
+            return random.nextInt(4) == 0 ? ofModules.next() : random.nextInt(100) < 40 ? growth.next() : any.next();
         }
 
         private static List<String> payloads() {

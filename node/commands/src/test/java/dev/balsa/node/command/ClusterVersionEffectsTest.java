@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.util.List;
@@ -54,6 +55,21 @@ class ClusterVersionEffectsTest {
                     .map(shown -> shown.replace("(integer) ", "")).collect(Collectors.joining(" ")))
                     .isEqualTo(level3 ? after : before);
         }
+    }
+
+    @Test
+    void neither_a_script_nor_restore_creates_a_module_value_below_version_3() throws IOException {
+        call("BF.ADD b item");
+        String payload = ((Reply.Bulk) server.call("DUMP", "b")).bytes();
+        server.call("SET", "pieces", payload);
+        for (boolean level3 : List.of(false, true)) {
+            server.level3(level3);
+            assertThat(List.of(server.call("EVAL", "return redis.call('JSON.SET', 'j', '$', '1')", "0"),
+                    server.call("RESTORE", "copy", "0", payload),
+                    server.call("RESTORE", "pieces", "0", "", "REPLACE", "INPLACE")))
+                    .allMatch(reply -> reply instanceof Reply.Failure != level3);
+        }
+        assertThat(Commands.TABLE.belowLevel3().specs().all()).allMatch(spec -> BuiltInModule.of(spec).isEmpty());
     }
 
     @Test

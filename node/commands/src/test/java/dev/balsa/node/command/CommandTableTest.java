@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.server.CommandCommands;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.SpecReply;
@@ -144,7 +145,8 @@ class CommandTableTest {
         Set<String> more = new TreeSet<>();
         for (Command command : flat(Commands.TABLE.all())) {
             String name = command.spec().name();
-            if (!theirs.containsKey(name) && !name.startsWith("balsa") && !name.startsWith("debug|")) {
+            if (!theirs.containsKey(name) && !name.startsWith("balsa") && !name.startsWith("debug|")
+                    && BuiltInModule.of(command.spec()).isEmpty()) {
                 more.add(name);
             }
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** ACL rules and routing rely on the keys that a command declares, so it must neither change nor reveal any other. */
 class DeclaredKeysTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 15_000);
-    private static final List<String> TYPES = List.of("string", "list", "set", "zset", "hash", "stream");
+    private static final List<String> TYPES = RandomRequests.TYPES;
 
     private final long seed = Seed.of(DeclaredKeysTest.class);
     private final Random random = new Random(seed);
@@ -100,6 +100,12 @@ class DeclaredKeysTest {
             case "set" -> List.of("SADD", key, marker(key));
             case "zset" -> List.of("GEOADD", key, "13", "52", marker(key));
             case "hash" -> List.of("HSET", key, "a", marker(key));
+            case "json" -> List.of("JSON.SET", key, "$", "{\"a\":\"" + marker(key) + "\",\"b\":[1]}");
+            case "bf" -> List.of("BF.ADD", key, marker(key));
+            case "cf" -> List.of("CF.ADD", key, marker(key));
+            case "cms" -> List.of("CMS.INITBYDIM", key, "8", "2");
+            case "topk" -> List.of("TOPK.RESERVE", key, "2");
+            case "tdigest" -> List.of("TDIGEST.CREATE", key);
             default -> List.of("XADD", key, "1-1", "a", marker(key));
         });
     }

@@ -27,7 +27,7 @@ final class EngineServer implements Server {
     private static final int DATABASES = 16;
     private static final long ARENA_BYTES = 2L << 30;
 
-    private final ReplicaState state = new ReplicaState(DATABASES, ARENA_BYTES);
+    private final ReplicaState state;
     private final RespWriter reply = new RespWriter(1024);
     private final Scripting scripting = new Scripting(Commands.TABLE, new WithUsers());
     private final CommandCommands commands = new CommandCommands(Commands.TABLE.specs());
@@ -47,6 +47,12 @@ final class EngineServer implements Server {
     }
 
     EngineServer(long nowMillis) {
+        this(nowMillis, false);
+    }
+
+    /** @param checked whether freed memory is overwritten, and each reference is verified */
+    EngineServer(long nowMillis, boolean checked) {
+        state = new ReplicaState(new Keyspace(DATABASES, ARENA_BYTES, checked));
         this.nowMillis = nowMillis;
         state.features().add(Feature.REDIS_7_2_EFFECTS); // As in a cluster whose nodes all have this version.
     }

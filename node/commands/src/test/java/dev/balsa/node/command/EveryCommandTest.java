@@ -3,6 +3,8 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.proto.command.BuiltInModule;
+import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,9 +21,8 @@ import org.junit.jupiter.api.Test;
 class EveryCommandTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 100_000);
 
-    private static final List<String> TYPES = List.of("list", "set", "zset", "hash", "stream", "string");
+    private static final List<String> TYPES = RandomRequests.TYPES;
     private static final int CHECKSUM_BYTES = 8;
-    private static final long CRC64_REFLECTED = 0x95ac_9329_ac4b_c9b5L;
 
     @Test
     void no_command_throws_whatever_it_is_given() throws IOException {
@@ -52,6 +53,10 @@ class EveryCommandTest {
         }
         System.out.println("succeeded: " + succeeded);
         assertThat(thrown.values()).as("seed " + seed).isEmpty();
+        // The generic tests are only as good as these requests.
+        assertThat(succeeded).containsKeys(Commands.TABLE.specs().all().stream()
+                .filter(spec -> !BuiltInModule.of(spec).isEmpty() && !spec.name().endsWith("loadchunk"))
+                .map(CommandSpec::name).toArray(String[]::new));
     }
 
     @Test
@@ -92,18 +97,7 @@ class EveryCommandTest {
             int place = 1 + random.nextInt(Math.max(1, bytes.length - 3));
             bytes[place] = (char) (random.nextBoolean() ? random.nextInt(256) : bytes[place] ^ 1 << random.nextInt(8));
         }
-        long crc = 0;
-        for (char b : bytes) {
-            crc ^= b;
-            for (int bit = 0; bit < 8; bit++) {
-                crc = (crc & 1) == 0 ? crc >>> 1 : crc >>> 1 ^ CRC64_REFLECTED;
-            }
-        }
-        StringBuilder text = new StringBuilder(new String(bytes));
-        for (int i = 0; i < CHECKSUM_BYTES; i++) {
-            text.append((char) (crc >>> 8 * i & 0xff));
-        }
-        return text.toString();
+        return Payload.withChecksum(new String(bytes));
     }
 
     private static List<String> fromScript(int protocol, List<String> request) {

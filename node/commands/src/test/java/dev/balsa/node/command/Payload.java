@@ -8,8 +8,25 @@ import java.util.function.BiPredicate;
 /** Normalizes DUMP payloads to hide differences of version, layout and clock. Stateless. */
 final class Payload {
     private static final String DISTANCE = "[0-9]+\\.[0-9]{4}";
+    private static final long CRC64_REFLECTED = 0x95ac_9329_ac4b_c9b5L;
 
     private Payload() {}
+
+    /** Completes a payload with its CRC64. */
+    static String withChecksum(String bytes) {
+        long crc = 0;
+        for (char b : bytes.toCharArray()) {
+            crc ^= b;
+            for (int bit = 0; bit < 8; bit++) {
+                crc = (crc & 1) == 0 ? crc >>> 1 : crc >>> 1 ^ CRC64_REFLECTED;
+            }
+        }
+        StringBuilder text = new StringBuilder(bytes);
+        for (int i = 0; i < Long.BYTES; i++) {
+            text.append((char) (crc >>> 8 * i & 0xff));
+        }
+        return text.toString();
+    }
 
     /** Returns the value that RESTORE creates from a payload, as text. Throws if the payload is rejected. */
     static String content(String payload) throws IOException {
@@ -33,7 +50,8 @@ final class Payload {
             case "stream" -> withoutCuts(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
                     + server.call("XRANGE", key, "-", "+").shown();
             case "string" -> registers(((Reply.Bulk) server.call("GET", key)).bytes());
-            default -> throw new IOException("no type: " + type);
+            case "none" -> throw new IOException("no such key: " + key);
+            default -> server.call("DUMP", key).shown(); // The payload of a module type is canonical.
         };
     }
 

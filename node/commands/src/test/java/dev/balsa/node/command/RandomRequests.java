@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.Argument;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,15 @@ import java.util.Random;
  * and use keys of the right type; some have unexpected arguments. The sequence depends only on the seed.
  */
 public final class RandomRequests {
+    /** The keys are these words with a number below 4. */
+    static final List<String> TYPES =
+            List.of("list", "set", "zset", "hash", "stream", "string", "json", "bf", "cf", "cms", "topk", "tdigest");
+
+    private static final List<String> PATHS = List.of("$", "$", "$", ".", "$.a", ".a", "$.b", "$..a", "$..*", "$.*",
+            "$.b[0]", "$.b[-1]", "$.b[1:]", "$.c.a", "$..[?@ > 1]", "$..[?@.a || @ =~ 'x']", "$[", "..b");
+    private static final List<String> DOCUMENTS = List.of("1", "2.5", "null", "true", "\"x\"", "[]", "{}",
+            "{\"a\":1,\"b\":[1,\"x\",[2]],\"c\":{\"a\":false}}", "{\"a\":\"y\",\"b\":[{\"a\":[]}],\"c\":null}",
+            "{\"a\":\"" + "long ".repeat(2_000) + "\",\"b\":[7]}");
     private static final List<String> ODD = List.of(
             "", "x", "-1", "1.5", "nan", "inf", "-inf", "9223372036854775807", "-9223372036854775808", "4294967296",
             "2147483647", "-2147483648", "18446744073709551615", "1e400", " 1", "+1", "(", "[", "$", ">", "*", "1-1-1",
@@ -24,6 +34,7 @@ public final class RandomRequests {
     private final Random random;
     private final List<CommandSpec> commands;
     private final boolean longTimes;
+    private final boolean modules;
     private int countAt;
 
     public RandomRequests(long seed) {
@@ -35,6 +46,14 @@ public final class RandomRequests {
         random = new Random(seed);
         this.commands = commands;
         this.longTimes = longTimes;
+        modules = commands.stream().anyMatch(spec -> !BuiltInModule.of(spec).isEmpty());
+    }
+
+    /** Returns requests for the commands of module types, and for some that work on keys of any type. */
+    static RandomRequests ofModules(long seed) {
+        return new RandomRequests(seed, COMMANDS.stream().map(Command::spec)
+                .filter(spec -> !BuiltInModule.of(spec).isEmpty() || spec.name().matches("del|copy|rename|dump|type"))
+                .toList(), false);
     }
 
     private static List<Command> commands() {
@@ -97,6 +116,10 @@ public final class RandomRequests {
             words.add(one("0", "-1", "x", "1000000", "2000000", "3000000", "4000000", "5000000"));
             return;
         }
+        if (argument.name().matches("path|json")) {
+            words.add(one((argument.name().equals("path") ? PATHS : DOCUMENTS).toArray(String[]::new)));
+            return;
+        }
         switch (argument.type()) {
             case PURE_TOKEN -> words.add(argument.token());
             case ONEOF -> add(spec, List.of(argument.arguments().get(random.nextInt(argument.arguments().size()))), words);
@@ -108,7 +131,8 @@ public final class RandomRequests {
                 }
                 words.add(number(spec));
             }
-            case DOUBLE -> words.add(random.nextInt(20) == 0 ? odd(spec) : one("0", "1.5", "-2", "3e2", "0.1", "15", "38"));
+            case DOUBLE -> words.add(random.nextInt(20) == 0 ? odd(spec)
+                    : one("0", "1.5", "-2", "3e2", "0.1", "0.5", "15", "38"));
             case UNIX_TIME -> words.add(one("1", "99999999999", "4102444800000"));
             case PATTERN -> words.add(one("*", "a*", "[a-", "?", "\\"));
             case STRING -> words.add(argument.name().matches(".*(id|start|end).*") && spec.name().startsWith("x")
@@ -126,9 +150,11 @@ public final class RandomRequests {
             case "hash" -> "hash";
             case "stream" -> "stream";
             case "string", "bitmap", "hyperloglog" -> "string";
+            case "json", "bf", "cf", "cms", "topk", "tdigest" -> spec.doc().group();
             default -> "";
         };
-        return (type.isEmpty() ? one("list", "set", "zset", "hash", "stream", "string") : type) + random.nextInt(4);
+        return (type.isEmpty() ? TYPES.get(random.nextInt(modules ? TYPES.size() : TYPES.indexOf("json"))) : type)
+                + random.nextInt(4);
     }
 
     private String number(CommandSpec spec) {

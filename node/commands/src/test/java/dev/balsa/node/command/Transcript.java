@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  *     ! unordered                    the elements of the next reply may come in any order
  *     ! differs <why>                the next reply is Balsa's (and Redis 7.2's, if the reason states it), not the
  *                                    reference server's, and is not compared there
+ *     ! module <name>                all further replies are those of a Redis module, which the reference server lacks
  *     ! moments                      the next reply depends on a clock, and is compared only under virtual time
  *     ! any <why>                    the next reply may be anything but an error
  *
@@ -55,6 +56,7 @@ final class Transcript {
         this.file = file;
         List<String> before = new ArrayList<>();
         List<String> lines = lines(file);
+        boolean inModule = false;
         for (int i = 0; i < lines.size(); ) {
             String line = lines.get(i++);
             if (!line.startsWith("> ")) {
@@ -66,7 +68,8 @@ final class Transcript {
                 reply.add(lines.get(i++));
             }
             boolean unordered = before.stream().anyMatch(l -> l.equals("! unordered"));
-            boolean differs = before.stream().anyMatch(l -> l.startsWith("! differs "));
+            inModule |= before.stream().anyMatch(l -> l.startsWith("! module "));
+            boolean differs = inModule || before.stream().anyMatch(l -> l.startsWith("! differs "));
             boolean cuts = before.stream().anyMatch(l -> l.equals("! moments"));
             boolean any = before.stream().anyMatch(l -> l.startsWith("! any "));
             before.add(line);

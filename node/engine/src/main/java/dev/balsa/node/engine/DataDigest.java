@@ -70,6 +70,8 @@ public record DataDigest(long high, long low, long keys) {
             state = hash(state, entry.segment(), entry.keyOffset(), entry.keyLength());
             if (entry.hasFieldExpiry()) {
                 state = liveFields(state, entry);
+            } else if (entry.type() == ValueType.MODULE) {
+                state = fold(state ^ entry.module().digest(), P1);
             } else if (entry.isLarge()) {
                 this.state = state;
                 entry.large().content(this);

@@ -1,5 +1,7 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.module.ModuleValue;
+import dev.balsa.node.engine.module.ModuleView;
 import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 
@@ -42,4 +44,19 @@ public interface EntryView {
 
     /** True if a packed set is an intset. Packed hashes are PackedFields; all other packed values are listpacks. */
     boolean isIntset();
+
+    /** Returns a value of the type {@link ValueType#MODULE}. */
+    default ModuleView module() {
+        return isLarge() ? ((ModuleValue) large()).view() : ModuleView.packed(segment(), valueOffset(), valueLength());
+    }
+
+    /** Returns the name in the reply of TYPE. */
+    default String typeName() {
+        return type() == ValueType.MODULE ? module().type().name() : type().shown();
+    }
+
+    /** Returns the lower-case word for the type in reports. */
+    default String typeLabel() {
+        return type() == ValueType.MODULE ? module().type().label() : type().shown();
+    }
 }

@@ -47,6 +47,7 @@ public abstract sealed class References permits KeyPlaces {
             case ZSET -> large ? "skiplist" : "listpack";
             case HASH -> large ? "hashtable" : Blobs.form(flags) == Blobs.TIMED ? "listpackex" : "listpack";
             case STREAM -> "stream";
+            case MODULE -> "raw";
         };
     }
 

@@ -7,7 +7,9 @@ public enum ValueType {
     SET("set"),
     ZSET("zset"),
     HASH("hash"),
-    STREAM("stream");
+    STREAM("stream"),
+    /** Any {@link dev.balsa.node.engine.module.ModuleType}; see {@link EntryView#typeName}. */
+    MODULE("module");
 
     private static final ValueType[] BY_CODE = values();
 

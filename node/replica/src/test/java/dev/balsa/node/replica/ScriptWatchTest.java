@@ -154,9 +154,9 @@ class ScriptWatchTest extends LoopSteps {
     @Test
     void a_blocked_command_times_out_although_a_read_only_script_ran_at_its_deadline() {
         busyMillis = 600_000;
-        ask("XREAD", "BLOCK", "100", "STREAMS", "s", "$");
+        ask("XREAD", "BLOCK", "1000", "STREAMS", "s", "$");
         roundReady();
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(300);
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1_100);
         ask("EVAL_RO", "while true do end", "0");
         awaitOnLoop(() -> !raft.rounds.isEmpty());
         raft.rounds.remove().ready(index);

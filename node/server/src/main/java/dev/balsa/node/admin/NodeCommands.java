@@ -2,6 +2,7 @@ package dev.balsa.node.admin;
 
 import dev.balsa.node.command.string.HyperLogLogDebug;
 import dev.balsa.node.metrics.Versions;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.RespWriter;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +15,7 @@ final class NodeCommands {
             new AdminRow("time", NodeCommands::time),
             new AdminRow("lolwut", NodeCommands::lolwut),
             new AdminRow("pfselftest", NodeCommands::selfTest),
-            new AdminRow("module|list", call -> call.reply().array(0)),
+            new AdminRow("module|list", call -> BuiltInModule.list(call.reply())),
             new AdminRow("module|help", call -> call.help("MODULE", "LIST", "    Return a list of loaded modules.")));
 
     // PFSELFTEST

@@ -66,7 +66,7 @@ public record ContentDigest(long high, long low, long keys) {
         snapshot.forEach((database, entry) -> {
             byte[] key = key(entry);
             visitor.accept(new KeyDigest(() -> "'" + KeyDigest.shown(key) + "' in database " + database,
-                    Slots.slot(key, 0, key.length), entry.type().shown(), bytes(key) + database,
+                    Slots.slot(key, 0, key.length), entry.typeLabel(), bytes(key) + database,
                     new Value(entry, exact, true, snapshot.logMillis()).hash(),
                     exact ? entry.expireAtMillis() : Long.signum(entry.expireAtMillis())));
         });
@@ -132,6 +132,8 @@ public record ContentDigest(long high, long low, long keys) {
                 case HASH -> fields();
                 case ZSET -> sortedSet();
                 case STREAM -> stream((Stream) entry.large());
+                case MODULE -> next(replicatedOnly && !entry.module().type().matchesRedis()
+                        ? entry.typeName().hashCode() : entry.module().digest());
             }
             return state;
         }

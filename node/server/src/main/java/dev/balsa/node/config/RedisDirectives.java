@@ -23,6 +23,8 @@ import java.util.Map;
  * clients and tools query them. Immutable.
  */
 final class RedisDirectives {
+    private static final String FILTER_DEFAULTS =
+            "the defaults of filters are fixed; create a filter with BF.RESERVE or CF.RESERVE instead";
     private static final String LOG = "the Raft log and its snapshots replace the AOF";
     private static final String RAFT = "Raft handles replication and failover";
     private static final String OWN_STRUCTURES = "Balsa uses its own data structures";
@@ -95,7 +97,16 @@ final class RedisDirectives {
                             + " cluster-members HOST1,HOST2,HOST3 on all nodes")),
             only("rename-command", "", "commands cannot be renamed; restrict them with an ACL rule instead"),
             only("loadmodule", "",
-                    "native modules cannot run in a Java process; remove the line if no client uses the module"),
+                    "native modules cannot run in a Java process; JSON and the Bloom module are built in, so"
+                            + " remove the line if no client uses another module"),
+            only("bf-error-rate", "0.01", FILTER_DEFAULTS),
+            only("bf-expansion-factor", "2", FILTER_DEFAULTS),
+            only("bf-initial-size", "100", FILTER_DEFAULTS),
+            only("cf-bucket-size", "2", FILTER_DEFAULTS),
+            only("cf-expansion-factor", "1", FILTER_DEFAULTS),
+            only("cf-initial-size", "1024", FILTER_DEFAULTS),
+            only("cf-max-expansions", "32", FILTER_DEFAULTS),
+            only("cf-max-iterations", "20", FILTER_DEFAULTS),
             only("sentinel", "",
                     "a cluster elects its own leaders and needs no Sentinel; start a server without this option"));
 

@@ -228,6 +228,8 @@ public final class InfoLayout {
             used_cpu_sys_children:0.000000
             used_cpu_user_children:0.000000
             # Modules
+            module:name=ReJSON,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]
+            module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]
             # Commandstats
             # Errorstats
             # Latencystats

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Loads a source's full copy, of any size, into the target, key by key. Expired keys are included, because the source
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
  * thread.
  */
 final class CopyLoad implements AutoCloseable {
+    /** Redis Stack saves this data even without indexes or triggers. {@link Preflight} refuses indexes. */
+    private static final Pattern SEARCH_DATA =
+            Pattern.compile(".*auxiliary data of module (ft_index0|scdtype00|GearsType|Vk-Search).*");
     private static final int TOLD_KEYS = 1 << 18;
 
     private final Path file;
@@ -148,7 +152,7 @@ final class CopyLoad implements AutoCloseable {
 
         @Override
         public void odd(String line) {
-            if (line.contains("module")) {
+            if (line.contains("module") && !SEARCH_DATA.matcher(line).matches()) {
                 throw new UserError("the source has module data, which cannot be migrated: " + line);
             }
             out.accept("copy       " + line);

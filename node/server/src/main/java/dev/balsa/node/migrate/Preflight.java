@@ -49,6 +49,7 @@ public final class Preflight {
             checkVersion(masters.server());
             for (SourceMaster master : all) {
                 try (RespClient client = master.address().open(access, TIMEOUT_MILLIS)) {
+                    checkIndexes(client);
                     // Redis 6 would answer the probe with a full copy.
                     if (!byScan && masters.sendsAbsoluteTimes()) {
                         checkReplication(master.address(), client);
@@ -74,6 +75,15 @@ public final class Preflight {
                 && target.isBelowLevel(ClusterVersion.REDIS_8)) {
             throw new UserError(server + " needs cluster version " + ClusterVersion.REDIS_8 + " at " + target
                     + ": run 'balsa cluster finalize-upgrade'");
+        }
+    }
+
+    private static void checkIndexes(RespClient client) throws IOException {
+        client.send(RespClient.words("FT._LIST"));
+        RespReply reply = client.receive();
+        if (reply instanceof RespReply.Array(List<RespReply> indexes) && !indexes.isEmpty()) {
+            throw new UserError("the source has " + indexes.size() + " search indexes, which Balsa does not support:"
+                    + " drop them with FT.DROPINDEX. Nothing has changed");
         }
     }
 

@@ -61,8 +61,12 @@ class ImportCommandTest {
             int status = run("import", file.toString(), "--addr", "127.0.0.1:" + relay.port());
             assertThat(status).as(out.toString()).isZero();
             assertThat(relay.broken()).isPositive();
-            assertThat(out.toString()).contains("imported 7 of 7 keys").contains("retrying");
-            assertThat(ask(client, "DBSIZE")).isEqualTo("(integer) 7");
+            assertThat(out.toString()).contains("imported 9 of 9 keys").contains("retrying");
+            assertThat(ask(client, "DBSIZE")).isEqualTo("(integer) 9");
+            assertThat(ask(client, "JSON.ARRLEN", "json")).isEqualTo("(integer) " + ELEMENTS);
+            assertThat(ask(client, "BF.EXISTS", "bloom", "item")).isEqualTo("(integer) 1");
+            assertThat(ask(client, "PEXPIRETIME", "bloom")).isEqualTo("(integer) 4000000000000");
+            assertThat(ask(client, "TTL", "json")).isEqualTo("(integer) -1");
             assertThat(ask(client, "LRANGE", "list", "0", "-1")).isEqualTo(strings(i -> "e" + i % 7 + FILLER));
             assertThat(ask(client, "ZRANGE", "zset", "0", "-1")).isEqualTo(strings(i -> "m" + i + FILLER));
             assertThat(ask(client, "ZSCORE", "zset", "m1" + FILLER)).isEqualTo("\"0.1\"");
@@ -121,9 +125,13 @@ class ImportCommandTest {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         write(file, "SET", "string", "0123456789".repeat(ELEMENTS * 6));
         write(file, "SET", "small", "value");
+        write(file, "JSON.SET", "json", "$", "[]");
+        write(file, "BF.INSERT", "bloom", "CAPACITY", "2000000", "ITEMS", "item");
+        write(file, "PEXPIREAT", "bloom", "4000000000000");
         for (int i = 0; i < ELEMENTS; i++) {
             write(file, "RPUSH", "list", "e" + i % 7 + FILLER);
             write(file, "SADD", "set", "m" + i + FILLER);
+            write(file, "JSON.ARRAPPEND", "json", "$", '"' + FILLER + '"');
             write(file, "HSET", "hash", "f" + i, FILLER);
             write(file, "ZADD", "zset", i + "e-1", "m" + i + FILLER);
             write(file, "XADD", "stream", "1-" + (i + 1), "f", FILLER);

@@ -32,7 +32,7 @@ class ChangeStreamTest {
     private static final int REQUESTS = 2_500;
     private static final int DATABASES = 16;
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
-    private static final List<String> TYPES = List.of("string", "list", "set", "zset", "hash", "stream");
+    private static final List<String> TYPES = RandomRequests.TYPES;
     private static final List<String> ODD_WORDS = List.of("soon", "", "-1", "0", "01-1", "1.5", "9223372036854775807");
 
     /** Commands added after Redis 7.2. Random requests rarely match their syntax. */
@@ -102,9 +102,10 @@ class ChangeStreamTest {
     /**
      * Runs one random write per millisecond and returns the resulting stream.
      *
-     * @param sortsAsText whether SORT gets ALPHA: Redis 7.2 and Balsa sort the empty string as 0, Redis 8.8 rejects it
+     * @param forRedis whether Redis 8.8 replays the stream. It has no modules here, and SORT gets ALPHA, because it
+     *     rejects the empty string that Redis 7.2 and Balsa sort as 0
      */
-    private byte[] run(EngineServer engine, int round, boolean sortsAsText) throws IOException {
+    private byte[] run(EngineServer engine, int round, boolean forRedis) throws IOException {
         engine.limits(EncodingLimits.DEFAULT.with("hash-max-listpack-entries", round % 3 == 0 ? 2 : 128));
         RecordedStream stream = new RecordedStream(engine);
         for (int i = 0; i < REQUESTS; i++) {
@@ -119,11 +120,14 @@ class ChangeStreamTest {
                         "stream" + i / 10 % 4, i % 70 == 0 ? "0" : ">");
             }
             List<String> request = new ArrayList<>(nextWrite());
-            if (!sortsAsText && i % 5 == 0 && request.size() > 2) {
+            if (forRedis && request.getFirst().contains(".")) {
+                continue;
+            }
+            if (!forRedis && i % 5 == 0 && request.size() > 2) {
                 // A command may succeed without having parsed all its arguments.
                 request.set(2 + i / 5 % (request.size() - 2), ODD_WORDS.get(i / 5 % ODD_WORDS.size()));
             }
-            if (sortsAsText && request.getFirst().equalsIgnoreCase("sort")) {
+            if (forRedis && request.getFirst().equalsIgnoreCase("sort")) {
                 request.add("ALPHA");
             }
             engine.call(request);
@@ -247,6 +251,12 @@ class ChangeStreamTest {
             engine.call("HSET", "large hash", value, "1");
             engine.call("XADD", "large stream", "1-*", "field", value);
         }
+        engine.call("JSON.SET", "large json", "$", "{\"b\":[\"" + String.join("\",\"", values) + "\"]}");
+        engine.call("BF.RESERVE", "large bf", "0.01", "20000");
+        engine.call("CF.RESERVE", "large cf", "20000");
+        engine.call("CMS.INITBYDIM", "large cms", "2000", "3");
+        engine.call("TOPK.RESERVE", "large topk", "1000");
+        engine.call("TDIGEST.CREATE", "large tdigest");
         for (String group : values.subList(0, 3)) {
             engine.call("XGROUP", "CREATE", "large stream", group, "0");
             engine.call("XREADGROUP", "GROUP", group, "a", "COUNT", "3", "STREAMS", "large stream", ">");

@@ -26,6 +26,7 @@ public final class KeyspaceEvents {
     public static final char HASH = 'h';
     public static final char SORTED_SET = 'z';
     public static final char STREAM = 't';
+    private static final char MODULE = 'd';
     private static final char NEW = 'n';
     private static final char MISS = 'm';
 
@@ -121,6 +122,7 @@ public final class KeyspaceEvents {
             case "hash" -> HASH;
             case "sorted-set", "geo" -> SORTED_SET;
             case "stream" -> STREAM;
+            case "json" -> MODULE;
             default -> GENERIC;
         };
     }

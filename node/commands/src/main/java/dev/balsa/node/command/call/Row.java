@@ -1,5 +1,6 @@
 package dev.balsa.node.command.call;
 
+import dev.balsa.proto.acl.Categories;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
@@ -17,12 +18,6 @@ import org.jspecify.annotations.Nullable;
  * the full name of a subcommand from its container. Used only during class initialization.
  */
 public final class Row {
-    /** ACL categories in the order in which COMMAND INFO shows them. */
-    private static final List<String> CATEGORIES = List.of(
-            "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog",
-                    "geo", "stream",
-            "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting");
-
     private static final Command.Body HELP = _ -> {
         throw new IllegalStateException("the container must replace this HELP placeholder");
     };
@@ -109,6 +104,9 @@ public final class Row {
         switch (group) {
             case "string", "connection", "list", "set", "hash", "stream", "bitmap", "hyperloglog", "geo" ->
                 categories.add(group);
+            case "json", "cms", "topk", "tdigest" -> categories.add(group);
+            case "bf" -> categories.add("bloom");
+            case "cf" -> categories.add("cuckoo");
             case "sorted-set" -> categories.add("sortedset");
             case "generic" -> categories.add("keyspace");
             default -> {}
@@ -313,7 +311,7 @@ public final class Row {
             }
         }
         List<String> shown = new ArrayList<>();
-        for (String category : CATEGORIES) {
+        for (String category : Categories.ALL) {
             if (all.remove(category)) {
                 shown.add(category);
             }

@@ -77,7 +77,7 @@ public final class Scan implements Database.KeyVisitor {
 
     @Override
     public void visit(int ref) {
-        if (typeAt != ANY && !call.args().is(typeAt, db.type(ref).shown().toUpperCase(Locale.ROOT))) {
+        if (typeAt != ANY && !call.args().is(typeAt, db.entry(ref).typeName().toUpperCase(Locale.ROOT))) {
             return;
         }
         MemorySegment segment = db.segment();

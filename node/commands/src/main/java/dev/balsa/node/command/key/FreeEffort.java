@@ -20,6 +20,7 @@ final class FreeEffort {
         Database db = call.db();
         return db.isLarge(ref) && switch (db.type(ref)) {
             case STRING -> false;
+            case MODULE -> true;
             case LIST -> call.list(i, ref).size() > SMALL;
             case SET -> db.sets().size(ref) > SMALL;
             case HASH -> db.hashes().size(ref) > SMALL;

@@ -29,6 +29,7 @@ import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Scan;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.ModulePayload;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.util.List;
@@ -194,7 +195,7 @@ public final class KeyCommands {
     // TYPE key
     private static void type(Call call) {
         int ref = call.peek(1);
-        call.reply().simple(ref == MISSING ? "none" : call.db().type(ref).shown());
+        call.reply().simple(ref == MISSING ? "none" : call.db().entry(ref).typeName());
     }
 
     // RENAME key newkey
@@ -297,7 +298,7 @@ public final class KeyCommands {
         }
     }
 
-    // RESTORE key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]
+    // RESTORE key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency] [INPLACE]
     private static void restore(Call call) {
         RestoreOptions options = RestoreOptions.parse(call);
         if (options == null) {
@@ -317,12 +318,8 @@ public final class KeyCommands {
         }
         long deadline = ttl == 0 || options.absoluteTtl() ? ttl : ttl + call.nowMillis();
         boolean past = deadline != 0 && call.isPast(deadline);
-        Args args = call.args();
-        var refusal = call.isLevel3() ? null
-                : DumpPayload.refusalBelowLevel3(args.array(), args.offset(3), args.length(3));
-        var restored = refusal != null ? refusal : DumpPayload.restore(
-                args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), past ? 0 : deadline);
-        switch (restored) {
+        switch (options.inPlace() ? ModulePayload.restoreInPlace(call.db(), call.args().copy(1), past ? 0 : deadline)
+                : restore(call, past ? 0 : deadline)) {
             case DONE -> {
                 if (past) {
                     call.remove(1);
@@ -334,6 +331,14 @@ public final class KeyCommands {
             case WRONG_VERSION_OR_CHECKSUM -> call.reply().error(DUMP_CHECKSUM);
             case BAD_FORMAT -> call.reply().error(DUMP_FORMAT);
         }
+    }
+
+    private static DumpPayload.Restored restore(Call call, long deadlineMillis) {
+        Args args = call.args();
+        var refusal = call.isLevel3() ? null
+                : DumpPayload.refusalBelowLevel3(args.array(), args.offset(3), args.length(3));
+        return refusal != null ? refusal : DumpPayload.restore(
+                args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), deadlineMillis);
     }
 
     // RANDOMKEY

@@ -9,15 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of RESTORE. Immutable.
  *
+ * @param inPlace whether the key holds the payload of a module value as a string, which arrived in pieces
  * @param idleSeconds -1 = not given
  * @param frequency -1 = not given
  */
-record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, int frequency) {
+record RestoreOptions(boolean replace, boolean absoluteTtl, boolean inPlace, long idleSeconds, int frequency) {
     /** Parses the options from argument 4 on. Returns null after replying with Redis' error. */
     static @Nullable RestoreOptions parse(Call call) {
         Args args = call.args();
         boolean replace = false;
         boolean absoluteTtl = false;
+        boolean inPlace = false;
         long idleSeconds = -1;
         int frequency = -1;
         for (int i = 4; i < args.count(); i++) {
@@ -26,6 +28,8 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, in
                 replace = true;
             } else if (args.is(i, "ABSTTL")) {
                 absoluteTtl = true;
+            } else if (args.is(i, "INPLACE") && args.length(3) == 0 && call.isLevel3()) {
+                inPlace = true;
             } else if (more && frequency < 0 && args.is(i, "IDLETIME")) {
                 if (!call.readsWithin(++i, 0, Long.MAX_VALUE, CommandError.INVALID_IDLETIME)) {
                     return null;
@@ -41,7 +45,7 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, in
                 return null;
             }
         }
-        return new RestoreOptions(replace, absoluteTtl, idleSeconds, frequency);
+        return new RestoreOptions(replace, absoluteTtl, inPlace, idleSeconds, frequency);
     }
 
     /** Sets the access statistics of the restored key, if they were given and the eviction policy tracks them. */

@@ -3,6 +3,7 @@ package dev.balsa.node.command.server;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.CommandTable;
 import dev.balsa.node.command.call.Comparison;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.Glob;
@@ -234,6 +235,6 @@ public final class CommandCommands {
             byte[] pattern = args.text(4).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.ISO_8859_1);
             return Glob.matches(pattern, 0, pattern.length, name, 0, name.length);
         }
-        return false;
+        return args.length(4) > 0 && BuiltInModule.of(spec).equals(args.text(4));
     }
 }

@@ -39,7 +39,7 @@ public final class RefusedCommands {
                     .of("server").key("OW UPDATE", 1).silent().acl("keyspace", "dangerous").internal().since("3.0.0"),
             container("module", -2).of("server")
                     .doc("4.0.0", "depends on the subcommand",
-                            "Provides compatibility only. Native modules cannot be loaded.").subs(
+                            "Lists the built-in modules. Native modules cannot be loaded.").subs(
                     refused("load", -3, NO_MODULES,
                             ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                             .of("server").since("4.0.0"),
@@ -50,7 +50,7 @@ public final class RefusedCommands {
                             ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                             .of("server").since("4.0.0"),
                     elsewhere("list", 2, ADMIN, NOSCRIPT).of("server").tips("nondeterministic_output_order")
-                            .doc("4.0.0", "O(N), N = modules", "Lists the loaded modules. Always empty."),
+                            .doc("4.0.0", "O(N), N = modules", "Lists the Redis modules whose commands are built in."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("5.0.0", "O(1)", "Lists the subcommands.")));
 
     private RefusedCommands() {}

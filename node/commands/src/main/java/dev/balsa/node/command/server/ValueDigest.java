@@ -72,6 +72,7 @@ final class ValueDigest {
                 type(6);
                 stream();
             }
+            case MODULE -> type(5); // As in Redis, the digest does not cover the content.
         }
         if (db.expireAtMillis(ref) != 0) {
             join(digest, EXPIRES);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * of these. Stateless.
  */
 public final class DumpPayload {
-    private static final int FOOTER_BYTES = 2 + RdbFormat.CHECKSUM_BYTES;
+    static final int FOOTER_BYTES = 2 + RdbFormat.CHECKSUM_BYTES;
 
     private DumpPayload() {}
 
@@ -74,7 +74,7 @@ public final class DumpPayload {
         return dump(entry);
     }
 
-    private interface Body {
+    interface Body {
         void write(RdbOutput out) throws IOException;
     }
 
@@ -88,11 +88,15 @@ public final class DumpPayload {
 
     private static byte[] payload(int code, int most, Body body) throws IOException {
         RdbOutput out = new RdbOutput(64, most);
+        write(code, body, out);
+        return out.toByteArray();
+    }
+
+    static void write(int code, Body body, RdbOutput out) throws IOException {
         out.writeByte(code & 0xff);
         body.write(out);
         out.writeShort(RdbFormat.version(code));
         out.writeChecksum();
-        return out.toByteArray();
     }
 
     /** True if the checksum of {@code payload[offset, offset + length)} is correct. Every version is accepted. */
@@ -121,7 +125,8 @@ public final class DumpPayload {
                     ? Restored.WRONG_VERSION_OR_CHECKSUM : null;
         }
         return version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY ? Restored.WRONG_VERSION_OR_CHECKSUM
-                : payload[offset] >= RdbFormat.TYPE_STREAM_4 && verify(payload, offset, length) ? Restored.BAD_FORMAT
+                : (payload[offset] >= RdbFormat.TYPE_STREAM_4 || payload[offset] == RdbFormat.TYPE_MODULE)
+                        && verify(payload, offset, length) ? Restored.BAD_FORMAT
                 : null;
     }
 

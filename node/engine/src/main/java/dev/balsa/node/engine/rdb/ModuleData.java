@@ -4,18 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/*
- *     module      nine letters of 6 bits, then the module's 10-bit version        encoded as a length
- *     kind value  kind value ...  0                                               the kind determines the value's
- *     length
- */
-
-/** Skips the module data in a file and records the names of module keys. Owned by one thread. */
+/** Skips the data of modules that are not built in, and records the names of their keys. Owned by one thread. */
 final class ModuleData {
-    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    private static final int NAME_LETTERS = 9;
-    private static final int LETTER_BITS = 6;
-    private static final int VERSION_BITS = 10;
     private static final int NAMED_MAX = 5;
 
     private final List<String> named = new ArrayList<>();
@@ -24,7 +14,7 @@ final class ModuleData {
 
     /** Skips a module's data; returns the module's name. */
     static String skip(RdbInput in) throws IOException {
-        String name = name(in.readLength());
+        String name = ModuleFormat.name(in.readLength());
         skipValues(in);
         return name;
     }
@@ -58,17 +48,10 @@ final class ModuleData {
         }
     }
 
-    private static String name(long id) {
-        StringBuilder name = new StringBuilder();
-        for (int i = NAME_LETTERS - 1; i >= 0; i--) {
-            name.append(LETTERS.charAt((int) (id >>> (VERSION_BITS + i * LETTER_BITS)) & (LETTERS.length() - 1)));
-        }
-        return name.toString();
-    }
-
     /** Skips a key's value and records the key. */
-    void skipKey(RdbInput in, String key) throws IOException {
-        String module = skip(in);
+    void skipKey(long id, RdbInput in, String key) throws IOException {
+        String module = ModuleFormat.name(id);
+        skipValues(in);
         keys++;
         if (named.size() < NAMED_MAX) {
             named.add("'" + key + "' (" + module + ")");

@@ -9,6 +9,7 @@ import java.io.IOException;
 public final class RdbException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final String problem;
     private final boolean emptyValue;
 
     RdbException(long offset, String problem) {
@@ -17,7 +18,13 @@ public final class RdbException extends IOException {
 
     RdbException(long offset, String problem, boolean emptyValue) {
         super("RDB, byte " + offset + ": " + problem);
+        this.problem = problem;
         this.emptyValue = emptyValue;
+    }
+
+    /** Returns the message without the offset. */
+    String problem() {
+        return problem;
     }
 
     /** True if the only problem is a key with an empty collection; reading can continue after it. */

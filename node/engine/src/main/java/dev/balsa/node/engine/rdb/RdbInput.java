@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.rdb;
 
+import dev.balsa.node.engine.module.ModuleInput;
 import dev.balsa.node.engine.value.Decimal;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -7,6 +8,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ final class RdbInput {
     private static final VarHandle LONG_BIG_ENDIAN =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final @Nullable FileChannel channel;
+    private final @Nullable ReadableByteChannel channel;
     private final long totalBytes;
     private final byte[] buffer;
     private int start; // of the input within the array, so that offsets begin at 0
@@ -47,9 +49,12 @@ final class RdbInput {
 
     /** Reads a file from its beginning. */
     RdbInput(FileChannel channel) throws IOException {
+        this(channel.position(0), channel.size());
+    }
+
+    RdbInput(ReadableByteChannel channel, long totalBytes) {
         this.channel = channel;
-        totalBytes = channel.size();
-        channel.position(0);
+        this.totalBytes = totalBytes;
         buffer = new byte[BUFFER_BYTES];
         string = digits;
     }
@@ -197,6 +202,23 @@ final class RdbInput {
                 }
                 raw(stringLength(readLength(first)));
             }
+        }
+    }
+
+    /** Reads a string in parts, so that a long one that is not compressed needs no copy on the heap. */
+    void readString(ModuleInput.Parts parts) throws IOException {
+        need(1);
+        if ((buffer[at] & 0xff) >= RdbFormat.ENCODED) {
+            readString();
+            parts.begin(stringLength);
+            parts.accept(0, ByteBuffer.wrap(string, stringOffset, stringLength));
+            return;
+        }
+        int length = stringLength(readLength());
+        parts.begin(length);
+        for (int done = 0; done < length; done += stringLength) {
+            raw(Math.min(length - done, BUFFER_BYTES));
+            parts.accept(done, ByteBuffer.wrap(string, stringOffset, stringLength));
         }
     }
 

@@ -171,6 +171,10 @@ final class RdbOutput {
 
     void writeString(MemorySegment from, long offset, int length) throws IOException {
         writeLength(length);
+        writeBytes(from, offset, length);
+    }
+
+    void writeBytes(MemorySegment from, long offset, int length) throws IOException {
         long at = offset;
         for (long left = length; left > 0; ) {
             ensure((int) Math.min(left, BUFFER_BYTES / 2));

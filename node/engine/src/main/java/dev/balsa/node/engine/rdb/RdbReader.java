@@ -13,11 +13,11 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads RDB files of any version into a keyspace: values, expiry times, access statistics and function libraries.
- * Module data is skipped, and a value of an unknown type aborts the load. Any defect causes an {@link RdbException}
- * with the byte offset; the keyspace is then incomplete and must be discarded. A foreign file (from Redis or Valkey) is
- * rejected only for defects that redis-server also rejects; the others are repaired and reported. Used by the thread
- * that owns the keyspace.
+ * Loads RDB files of any version into a keyspace: values, expiry times, access statistics and function libraries. The
+ * auxiliary data of modules is skipped, and a value of an unknown type aborts the load. Any defect causes an {@link
+ * RdbException} with the byte offset; the keyspace is then incomplete and must be discarded. A foreign file (from Redis
+ * or Valkey) is rejected only for defects that redis-server also rejects; the others are repaired and reported. Used by
+ * the thread that owns the keyspace.
  */
 public final class RdbReader {
     private static final long PROGRESS_BYTES = 1 << 20;
@@ -250,9 +250,7 @@ public final class RdbReader {
         }
         in.readString();
         byte[] key = in.copyOfString();
-        if (type == RdbFormat.TYPE_MODULE && foreign) {
-            modules.skipKey(in, shown(key));
-        } else if (readValue(type, key)) {
+        if (type == RdbFormat.TYPE_MODULE ? readModuleValue(key) : readValue(type, key)) {
             if (idleSeconds >= 0 || frequency >= 0) {
                 setStatistics(key);
             }
@@ -262,6 +260,23 @@ public final class RdbReader {
         idleSeconds = -1;
         frequency = -1;
         form = unmarked;
+    }
+
+    /** Returns false if the key is skipped because its type is not built in, which fails the load at its end. */
+    private boolean readModuleValue(byte[] key) throws IOException {
+        long id = in.readLength();
+        if (foreign && ModuleFormat.typeOf(id) == null) {
+            modules.skipKey(id, in, shown(key));
+            return false;
+        }
+        try {
+            ModuleFormat.read(id, in, new Target(database, key, deadlineMillis, form));
+            return true;
+        } catch (OutOfSpaceException e) {
+            throw in.problem("the data does not fit: " + e.getMessage());
+        } catch (RdbException e) {
+            throw in.problem("the key '" + shown(key) + "': " + e.problem());
+        }
     }
 
     /** Returns false if the key is skipped because its collection is empty. */

@@ -22,6 +22,7 @@ final class ValueFormat {
             case HASH -> HashFormat.code(entry, dialect);
             case ZSET -> SortedSetFormat.code(entry);
             case STREAM -> StreamFormat.code((Stream) entry.large(), dialect);
+            case MODULE -> RdbFormat.TYPE_MODULE;
         };
     }
 
@@ -37,7 +38,7 @@ final class ValueFormat {
             case HASH -> HashFormat.form(entry);
             case ZSET -> SortedSetFormat.form(entry);
             case STREAM -> StreamFormat.form((Stream) entry.large());
-            case STRING -> null;
+            case STRING, MODULE -> null;
         };
     }
 
@@ -56,10 +57,11 @@ final class ValueFormat {
             case HASH -> HashFormat.write(entry, code, out);
             case ZSET -> SortedSetFormat.write(entry, out);
             case STREAM -> StreamFormat.write((Stream) entry.large(), code, out);
+            case MODULE -> ModuleFormat.write(entry.module(), out);
         }
     }
 
-    /** True if values with this type code can be read. */
+    /** True if values with this type code can be read. That of modules also depends on the ID that follows. */
     static boolean isKnown(int code) {
         return code == RdbFormat.TYPE_STRING
                 || ListFormat.isKnown(code)
@@ -94,6 +96,8 @@ final class ValueFormat {
             SortedSetFormat.read(code, in, database, key, deadlineMillis, form);
         } else if (StreamFormat.isKnown(code)) {
             StreamFormat.read(code, in, database, key, deadlineMillis, form);
+        } else if (code == RdbFormat.TYPE_MODULE) {
+            ModuleFormat.read(in.readLength(), in, new Target(database, key, deadlineMillis, form));
         } else {
             throw in.problem("unsupported value type " + code + " (" + RdbFormat.typeName(code) + ")");
         }

@@ -85,8 +85,13 @@ public final class HyperLogLog {
 
     /** The hash of an element, which determines its register and value. */
     public static long hash(byte[] bytes, int offset, int length) {
+        return murmur64(bytes, offset, length, SEED);
+    }
+
+    /** MurmurHash64A, which the filters use with other seeds. */
+    public static long murmur64(byte[] bytes, int offset, int length, long seed) {
         long m = 0xc6a4a7935bd1e995L;
-        long h = SEED ^ (length * m);
+        long h = seed ^ (length * m);
         int i = 0;
         for (; i + 8 <= length; i += 8) {
             long k = (long) LONGS.get(bytes, offset + i) * m;

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -181,7 +180,7 @@ public final class KeyCensus {
                     largest.remove();
                 }
                 largest.add(new KeyCounts.Large(new String(whole, StandardCharsets.ISO_8859_1), database,
-                        keys.type(ref).name().toLowerCase(Locale.ROOT), bytes));
+                        keys.entry(ref).typeLabel(), bytes));
             }
         }
 

@@ -4,6 +4,7 @@ import static dev.balsa.node.reshard.KeyPieces.word;
 
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -134,7 +135,10 @@ final class LargeKeyImport {
         RespReply watched = client.receive();
         RespReply answer = client.receive();
         ImportLink.good(watched);
-        return ((RespReply.Int) ImportLink.good(answer)).value();
+        // The payload of a module value has become that value.
+        return entry.type() == ValueType.MODULE && answer instanceof RespReply.Error(String line)
+                && line.startsWith("WRONGTYPE") ? KeyPieces.ANY_SIZE
+                : ((RespReply.Int) ImportLink.good(answer)).value();
     }
 
     private static List<RespReply> exec(RespClient client, List<byte[][]> commands) throws IOException {

@@ -1,0 +1,97 @@
+package dev.balsa.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.cli.LocalNode;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Seed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The module types in a node with three groups. -Dbalsa.seed=... replays a run. */
+class ModuleTypesInClusterTest {
+    private static final int REQUESTS = Integer.getInteger("balsa.requests", 3_000);
+
+    private final long seed = Seed.of(ModuleTypesInClusterTest.class);
+
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    @Test
+    void three_groups_reply_like_one_engine_directly_in_transactions_and_in_scripts() throws Exception {
+        LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
+        RandomRequests requests = RandomRequests.ofModules(seed);
+        try (EngineServer one = new EngineServer(1); RespConnection three = new RespConnection(node.port())) {
+            for (int i = 0; i < REQUESTS; i++) {
+                List<List<String>> unit = i % 4 == 0 ? List.of(valid(requests), valid(requests), valid(requests))
+                        : List.of(i % 4 == 1 ? inScript(valid(requests)) : valid(requests));
+                List<Reply> expected = new ArrayList<>();
+                for (List<String> request : unit) {
+                    expected.add(one.call(request));
+                }
+                assertThat(run(three, unit)).as("seed %d: %.500s", seed, unit).isEqualTo(expected);
+            }
+            for (Reply key : ((Reply.Elements) one.call("KEYS", "*")).items()) {
+                String name = ((Reply.Bulk) key).bytes();
+                assertThat(three.call("DUMP", name)).as("seed %d: %s", seed, name).isEqualTo(one.call("DUMP", name));
+            }
+        }
+        node.stop();
+    }
+
+    private static List<String> valid(RandomRequests requests) {
+        List<String> request = requests.next();
+        Args args = Args.of(request.toArray(String[]::new));
+        Command command = Commands.TABLE.find(args);
+        return command != null && command.spec().accepts(args.count()) && !request.contains("DB")
+                && !command.isServedElsewhere() ? request : valid(requests);
+    }
+
+    /** The script declares no key, so that the node has to discover them. */
+    private static List<String> inScript(List<String> request) {
+        List<String> words = new ArrayList<>(List.of("EVAL", "return redis.pcall(unpack(ARGV))", "0"));
+        words.addAll(request);
+        return words;
+    }
+
+    private static List<Reply> run(RespConnection server, List<List<String>> unit) throws IOException {
+        if (unit.size() == 1) {
+            return List.of(server.call(unit.getFirst()));
+        }
+        server.call("MULTI");
+        for (List<String> request : unit) {
+            server.call(request);
+        }
+        Reply reply = server.call("EXEC");
+        return reply instanceof Reply.Elements(_, List<Reply> replies) ? replies : List.of(reply);
+    }
+
+    @Test
+    void clients_recognize_the_modules_their_categories_and_their_events() throws Exception {
+        LocalNode node = LocalNode.start(directory, "--groups", "3", "--notify-keyspace-events", "EA");
+        try (RespConnection client = new RespConnection(node.port());
+                RespConnection subscriber = new RespConnection(node.port())) {
+            for (String request : List.of("HELLO 2", "MODULE LIST", "INFO modules")) {
+                assertThat(client.call(Transcript.split(request)).shown()).contains("ReJSON", "bf", "80800");
+            }
+            assertThat(client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "bf").shown()).contains("topk.add")
+                    .doesNotContain("json");
+            subscriber.call("SUBSCRIBE", "__keyevent@0__:json.set");
+            client.call("JSON.SET", "doc", "$", "[1]");
+            assertThat(subscriber.receive().shown()).endsWith("\"doc\"");
+
+            client.call("ACL", "SETUSER", "app", "on", "nopass", "~doc", "+@json");
+            client.call("AUTH", "app", "any");
+            assertThat(client.call("JSON.GET", "doc").shown()).isEqualTo("\"[1]\"");
+            assertThat(client.call("BF.EXISTS", "doc", "x").shown()).contains("NOPERM");
+            assertThat(client.call("JSON.MGET", "doc", "other", "$").shown()).contains("NOPERM");
+        }
+        node.stop();
+    }
+}

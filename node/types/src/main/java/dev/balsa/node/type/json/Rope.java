@@ -1,0 +1,146 @@
+package dev.balsa.node.type.json;
+
+import dev.balsa.node.engine.value.ValueSpace;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.function.IntConsumer;
+
+/*
+ * A string, array or object of more than 8 KiB is a counted B+tree whose nodes are blocks outside the heap:
+ *
+ *     inner node   -length count | child count | child count | ...     at most 64 children
+ *     leaf          length count | entry entry entry ...               at most 2 KiB, or a single entry
+ *
+ * The entry of an array is a packed element, and that of a string is a packed chunk. The entry of an object is a name,
+ * a serial number and a value. These entries are sorted by name, and the numbers restore the order of insertion.
+ *
+ * Nodes are immutable: a change writes a new leaf and a new path to the root (path copying). A snapshot therefore needs
+ * only the old root, and a failed command only has to free its new nodes.
+ */
+
+/** Reads the trees of large values; {@link RopeWriter} changes them. Stateless. */
+final class Rope {
+    /** The size above which a value becomes a rope. */
+    static final int PACKED_MAX_BYTES = 8 << 10;
+    static final int MEMBER_WIDTH = 3;
+    static final int HEADER_BYTES = 8;
+
+    /** @param first the position of the leaf's first entry */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Leaf(byte[] bytes, int first) {}
+
+    private Rope() {}
+
+    private static int length(MemorySegment memory, int node) {
+        return memory.get(ValueLayout.JAVA_INT, ValueSpace.offset(node));
+    }
+
+    static boolean isLeaf(MemorySegment memory, int node) {
+        return length(memory, node) > 0;
+    }
+
+    /** Returns the number of entries below a node. */
+    static int count(MemorySegment memory, int node) {
+        return memory.get(ValueLayout.JAVA_INT, ValueSpace.offset(node) + Integer.BYTES);
+    }
+
+    static byte[] entries(MemorySegment memory, int leaf) {
+        return entries(memory, leaf, length(memory, leaf));
+    }
+
+    private static byte[] entries(MemorySegment memory, int leaf, int length) {
+        byte[] bytes = new byte[length];
+        MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf) + HEADER_BYTES, bytes, 0, length);
+        return bytes;
+    }
+
+    /** Returns the children of an inner node, each as a {@link #child}. */
+    static long[] children(MemorySegment memory, int node) {
+        long[] children = new long[-length(memory, node)];
+        MemorySegment.copy(memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + HEADER_BYTES, children, 0,
+                children.length);
+        return children;
+    }
+
+    private static long childAt(MemorySegment memory, int node, int index) {
+        return memory.get(ValueLayout.JAVA_LONG, ValueSpace.offset(node) + HEADER_BYTES + (long) index * Long.BYTES);
+    }
+
+    /** Combines a node and the number of its entries. */
+    static long child(int node, int count) {
+        return (long) node << Integer.SIZE | count;
+    }
+
+    static int nodeOf(long child) {
+        return (int) (child >>> Integer.SIZE);
+    }
+
+    static int countOf(long child) {
+        return (int) child;
+    }
+
+    static Leaf leafAt(MemorySegment memory, int root, int position) {
+        int node = root;
+        int first = 0;
+        while (!isLeaf(memory, node)) {
+            int index = 0;
+            long child = childAt(memory, node, index);
+            for (; first + countOf(child) <= position; child = childAt(memory, node, ++index)) {
+                first += countOf(child);
+            }
+            node = nodeOf(child);
+        }
+        return new Leaf(entries(memory, node), first);
+    }
+
+    /** Returns the leaf of an object in which a name is or belongs. */
+    static Leaf leafOf(MemorySegment memory, int root, JsonValue name) {
+        int node = root;
+        int first = 0;
+        while (!isLeaf(memory, node)) {
+            int low = 0;
+            for (int high = -length(memory, node) - 1; low < high; ) {
+                int middle = (low + high + 1) >>> 1;
+                if (beginsAfter(memory, nodeOf(childAt(memory, node, middle)), name)) {
+                    high = middle - 1;
+                } else {
+                    low = middle;
+                }
+            }
+            for (int i = 0; i < low; i++) {
+                first += countOf(childAt(memory, node, i));
+            }
+            node = nodeOf(childAt(memory, node, low));
+        }
+        return new Leaf(entries(memory, node), first);
+    }
+
+    private static boolean beginsAfter(MemorySegment memory, int node, JsonValue name) {
+        int leaf = node;
+        while (!isLeaf(memory, leaf)) {
+            leaf = nodeOf(childAt(memory, leaf, 0));
+        }
+        // One byte more than the name has decides the order.
+        int needed = Tag.WIDE_HEADER_BYTES + name.size() + 1;
+        byte[] head = entries(memory, leaf, Math.min(length(memory, leaf), needed));
+        return Arrays.compareUnsigned(head, Tag.body(head, 0), Math.min(Tag.end(head, 0), head.length),
+                name.bytes(), Tag.body(name.bytes(), name.at()), name.end()) > 0;
+    }
+
+    /** Visits the nodes directly below a node: its children, or the roots of the ropes in its entries. */
+    static void forEachBelow(MemorySegment memory, int node, IntConsumer visitor) {
+        if (isLeaf(memory, node)) {
+            byte[] bytes = entries(memory, node);
+            for (int at = 0; at < bytes.length; at = Tag.end(bytes, at)) {
+                if (Tag.isRope(bytes[at] & 0xff)) {
+                    visitor.accept((int) Tag.INT.get(bytes, at + 1));
+                }
+            }
+        } else {
+            for (long child : children(memory, node)) {
+                visitor.accept(nodeOf(child));
+            }
+        }
+    }
+}

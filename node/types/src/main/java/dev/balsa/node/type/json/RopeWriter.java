@@ -1,0 +1,245 @@
+package dev.balsa.node.type.json;
+
+import dev.balsa.node.engine.value.ValueSpace;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Builds and changes the {@link Rope}s of one document, as a transaction: the old nodes stay intact until
+ * {@link #commit}, and {@link #abort} frees the new ones. Owned by the engine thread.
+ */
+final class RopeWriter {
+    private static final int LEAF_BYTES = (2 << 10) - Rope.HEADER_BYTES;
+    private static final int CHILDREN_MAX = 64;
+
+    private final ValueSpace space;
+    private final MemorySegment memory;
+    private final Set<Integer> written = new LinkedHashSet<>();
+    private final List<Integer> replaced = new ArrayList<>();
+    private long grownBytes;
+
+    RopeWriter(ValueSpace space) {
+        this.space = space;
+        this.memory = space.memory();
+    }
+
+    /** Frees the nodes that were replaced, and returns the change of the memory use. */
+    long commit() {
+        replaced.forEach(space::free);
+        return end();
+    }
+
+    void abort() {
+        written.forEach(space::free);
+        long _ = end();
+    }
+
+    private long end() {
+        long grown = grownBytes;
+        written.clear();
+        replaced.clear();
+        grownBytes = 0;
+        return grown;
+    }
+
+    // -- values -----------------------------------------------------------------------------------------------------
+
+    /** Appends a packed value to {@code to}, or a rope with its content if it is too large. */
+    void store(JsonValue value, Packer to) {
+        if (value.end() - value.at() <= Rope.PACKED_MAX_BYTES) {
+            to.raw(value);
+            return;
+        }
+        Packer entries = new Packer(Rope.PACKED_MAX_BYTES);
+        switch (value.type()) {
+            case ARRAY -> {
+                for (Entries elements = value.entries(); elements.next(); ) {
+                    store(elements.value(), entries);
+                }
+                to.rope(Tag.ARRAY, splice(0, 0, 0, entries, 1), 0);
+            }
+            case OBJECT -> {
+                int count = storeMembers(value, entries);
+                to.rope(Tag.OBJECT, splice(0, 0, 0, entries, Rope.MEMBER_WIDTH), count);
+            }
+            default -> to.rope(Tag.STRING, splice(0, 0, 0, chunks(value), 1), value.size());
+        }
+    }
+
+    private int storeMembers(JsonValue object, Packer entries) {
+        byte[] bytes = object.bytes();
+        record Member(int at, int number) {}
+        List<Member> members = new ArrayList<>();
+        for (int at = Tag.body(bytes, object.at()), end = object.end(); at < end; at = Tag.skip(bytes, at, 2)) {
+            members.add(new Member(at, members.size()));
+        }
+        members.sort((a, b) -> Tag.compare(bytes, a.at(), bytes, b.at()));
+        for (Member member : members) {
+            int valueAt = Tag.end(bytes, member.at());
+            entries.raw(bytes, member.at(), valueAt);
+            entries.integer(member.number());
+            store(new JsonValue(bytes, valueAt), entries);
+        }
+        return members.size();
+    }
+
+    /** Cuts a packed string into entries that fill a leaf each. */
+    static Packer chunks(JsonValue string) {
+        int step = LEAF_BYTES - Tag.WIDE_HEADER_BYTES;
+        Packer chunks = new Packer(string.size());
+        for (int at = Tag.body(string.bytes(), string.at()), end = string.end(); at < end; at += step) {
+            chunks.string(string.bytes(), at, Math.min(end, at + step));
+        }
+        return chunks;
+    }
+
+    /** Releases a node and everything below it. */
+    void releaseAll(int node) {
+        Rope.forEachBelow(memory, node, this::releaseAll);
+        release(node);
+    }
+
+    /** Returns a deep copy of a node. */
+    int copy(int node) {
+        if (!Rope.isLeaf(memory, node)) {
+            List<Long> children = new ArrayList<>();
+            for (long child : Rope.children(memory, node)) {
+                children.add(Rope.child(copy(Rope.nodeOf(child)), Rope.countOf(child)));
+            }
+            return Rope.nodeOf(inner(children));
+        }
+        byte[] bytes = Rope.entries(memory, node);
+        for (int at = 0; at < bytes.length; at = Tag.end(bytes, at)) {
+            if (Tag.isRope(bytes[at] & 0xff)) {
+                Tag.INT.set(bytes, at + 1, copy((int) Tag.INT.get(bytes, at + 1)));
+            }
+        }
+        return Rope.nodeOf(leaf(bytes, 0, bytes.length, Rope.count(memory, node)));
+    }
+
+    // -- nodes ------------------------------------------------------------------------------------------------------
+
+    /**
+     * Replaces the entries at the positions {@code [from, to)}, and returns the new root. An empty rope has the root 0.
+     * The caller releases the ropes within the removed entries.
+     *
+     * @param width the number of packed values in an entry
+     */
+    int splice(int root, int from, int to, Packer entries, int width) {
+        List<Long> level = new ArrayList<>();
+        if (root == 0) {
+            leaves(entries, width, true, level);
+        } else {
+            splice(root, from, to, entries, width, level);
+        }
+        while (level.size() > 1) {
+            List<Long> above = new ArrayList<>();
+            inners(level, above);
+            level = above;
+        }
+        int top = level.isEmpty() ? 0 : Rope.nodeOf(level.getFirst());
+        while (top != 0 && !Rope.isLeaf(memory, top) && Rope.children(memory, top).length == 1) {
+            int only = Rope.nodeOf(Rope.children(memory, top)[0]);
+            release(top);
+            top = only;
+        }
+        return top;
+    }
+
+    private void splice(int node, int from, int to, Packer entries, int width, List<Long> result) {
+        if (Rope.isLeaf(memory, node)) {
+            byte[] bytes = Rope.entries(memory, node);
+            int start = Tag.skip(bytes, 0, from * width);
+            int end = Tag.skip(bytes, start, (to - from) * width);
+            Packer joined = new Packer(bytes.length + entries.length());
+            joined.raw(bytes, 0, start);
+            joined.raw(entries.array(), 0, entries.length());
+            joined.raw(bytes, end, bytes.length);
+            leaves(joined, width, start == bytes.length, result);
+        } else {
+            long[] children = Rope.children(memory, node);
+            List<Long> changed = new ArrayList<>(children.length + 1);
+            boolean placed = false;
+            for (int i = 0, first = 0; i < children.length; first += Rope.countOf(children[i++])) {
+                int count = Rope.countOf(children[i]);
+                if (placed ? first < to : from < first + count || i == children.length - 1) {
+                    splice(Rope.nodeOf(children[i]), Math.max(from - first, 0), Math.min(to - first, count),
+                            placed ? new Packer(0) : entries, width, changed);
+                    placed = true;
+                } else {
+                    changed.add(children[i]);
+                }
+            }
+            inners(changed, result);
+        }
+        release(node);
+    }
+
+    /** @param appends whether the leaves are filled; otherwise they are split evenly, which leaves room in each */
+    private void leaves(Packer entries, int width, boolean appends, List<Long> result) {
+        byte[] bytes = entries.array();
+        int total = entries.length();
+        int enough = appends || total == 0 ? LEAF_BYTES : Math.ceilDiv(total, Math.ceilDiv(total, LEAF_BYTES));
+        for (int start = 0, end = 0; start < total; start = end) {
+            int count = 0;
+            for (; end < total && end - start < enough; count++) {
+                int next = Tag.skip(bytes, end, width);
+                if (count > 0 && next - start > LEAF_BYTES) {
+                    break;
+                }
+                end = next;
+            }
+            result.add(leaf(bytes, start, end, count));
+        }
+    }
+
+    private void inners(List<Long> children, List<Long> result) {
+        long total = children.size();
+        long nodes = Math.ceilDiv(total, CHILDREN_MAX);
+        for (int i = 0; i < nodes; i++) {
+            result.add(inner(children.subList((int) (total * i / nodes), (int) (total * (i + 1) / nodes))));
+        }
+    }
+
+    private long leaf(byte[] bytes, int start, int end, int count) {
+        int node = allocate(end - start, end - start, count);
+        MemorySegment.copy(bytes, start, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(node) + Rope.HEADER_BYTES,
+                end - start);
+        return Rope.child(node, count);
+    }
+
+    private long inner(List<Long> children) {
+        long[] all = new long[children.size()];
+        int count = 0;
+        for (int i = 0; i < all.length; i++) {
+            all[i] = children.get(i);
+            count += Rope.countOf(all[i]);
+        }
+        int node = allocate(all.length * Long.BYTES, -all.length, count);
+        MemorySegment.copy(all, 0, memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + Rope.HEADER_BYTES,
+                all.length);
+        return Rope.child(node, count);
+    }
+
+    private int allocate(int bytes, int length, int count) {
+        int node = space.allocate(Rope.HEADER_BYTES + (long) bytes);
+        written.add(node);
+        grownBytes += space.capacity(node);
+        memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(node), length);
+        memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(node) + Integer.BYTES, count);
+        return node;
+    }
+
+    private void release(int node) {
+        grownBytes -= space.capacity(node);
+        if (written.remove(node)) {
+            space.free(node);
+        } else {
+            replaced.add(node);
+        }
+    }
+}

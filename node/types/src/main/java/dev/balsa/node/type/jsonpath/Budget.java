@@ -1,0 +1,23 @@
+package dev.balsa.node.type.jsonpath;
+
+import dev.balsa.node.engine.module.ModuleException;
+
+/**
+ * Limits the work of one command's paths. Steps depend on the content of a document and never on its layout, so a
+ * command ends at the same point on every replica. Owned by one thread.
+ */
+public final class Budget {
+    private static final int STEPS_MAX = 20_000_000;
+    /** The steps for a node that is selected, and so stays on the heap. */
+    static final int SELECTED = 18;
+
+    private long steps;
+
+    public void spend(long more) {
+        steps += more;
+        if (steps > STEPS_MAX) {
+            throw new ModuleException("ERR the JSON path needs more than " + STEPS_MAX
+                    + " steps: select fewer values, or use fewer wildcards and descendant segments");
+        }
+    }
+}

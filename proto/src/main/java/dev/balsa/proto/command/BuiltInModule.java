@@ -1,0 +1,49 @@
+package dev.balsa.proto.command;
+
+import dev.balsa.proto.resp.RespWriter;
+import java.util.List;
+
+/** The Redis modules whose commands are built in. Clients look for these names in HELLO, MODULE LIST and INFO. */
+public enum BuiltInModule {
+    JSON("ReJSON", "json"),
+    BLOOM("bf", "bf", "cf", "cms", "topk", "tdigest");
+
+    /** The release whose commands are implemented, 8.8.0. */
+    public static final int VERSION = 80_800;
+
+    private final String shown;
+    @SuppressWarnings("ImmutableEnumChecker") // List.of
+    private final List<String> groups;
+
+    BuiltInModule(String shown, String... groups) {
+        this.shown = shown;
+        this.groups = List.of(groups);
+    }
+
+    public String shown() {
+        return shown;
+    }
+
+    /** Returns the name of the module that has a command, or an empty string. */
+    public static String of(CommandSpec command) {
+        for (BuiltInModule module : values()) {
+            if (module.groups.contains(command.doc().group())) {
+                return module.shown;
+            }
+        }
+        return "";
+    }
+
+    /** Writes the reply of MODULE LIST. */
+    public static void list(RespWriter reply) {
+        reply.array(values().length);
+        for (BuiltInModule module : values()) {
+            reply.map(4);
+            reply.entry("name", module.shown);
+            reply.entry("ver", VERSION);
+            reply.entry("path", "");
+            reply.bulk("args");
+            reply.array(0);
+        }
+    }
+}
