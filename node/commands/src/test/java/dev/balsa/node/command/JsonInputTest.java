@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Unusual, hostile and random input for the parsers of JSON, paths and CBOR. -Dbalsa.seed=... replays a run. */
 class JsonInputTest {
     private static final int MUTATIONS = Integer.getInteger("balsa.requests", 20_000);
-    private static final String DOCUMENT = "{\"a\":[1,-2.50e+3,true,null,{\"b\":\"x\\u00e9\\n\u00c3\u00a9\"}],\"c\":{}}";
+    private static final String DOCUMENT =
+            "{\"a\":[1,-2.50e+3,true,null,{\"b\":\"x\\u00e9\\n\u00c3\u00a9\"}],\"c\":{}}";
     private static final List<String> PATHS = List.of("$..a[?(@.b =~ 'x{1,3}' || length(@) >= 1) && !@[0]].*",
             "$['a',\"c\"][-1:0:-2,1]", "$[?count(@..*) == value($.a[0]) || match(@.b, '[^a].')]", "a[0].b");
     /** The bytes of a payload that precede a string of CBOR. */

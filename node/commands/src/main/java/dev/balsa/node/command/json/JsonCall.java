@@ -136,7 +136,12 @@ final class JsonCall {
                 }
             }
             if (path.isLegacy() && results.isEmpty()) {
-                throw nodes.isEmpty() ? noMatch(path) : wrongType(type, nodes.getFirst());
+                throw new ModuleException(noMatch(path).line() + switch (type) {
+                    case ARRAY -> " or not an array";
+                    case BOOLEAN -> " or not a bool";
+                    case STRING -> " or not a string";
+                    default -> " or does not contains a number"; // The wording is that of Redis.
+                });
             }
             document.apply();
             document.commit();
