@@ -163,6 +163,32 @@ test('keys form a tree, JSON is formatted without loss, and a stream shows its c
   await done();
 });
 
+test('a JSON document is shown and edited by path, and a sketch is described', async () => {
+  await store.call('JSON.SET', 'doc', '$', '{"id":12345678901234567890,"tags":["a"]}');
+  await store.call('TOPK.RESERVE', 'popular', '2');
+  await store.call('TOPK.ADD', 'popular', 'tea', 'tea');
+  const { page, done } = await open();
+  await go(page, 'keys');
+  await page.getByRole('link', { name: 'popular' }).click();
+  await page.getByRole('row', { name: 'tea 2' }).waitFor();
+  assert.equal((await rows(page, 'Dimensions'))[1], 'k 2');
+  await page.getByRole('link', { name: 'doc', exact: true }).click();
+  assert.equal(await page.getByLabel('Formatted JSON').textContent(), '{\n  "id": 12345678901234567890,\n  "tags": [\n    "a"\n  ]\n}');
+  await page.getByRole('switch').check();
+  await page.getByLabel('JSON path').fill('tags[0]');
+  await page.getByRole('button', { name: 'Show', exact: true }).click();
+  await page.getByRole('button', { name: 'Remove value' }).waitFor();
+  await page.getByLabel('JSON value').fill('"b');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('EOF while parsing a string').waitFor();
+  await page.getByLabel('JSON value').fill('"b"');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('EOF while parsing a string').waitFor({ state: 'detached' });
+  assert.equal(String(await store.call('JSON.GET', 'doc')), '{"id":12345678901234567890,"tags":["b"]}');
+  await store.call('DEL', 'doc', 'popular');
+  await done();
+});
+
 test('the views agree on totals, and the nodes report their metrics and an operator’s change once', async () => {
   const { page, done } = await open();
   await page.getByRole('row', { name: 'slow-request-millis was set to 1' }).waitFor();

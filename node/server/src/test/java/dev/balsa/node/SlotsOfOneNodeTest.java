@@ -97,6 +97,29 @@ class SlotsOfOneNodeTest {
     }
 
     @Test
+    void a_large_document_and_a_large_filter_move_while_they_change() throws Exception {
+        client.send("JSON.SET", "b", "$", "[" + "\"one of many elements\",".repeat(60_000) + "0]");
+        assertThat(client.reply()).isEqualTo("+OK");
+        assertThat(client.call("BF.RESERVE {b}seen 0.000001 400000")).isEqualTo("+OK");
+        assertThat(client.call("EXPIREAT b 4000000000")).isEqualTo(":1");
+        assertThat(client.call("CONFIG SET move-bytes-per-second-max 1mb")).isEqualTo("+OK");
+
+        CompletableFuture<String> move = CompletableFuture.supplyAsync(
+                () -> tool("cluster", "move", "3300", "--to", "1", "--wait", "60"));
+        int changes = 0;
+        for (; !move.isDone(); changes++) {
+            assertThat(client.call("JSON.ARRAPPEND b . " + changes)).isEqualTo(":" + (60_002 + changes));
+            assertThat(client.call("BF.ADD {b}seen " + changes)).isEqualTo(":1");
+        }
+
+        assertThat(tool("cluster", "move", "3300", "--to", "1", "--dry-run")).contains("already owns");
+        assertThat(client.call("JSON.ARRLEN b")).isEqualTo(":" + (60_001 + changes));
+        assertThat(client.call("BF.CARD {b}seen")).isEqualTo(":" + changes);
+        assertThat(client.call("BF.EXISTS {b}seen 0")).isEqualTo(":1");
+        assertThat(client.call("EXPIRETIME b")).isEqualTo(":4000000000");
+    }
+
+    @Test
     void a_large_value_moves_while_it_changes_and_status_says_so() throws Exception {
         client.send("EVAL", "for i = 1, 6e4 do redis.call('SADD', KEYS[1], 'member:' .. i) end", "1", "b");
         assertThat(client.reply()).isEqualTo("$-1");
