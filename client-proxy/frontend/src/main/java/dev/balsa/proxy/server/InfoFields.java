@@ -16,7 +16,8 @@ final class InfoFields {
             if (line.startsWith("# ")) {
                 section = sections.computeIfAbsent(line.substring(2), _ -> new LinkedHashMap<>());
             } else if (colon > 0) {
-                section.put(line.substring(0, colon), line.substring(colon + 1));
+                // A name can repeat, as "module" does. Its further lines stay attached to the first value.
+                section.merge(line.substring(0, colon), line.substring(colon + 1), (first, _) -> first + "\r\n" + line);
             }
         }
     }
