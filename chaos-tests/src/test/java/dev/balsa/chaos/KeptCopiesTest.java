@@ -16,6 +16,7 @@ import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -220,7 +221,9 @@ class KeptCopiesTest {
         assertThat(moment.find()).as(said).isTrue();
         Path loaded = directory.resolve("loaded");
         String dump = loaded.resolve("dump.rdb").toString();
-        assertThat(new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump).start().waitFor()).isZero();
+        Process check = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump).start();
+        String report = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(check.waitFor()).as(report).isZero();
         try (RedisServer redis = RedisServer.start(loaded)) {
             String keys = digest(redis);
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {

@@ -15,8 +15,8 @@ final class Payload {
     /** Completes a payload with its CRC64. */
     static String withChecksum(String bytes) {
         long crc = 0;
-        for (char b : bytes.toCharArray()) {
-            crc ^= b;
+        for (int i = 0; i < bytes.length(); i++) {
+            crc ^= bytes.charAt(i);
             for (int bit = 0; bit < 8; bit++) {
                 crc = (crc & 1) == 0 ? crc >>> 1 : crc >>> 1 ^ CRC64_REFLECTED;
             }

@@ -224,6 +224,10 @@ class AclTest {
                 .replace("NOPERM this user has no permissions to access one of the keys used as arguments",
                         "NOPERM No permissions to access a key")
                 .replace("This user has no permissions to", "User " + user + " has no permissions to");
+        if (words.length == 2 && words[1].equals("CAT")) {
+            // The reference server has no modules.
+            return text.replace(", \"json\", \"bloom\", \"cuckoo\", \"cms\", \"topk\", \"tdigest\"", "");
+        }
         if (words.length > 1 && words[1].equals("GETUSER")) {
             // 7.0 recomputes the rules from their effect; the 7.2 format is compared elsewhere.
             return text.replaceAll("(, )?\"(skip-)?sanitize-payload\"", "").replaceAll("\"[-+]@all[^\"]*\"", "rules");

@@ -77,7 +77,8 @@ public final class ModuleRows {
     private static @Nullable ModuleKey keyUnlessWrongType(Call call, int i, ModuleType type) {
         Database db = call.db();
         int ref = call.find(i);
-        if (ref != Keyspace.MISSING && (db.type(ref) != ValueType.MODULE || db.entry(ref).module().type() != type)) {
+        if (ref != Keyspace.MISSING
+                && (db.type(ref) != ValueType.MODULE || !db.entry(ref).module().type().equals(type))) {
             return null;
         }
         return new ModuleKey(db, type, call.args().array(), call.args().offset(i), call.args().length(i), ref);

@@ -186,7 +186,7 @@ class RdbTest {
     void a_value_of_another_type_is_refused_by_type_and_key() throws IOException {
         RdbOutput out = new RdbOutput(100);
         out.writeBytes(bytes("REDIS0009"), 9);
-        out.writeByte(7);
+        out.writeByte(6); // The module values of Redis 4.0's release candidates.
         out.writeString("my key");
         try (Keyspace keyspace = keyspace()) {
             assertThatThrownBy(() -> RdbReader.load(write(out.toByteArray()), keyspace, new Fields()))

@@ -191,7 +191,7 @@ public final class JsonPrinter {
 
     /** Returns the length of a string's text without the quotes. */
     static long escapedLength(byte[] bytes, int start, int end) {
-        long count = end - start;
+        long count = (long) end - start;
         for (int at = start; at < end; at++) {
             if (needsEscape(bytes[at])) {
                 count += ESCAPED.indexOf(bytes[at]) >= 0 ? 1 : "u0000".length();

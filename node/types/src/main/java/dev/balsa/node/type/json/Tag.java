@@ -97,7 +97,7 @@ final class Tag {
     static long integer(byte[] bytes, int at) {
         int tag = bytes[at] & 0xff;
         if (tag < INTEGER) {
-            return tag - SMALL_INTEGER;
+            return (long) tag - SMALL_INTEGER;
         }
         int last = at + 1 + (tag & 7);
         long value = bytes[last];

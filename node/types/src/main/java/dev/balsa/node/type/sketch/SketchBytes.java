@@ -61,13 +61,13 @@ final class SketchBytes {
 
     /** Stores zeros under a key. */
     static SketchBytes create(ModuleKey key, long length) {
-        key.put(PagedBytes.of(key.type(), key.space(), checked(length)));
+        key.put(PagedBytes.of(key.type(), key.space(), checked((double) length)));
         return of(key);
     }
 
     /** Returns a value that is not stored under a key yet, and frees it if the loader throws. */
     static ModuleValue load(ModuleType type, ValueSpace space, long length, Loader loader) throws IOException {
-        PagedBytes value = PagedBytes.of(type, space, checked(length));
+        PagedBytes value = PagedBytes.of(type, space, checked((double) length));
         try {
             loader.load(of(value.view()));
         } catch (IOException | ModuleException e) {
