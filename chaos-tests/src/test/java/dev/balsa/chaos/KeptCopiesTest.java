@@ -186,7 +186,7 @@ class KeptCopiesTest {
             assertThat(Cli.balsa("backup", "now", place, "--addr", node.host() + ":" + node.plain()))
                     .contains("backup ");
             assertThat(restore(place, Instant.now())).containsPattern(MOMENT);
-            try (RedisServer redis = RedisServer.start(loaded)) {
+            try (RedisServer redis = RedisServer.start(Reference.REDIS_8_8, loaded)) {
                 assertThat(digest(follower)).isEqualTo(digest(redis));
             }
         });
@@ -221,7 +221,8 @@ class KeptCopiesTest {
         assertThat(moment.find()).as(said).isTrue();
         Path loaded = directory.resolve("loaded");
         String dump = loaded.resolve("dump.rdb").toString();
-        Process check = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump).start();
+        // A stream with idempotent producers requires the file format of Redis 8.
+        Process check = new ProcessBuilder(Reference.REDIS_8_8.program("check-rdb"), dump).start();
         String report = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(check.waitFor()).as(report).isZero();
         try (RedisServer redis = RedisServer.start(loaded)) {
