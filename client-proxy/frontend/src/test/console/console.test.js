@@ -184,7 +184,7 @@ test('a JSON document is shown and edited by path, and a sketch is described', a
   await page.getByLabel('JSON value').fill('"b"');
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByText('EOF while parsing a string').waitFor({ state: 'detached' });
-  assert.equal(String(await store.call('JSON.GET', 'doc')), '{"id":12345678901234567890,"tags":["b"]}');
+  assert.deepEqual(await store.call('JSON.GET', 'doc'), new TextEncoder().encode('{"id":12345678901234567890,"tags":["b"]}'));
   await store.call('DEL', 'doc', 'popular');
   await done();
 });
