@@ -110,8 +110,10 @@ class JsonModelTest {
             case 0, 1, 2 -> check(model.set(path, _ -> JsonModel.copy(value)), "JSON.SET", at, json);
             case 3 -> {
                 // The order in which nested matches are merged is not specified.
-                if (!value.equals(JsonModel.NULL) && path.stream().noneMatch(JsonModel.Step::descends)) {
-                    check(model.set(path, old -> JsonModel.merged(old, value)), "JSON.MERGE", at, json);
+                Object patch = random.nextBoolean() ? value : patch(2);
+                if (!patch.equals(JsonModel.NULL) && path.stream().noneMatch(JsonModel.Step::descends)) {
+                    check(model.set(path, old -> JsonModel.merged(old, patch)), "JSON.MERGE", at,
+                            JsonModel.text(patch));
                 }
             }
             case 4 -> check(model.delete(path), "JSON.DEL", at);
@@ -211,6 +213,16 @@ class JsonModelTest {
             object.put(name(), value(members > 5 && random.nextInt(40) > 0 ? 0 : depth - 1));
         }
         return object;
+    }
+
+    /** Returns an object with many nulls, also in nested objects. */
+    private Map<String, Object> patch(int depth) {
+        Map<String, Object> patch = new LinkedHashMap<>();
+        for (int i = 0; i < 3; i++) {
+            patch.put(name(), random.nextInt(3) == 0 ? JsonModel.NULL
+                    : depth > 0 && random.nextBoolean() ? patch(depth - 1) : value(0));
+        }
+        return patch;
     }
 
     private Object value(int depth) {
