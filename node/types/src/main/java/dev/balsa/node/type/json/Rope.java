@@ -84,12 +84,12 @@ final class Rope {
         int node = root;
         int first = 0;
         while (!isLeaf(memory, node)) {
+            long[] children = children(memory, node);
             int index = 0;
-            long child = childAt(memory, node, index);
-            for (; first + countOf(child) <= position; child = childAt(memory, node, ++index)) {
-                first += countOf(child);
+            while (first + countOf(children[index]) <= position) {
+                first += countOf(children[index++]);
             }
-            node = nodeOf(child);
+            node = nodeOf(children[index]);
         }
         return new Leaf(entries(memory, node), first);
     }

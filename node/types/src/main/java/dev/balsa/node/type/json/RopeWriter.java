@@ -4,6 +4,7 @@ import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -106,10 +107,8 @@ final class RopeWriter {
     /** Returns a deep copy of a node. */
     int copy(int node) {
         if (!Rope.isLeaf(memory, node)) {
-            List<Long> children = new ArrayList<>();
-            for (long child : Rope.children(memory, node)) {
-                children.add(Rope.child(copy(Rope.nodeOf(child)), Rope.countOf(child)));
-            }
+            long[] children = Rope.children(memory, node);
+            Arrays.setAll(children, i -> Rope.child(copy(Rope.nodeOf(children[i])), Rope.countOf(children[i])));
             return Rope.nodeOf(inner(children));
         }
         byte[] bytes = Rope.entries(memory, node);
@@ -138,7 +137,7 @@ final class RopeWriter {
         }
         while (level.size() > 1) {
             List<Long> above = new ArrayList<>();
-            inners(level, above);
+            inners(level.stream().mapToLong(Long::longValue).toArray(), above);
             level = above;
         }
         int top = level.isEmpty() ? 0 : Rope.nodeOf(level.getFirst());
@@ -162,21 +161,32 @@ final class RopeWriter {
             leaves(joined, width, start == bytes.length, result);
         } else {
             long[] children = Rope.children(memory, node);
-            List<Long> changed = new ArrayList<>(children.length + 1);
-            boolean placed = false;
-            for (int i = 0, first = 0; i < children.length; first += Rope.countOf(children[i++])) {
-                int count = Rope.countOf(children[i]);
-                if (placed ? first < to : from < first + count || i == children.length - 1) {
-                    splice(Rope.nodeOf(children[i]), Math.max(from - first, 0), Math.min(to - first, count),
-                            placed ? new Packer(0) : entries, width, changed);
-                    placed = true;
-                } else {
-                    changed.add(children[i]);
-                }
+            int low = 0;
+            int first = 0;
+            while (low < children.length - 1 && from >= first + Rope.countOf(children[low])) {
+                first += Rope.countOf(children[low++]);
             }
-            inners(changed, result);
+            List<Long> changed = new ArrayList<>();
+            int high = low;
+            do {
+                int count = Rope.countOf(children[high]);
+                splice(Rope.nodeOf(children[high]), Math.max(from - first, 0), Math.min(to - first, count),
+                        high == low ? entries : new Packer(0), width, changed);
+                first += count;
+            } while (++high < children.length && first < to);
+            inners(replace(children, low, high, changed), result);
         }
         release(node);
+    }
+
+    /** Returns a copy of the children in which the range {@code [low, high)} is replaced. */
+    private static long[] replace(long[] children, int low, int high, List<Long> replacement) {
+        long[] all = Arrays.copyOf(children, low + replacement.size() + children.length - high);
+        for (int i = 0; i < replacement.size(); i++) {
+            all[low + i] = replacement.get(i);
+        }
+        System.arraycopy(children, high, all, low + replacement.size(), children.length - high);
+        return all;
     }
 
     /** @param appends whether the leaves are filled; otherwise they are split evenly, which leaves room in each */
@@ -197,11 +207,11 @@ final class RopeWriter {
         }
     }
 
-    private void inners(List<Long> children, List<Long> result) {
-        long total = children.size();
+    private void inners(long[] children, List<Long> result) {
+        long total = children.length;
         long nodes = Math.ceilDiv(total, CHILDREN_MAX);
         for (int i = 0; i < nodes; i++) {
-            result.add(inner(children.subList((int) (total * i / nodes), (int) (total * (i + 1) / nodes))));
+            result.add(inner(Arrays.copyOfRange(children, (int) (total * i / nodes), (int) (total * (i + 1) / nodes))));
         }
     }
 
@@ -212,16 +222,14 @@ final class RopeWriter {
         return Rope.child(node, count);
     }
 
-    private long inner(List<Long> children) {
-        long[] all = new long[children.size()];
+    private long inner(long[] children) {
         int count = 0;
-        for (int i = 0; i < all.length; i++) {
-            all[i] = children.get(i);
-            count += Rope.countOf(all[i]);
+        for (long child : children) {
+            count += Rope.countOf(child);
         }
-        int node = allocate(all.length * Long.BYTES, -all.length, count);
-        MemorySegment.copy(all, 0, memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + Rope.HEADER_BYTES,
-                all.length);
+        int node = allocate(children.length * Long.BYTES, -children.length, count);
+        MemorySegment.copy(children, 0, memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + Rope.HEADER_BYTES,
+                children.length);
         return Rope.child(node, count);
     }
 
