@@ -42,6 +42,7 @@ final class ScriptWatch {
     private static final long WORD_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A replica that has had no leader for this long, and is not a member, was removed from its group. */
     private static final long REMOVED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String UNKILLABLE = "UNKILLABLE Sorry the script already executed write commands against the"
             + " dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN"
             + " NOSAVE command.";
@@ -60,11 +61,13 @@ final class ScriptWatch {
     private volatile boolean busy;
     private volatile boolean snapshotFollows;
     private String self = "";
+    private Runnable onStall = () -> {};
     private boolean logged;
     private boolean closed;
     private long beganNanos;
     private long turnNanos;
     private long saidNanos;
+    private long beganWaitingNanos;
     /** The last time at which the waiting script saw a leader; 0 before it has waited. */
     private long ledNanos;
 
@@ -126,6 +129,11 @@ final class ScriptWatch {
         self = address;
     }
 
+    /** Sets an action that runs repeatedly once a script has been waiting for verdicts for seconds. */
+    void onStall(Runnable action) {
+        onStall = action;
+    }
+
     ScriptVerdicts verdicts() {
         return verdicts;
     }
@@ -147,6 +155,7 @@ final class ScriptWatch {
         script = next;
         logged = fromLog;
         beganNanos = 0;
+        beganWaitingNanos = 0;
         ledNanos = 0;
         saidNanos = 0;
     }
@@ -215,6 +224,11 @@ final class ScriptWatch {
         // The flag is read first, because it is set after the last verdict has been recorded.
         if ((snapshotFollows || isRemoved()) && verdicts.answer(running.id(), call) == null) {
             throw new Abandoned();
+        }
+        long now = System.nanoTime();
+        beganWaitingNanos = beganWaitingNanos == 0 ? now : beganWaitingNanos;
+        if (now - beganWaitingNanos > STALLED_NANOS) {
+            onStall.run();
         }
         verdicts.await(running.id(), call, 1);
         turn();

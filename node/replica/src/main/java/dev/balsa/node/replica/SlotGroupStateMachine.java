@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final LeaderListener leaders;
     private final String self;
     private final Lookahead lookahead = new Lookahead();
+    private final AtomicReference<@Nullable SnapshotDone> queuedSave = new AtomicReference<>();
     private volatile long term;
     /** Whether an entry was abandoned, so that only a snapshot or a restart can rebuild the state. */
     private volatile boolean abandoned;
@@ -85,6 +87,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         this.leaders = parts.leaders();
         this.self = parts.self();
         group.scripts().self(self);
+        group.scripts().onStall(this::cancelQueuedSave);
         this.onFailure = parts.onFailure();
     }
 
@@ -132,7 +135,11 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     @Override
     public void save(Path directory, SnapshotDone done) {
+        queuedSave.set(done);
         queue.put(0, () -> {
+            if (!queuedSave.compareAndSet(done, null)) {
+                return;
+            }
             if (released || !views.tryOpen()) {
                 done.failed(new IOException("another view of the data is open: try again"));
                 return;
@@ -148,6 +155,14 @@ public final class SlotGroupStateMachine implements StateMachine {
                 done.failed(e);
             }
         });
+    }
+
+    /** Raft installs no snapshot while it saves one, and the script ahead of the save may need that snapshot. */
+    private void cancelQueuedSave() {
+        SnapshotDone done = queuedSave.getAndSet(null);
+        if (done != null) {
+            done.failed(new IOException("a script is waiting for the leader: try again"));
+        }
     }
 
     private void write(Path directory, StateSnapshot view, SnapshotFiles.SaveOptions options, SnapshotDone done) {

@@ -13,8 +13,10 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.testkit.FakeRequest;
+import dev.balsa.raft.StateMachine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,6 +34,8 @@ class ScriptWatchTest extends LoopSteps {
 
     private final List<String> told = new CopyOnWriteArrayList<>();
     private volatile long busyMillis = 1;
+    private final SlotGroupConfig config = new SlotGroupConfig(
+            16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
     private final SlotGroup leader = group();
     private final SlotGroup follower = group();
 
@@ -151,6 +155,33 @@ class ScriptWatchTest extends LoopSteps {
         assertThat(leader.scripts().isRunning()).isFalse();
     }
 
+    /** Raft installs no snapshot while it saves one, and only the leader's snapshot might end the script's wait. */
+    @Test
+    void a_snapshot_does_not_wait_behind_a_script_that_receives_no_verdict() {
+        SlotGroupStateMachine machine = new SlotGroupStateMachine(leader, config,
+                new SlotGroupStateMachine.Parts(() -> new ReplicaState(16, 1 << 30), loop,
+                        new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(),
+                        new SavedState(), (_, _) -> {}, "self", failure -> told.add(failure.toString())));
+        run("return redis.call('SET', 'k', redis.call('INFO', 'server'))");
+
+        machine.save(Path.of("unused"), new StateMachine.SnapshotDone() {
+            @Override
+            public void saved(List<String> fileNames) {
+                told.add("saved");
+            }
+
+            @Override
+            public void failed(Throwable cause) {
+                told.add(cause.toString());
+            }
+        });
+
+        await().until(() -> !told.isEmpty());
+        verdict();
+        await().until(() -> told.size() == 2);
+        assertThat(told).containsExactly("java.io.IOException: a script is waiting for the leader: try again", "+OK");
+    }
+
     @Test
     void a_blocked_command_times_out_although_a_read_only_script_ran_at_its_deadline() {
         busyMillis = 600_000;
@@ -170,10 +201,7 @@ class ScriptWatchTest extends LoopSteps {
     // -- steps ----------------------------------------------------------------------------------------------------
 
     private SlotGroup group() {
-        return new SlotGroup("g0",
-                new SlotGroupConfig(
-                        16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
-                loop, new Impatient(),
+        return new SlotGroup("g0", config, loop, new Impatient(),
                 new EntryRunner(
                         new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
                         {}, System::nanoTime,
