@@ -117,6 +117,16 @@ class JsonInputTest {
     }
 
     @Test
+    void an_invalid_pattern_is_refused_after_the_operator_and_matches_nothing_in_a_function() throws IOException {
+        server.call("JSON.SET", "d", "$", "[\"aa\"]");
+
+        assertThat(server.call("JSON.DEL", "d", "$[?!(@ =~ 'a(?=a)')]")).isInstanceOfSatisfying(Reply.Failure.class,
+                failure -> assertThat(failure.toString()).contains("ERR invalid regular expression"));
+        assertThat(server.call("JSON.DEL", "d", "$[?search(@, 'a(?=a)')]")).isEqualTo(new Reply.Whole(0));
+        assertThat(get()).contains("aa");
+    }
+
+    @Test
     void the_last_of_equal_names_wins_in_an_object_of_any_width() throws IOException {
         String members = IntStream.range(0, 100_000).mapToObj(i -> "\"" + i + "\":0").collect(Collectors.joining(","));
         server.call("JSON.SET", "d", "$", "{" + members + ",\"0\":1,\"0\":2}");

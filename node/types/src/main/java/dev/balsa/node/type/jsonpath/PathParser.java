@@ -156,7 +156,8 @@ final class PathParser {
         Expression left = primary();
         for (String operator : OPERATORS) {
             if (takesToken(operator)) {
-                return operator.equals("=~") ? new RegexMatch(operand(left), operand(primary()), false)
+                return operator.equals("=~")
+                        ? new RegexMatch(operand(left), operand(primary()), RegexMatch.Form.OPERATOR)
                         : Expression.comparison(operand(left), operator, operand(primary()));
             }
         }
@@ -196,7 +197,8 @@ final class PathParser {
             case "match", "search" -> {
                 Expression.Operand subject = operand(disjunction());
                 require(",");
-                yield new RegexMatch(subject, operand(disjunction()), name.equals("match"));
+                yield new RegexMatch(subject, operand(disjunction()),
+                        name.equals("match") ? RegexMatch.Form.MATCH : RegexMatch.Form.SEARCH);
             }
             default -> {
                 at = start;

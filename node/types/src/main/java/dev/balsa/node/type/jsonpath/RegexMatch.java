@@ -10,8 +10,9 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions {@code match} and {@code search}, and the operator {@code =~}. RE2 matches in linear time. An invalid
- * pattern matches nothing, as the RFC requires. Owned by one thread, because it caches the last pattern.
+ * The functions {@code match} and {@code search}, and the operator {@code =~}. RE2 matches in linear time. In a
+ * function, an invalid pattern matches nothing, as the RFC requires. Owned by one thread, because it caches the last
+ * pattern.
  */
 final class RegexMatch implements Expression.Test {
     /** The limit for a pattern with its counted repetitions written out. It bounds the time and the stack of RE2. */
@@ -21,16 +22,18 @@ final class RegexMatch implements Expression.Test {
 
     private final Expression.Operand subject;
     private final Expression.Operand source;
-    private final boolean whole;
+    private final Form form;
     private String compiled = "";
     private @Nullable Pattern pattern = Pattern.compile("");
     private long expanded;
 
-    /** @param whole whether the pattern must match the whole string */
-    RegexMatch(Expression.Operand subject, Expression.Operand source, boolean whole) {
+    /** Only {@code MATCH} requires that the pattern matches the whole string. */
+    enum Form { MATCH, SEARCH, OPERATOR }
+
+    RegexMatch(Expression.Operand subject, Expression.Operand source, Form form) {
         this.subject = subject;
         this.source = source;
-        this.whole = whole;
+        this.form = form;
     }
 
     @Override
@@ -44,7 +47,7 @@ final class RegexMatch implements Expression.Test {
             compile(regex, scope.budget());
         }
         scope.budget().spend((1 + expanded) * text.length() / COMPARISONS_PER_STEP);
-        return pattern != null && (whole ? pattern.matches(text) : pattern.matcher(text).find());
+        return pattern != null && (form == Form.MATCH ? pattern.matches(text) : pattern.matcher(text).find());
     }
 
     private static @Nullable String text(@Nullable JsonValue value, Query.Scope scope) {
@@ -58,12 +61,15 @@ final class RegexMatch implements Expression.Test {
     private void compile(String regex, Budget budget) {
         String translated = translate(regex);
         budget.spend(COMPILE_STEPS * (1 + expanded));
-        compiled = regex;
         try {
             pattern = Pattern.compile(translated);
         } catch (PatternSyntaxException e) {
+            if (form == Form.OPERATOR) {
+                throw new ModuleException("ERR invalid regular expression: " + e.getDescription());
+            }
             pattern = null;
         }
+        compiled = regex;
     }
 
     /** Makes a dot exclude both line ends, as in I-Regexp (RFC 9485), and computes the expanded size. */
