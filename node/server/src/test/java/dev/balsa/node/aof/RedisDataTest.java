@@ -104,8 +104,8 @@ class RedisDataTest {
                     .hasMessageContaining(file + ", byte " + second + ": ")
                     .hasMessageContaining("redis-check-aof --fix");
         }
-        Files.writeString(file, "*1\r\n$8\r\nJSON.SET\r\n");
-        assertThatThrownBy(() -> keys(RedisData.at(file))).hasMessageContaining("unknown command 'JSON.SET'");
+        Files.writeString(file, "*1\r\n$8\r\nGRAPH.RO\r\n");
+        assertThatThrownBy(() -> keys(RedisData.at(file))).hasMessageContaining("unknown command 'GRAPH.RO'");
     }
 
     /** Redis logs an explicit deletion for an expired key, and keeps using the value until then. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The module types in a node with three groups. -Dbalsa.seed=... replays a run. */
+@Integration
 class ModuleTypesInClusterTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 3_000);
 

@@ -19,8 +19,8 @@ class ErrorsPageTest {
     /** A literal that starts with a word in capitals and is not a syntax or a list of such words. */
     private static final Pattern CODE = Pattern.compile("\"-?([A-Z]{3,}) (?=\"|[a-z']|[A-Z][a-z]|[A-Z]+s? [a-z])");
     /** Words in capitals that start other texts and are not commands. */
-    private static final Set<String> OTHER_WORDS = Set.of("CPU", "GROUP", "HTTP", "IDMP", "JSON", "JVM", "NOT", "RDB",
-            "RDMA", "RESP", "TLS", "UPDATE", "URL");
+    private static final Set<String> OTHER_WORDS = Set.of("CPU", "EOF", "GROUP", "HTTP", "IDMP", "JSON", "JVM", "NOT",
+            "RDB", "RDMA", "RESP", "TLS", "UPDATE", "URL", "WITHCOUNT");
 
     @Test
     void the_page_has_every_error_code() throws IOException {
