@@ -134,7 +134,8 @@ class SlotsOfOneNodeTest {
             assertThat(client.call("SADD b new:" + changes + " also:" + changes++)).isEqualTo(":2");
         }
         assertThat(changes).isPositive();
-        assertThat(tool("status")).doesNotContain("moving");
+        // The balancer learns of the end at its next round.
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(tool("status")).doesNotContain("moving"));
         assertThat(tool("cluster", "move", "3300", "--to", "1", "--dry-run"))
                 .contains("group 1 already owns these slots");
         assertThat(client.call("SCARD b")).isEqualTo(":" + (60_000 + changes));
