@@ -110,6 +110,7 @@ class TransactionScriptsTest {
         return reply
                 .replaceAll("\"version\"[,:] \"[0-9.]+\"", "version")
                 .replaceAll("\"id\"[,:] \\(integer\\) [0-9]+", "id")
+                .replaceAll("\"modules\"[,:] \\[(.\"name\"[^]]*\\[\\].(, )?)*\\]", "modules")
                 .replace("this user has no permissions to run", "User t has no permissions to run")
                 .replaceAll("NOPERM this user has no permissions to access one of the keys used as arguments",
                         "NOPERM No permissions to access a key");
