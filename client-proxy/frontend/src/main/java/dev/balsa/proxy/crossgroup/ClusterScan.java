@@ -5,6 +5,8 @@ import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.GroupRequests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -29,7 +31,7 @@ final class ClusterScan {
     private final long wanted;
     private long found;
 
-    /** @param groups the groups to scan; at least one */
+    /** @param groups the groups to scan for a cluster-aware client; at least one */
     ClusterScan(Router router, Pending whole, int[] groups, Args args) {
         this.router = router;
         this.whole = whole;
@@ -69,6 +71,9 @@ final class ClusterScan {
     }
 
     private boolean isAsked(int group) {
+        if (router.mode() == Mode.PLAIN) {
+            return group != SlotMap.NONE; // A group may receive its first slots during the call.
+        }
         for (int asked : groups) {
             if (asked == group) {
                 return true;

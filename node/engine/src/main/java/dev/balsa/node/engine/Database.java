@@ -303,7 +303,8 @@ public final class Database extends KeyPlaces {
      *     the cursors of all groups share one order
      */
     public long scan(long cursor, int count, KeyVisitor visitor) {
-        return table == null ? 0 : new KeyOrder(keyspace, table).scan(cursor, count, visitor);
+        return table == null ? KeyOrder.afterOwnSlots(keyspace.slots(), cursor)
+                : new KeyOrder(keyspace, table).scan(cursor, count, visitor);
     }
 
     /** As {@link #scan}, but visits at most {@code count} keys from the start of one slot. */

@@ -46,16 +46,29 @@ final class KeyOrder {
 
     /** Stops at the first slot of another group, so that a scan visits the groups in slot order and misses no slot. */
     private long scanOwn(int slotFrom, long hashFrom, KeyWalker walker) {
-        int from = slotFrom;
-        while (from < KeyHash.SLOTS && keyspace.slots().hides(from)) {
-            from++;
-        }
-        int end = from;
-        while (end < KeyHash.SLOTS && !keyspace.slots().hides(end)) {
-            end++;
-        }
+        int from = nextSlot(keyspace.slots(), slotFrom, false);
+        int end = nextSlot(keyspace.slots(), from, true);
         long next = walk(from, from == slotFrom ? hashFrom : 0, end, walker);
-        return next >= 0 ? next : end == KeyHash.SLOTS ? 0 : (long) end << 33;
+        return next >= 0 ? next : cursorAt(end);
+    }
+
+    /** Returns the cursor that a scan of an empty database continues with, because another group may have keys. */
+    static long afterOwnSlots(SlotFilter slots, long cursor) {
+        int slot = (int) (cursor >>> 33) & (KeyHash.SLOTS - 1);
+        return slots.isActive() ? cursorAt(nextSlot(slots, nextSlot(slots, slot, false), true)) : 0;
+    }
+
+    /** Returns the first slot from {@code from} on that is hidden, or that is not. */
+    private static int nextSlot(SlotFilter slots, int from, boolean hidden) {
+        int slot = from;
+        while (slot < KeyHash.SLOTS && slots.hides(slot) != hidden) {
+            slot++;
+        }
+        return slot;
+    }
+
+    private static long cursorAt(int slot) {
+        return slot == KeyHash.SLOTS ? 0 : (long) slot << 33;
     }
 
     /** As {@link Database#scanSlot}. */

@@ -35,6 +35,24 @@ class KeyspaceTest {
     }
 
     @Test
+    void a_scan_stops_at_the_first_slot_of_another_group_also_in_a_database_that_was_never_used() {
+        keyspace.attach(KeyObserver.NONE, new SlotFilter() {
+            @Override
+            public boolean isActive() {
+                return true;
+            }
+
+            @Override
+            public boolean hides(int slot) {
+                return slot < 100 || slot >= 200;
+            }
+        }, () -> false);
+        assertThat(database.scan(100L << 33, 10, _ -> {})).isEqualTo(200L << 33);
+        set("a", "x", 0);
+        assertThat(database.scan(100L << 33, 10, _ -> {})).isEqualTo(200L << 33);
+    }
+
+    @Test
     void encodings_have_redis_names() {
         assertThat(encoding("12345")).isEqualTo("int");
         assertThat(encoding("-9223372036854775808")).isEqualTo("int");
