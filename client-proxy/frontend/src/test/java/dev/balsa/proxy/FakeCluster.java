@@ -36,7 +36,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     public volatile @Nullable FakeGroup onward;
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final ClusterMap map;
-    private final SlotMap slots;
+    private volatile SlotMap slots;
     private final List<RespServer> servers = new ArrayList<>();
 
     public FakeCluster(int groupCount, @Nullable Random random) {
@@ -69,6 +69,10 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
                 loops, tls == null ? null : tls.accepting(mode == Mode.CLUSTER ? Tls.Port.CLUSTER : Tls.Port.CLIENTS));
         servers.add(server);
         return server.port();
+    }
+
+    public void assignAllSlots(int group) {
+        slots = new SlotMap(_ -> group);
     }
 
     public EventLoopGroup loops() {

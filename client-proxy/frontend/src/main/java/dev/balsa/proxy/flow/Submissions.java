@@ -218,11 +218,12 @@ public final class Submissions implements Split.Owner {
         Refusal why = pending.refusal();
         boolean late = router.delayMillis(pending, why) < 0;
         boolean mayBeWide = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() == 0;
-        if (!late && (mustWait(pending.entry(), pending.group()) || mayBeWide && order.inFlight() > 0)) {
-            return false;
-        }
         // Any request that overtook it in its group had other keys, because a migrating slot refuses all requests.
         boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
+        int group = alone ? router.groupOf(pending.entry(), pending.refusedArgs()) : pending.group();
+        if (!late && (mustWait(pending.entry(), group) || mayBeWide && order.inFlight() > 0)) {
+            return false;
+        }
         boolean overtaken = !alone && ring.isOvertaken(place, pending);
         Args args = pending.resubmit();
         refused--;

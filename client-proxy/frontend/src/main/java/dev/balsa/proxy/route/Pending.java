@@ -362,12 +362,18 @@ public final class Pending implements Request {
 
     /** Removes and returns the arguments of the refused request for resubmission. */
     public Args resubmit() {
-        Args args = keptArgs;
-        if (state != State.REFUSED || args == null) {
-            throw new IllegalStateException("resubmitted in state " + state);
-        }
+        Args args = refusedArgs();
         keptArgs = null;
         state = State.SUBMITTED;
+        return args;
+    }
+
+    /** Returns the arguments of a refused request. */
+    public Args refusedArgs() {
+        Args args = keptArgs;
+        if (state != State.REFUSED || args == null) {
+            throw new IllegalStateException("the request is not refused, but " + state);
+        }
         return args;
     }
 
