@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.frontend.ClientRegistry;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.pubsub.Broker;
@@ -25,20 +26,17 @@ final class GracefulShutdown {
     private final Supplier<CompletableFuture<Boolean>> handOver;
     private final ClientRegistry clients;
     private final Broker broker;
-    private final Runnable closePorts;
+    private final Listeners listeners;
     private long deadlineNanos;
 
-    /**
-     * @param handOver makes one attempt to transfer all of this node's leaderships
-     * @param closePorts stops accepting connections
-     */
+    /** @param handOver makes one attempt to transfer all of this node's leaderships */
     GracefulShutdown(ReplicaRegistry groups, Supplier<CompletableFuture<Boolean>> handOver, Frontend frontend,
-            Runnable closePorts) {
+            Listeners listeners) {
         this.groups = groups;
         this.handOver = handOver;
         this.clients = frontend.clients();
         this.broker = frontend.broker();
-        this.closePorts = closePorts;
+        this.listeners = listeners;
     }
 
     void run(long millis) throws InterruptedException {
@@ -55,7 +53,8 @@ final class GracefulShutdown {
                 Thread.sleep(PAUSE_MILLIS);
             }
         }
-        closePorts.run();
+        // Another process takes a refused link as the end of this node's messages, so the cluster port closes last.
+        listeners.closeClientPorts();
         long end = Math.min(leftMillis(), FAREWELL_MILLIS);
         for (long waited = 0; clients.count() > broker.peers().size() && waited < end; waited += PAUSE_MILLIS) {
             clients.takeLeave();
@@ -63,6 +62,7 @@ final class GracefulShutdown {
         }
         boolean linked = !broker.peers().isEmpty();
         broker.stop();
+        listeners.close();
         if (linked) {
             Thread.sleep(PAUSE_MILLIS);
         }

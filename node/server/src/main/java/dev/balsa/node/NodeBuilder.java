@@ -210,7 +210,7 @@ final class NodeBuilder {
         Listeners listeners = new Listeners(config.bind(), clients, loops, tls);
         node.onClose(listeners::close);
         node.onClose(services.backups()::close);
-        node.serving(view, new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners::close));
+        node.serving(view, new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners));
         replicated.follow(routing.metadata);
         openPorts(listeners, routing.tls);
         Durability.logWarnings(config, settings);

@@ -187,11 +187,17 @@ public final class Listeners implements AutoCloseable {
         servers.forEach(RespServer::close);
     }
 
+    /** Closes the ports that CONFIG SET can change and the Sentinel port. The cluster port stays open. */
+    public synchronized void closeClientPorts() {
+        close(sentinel);
+        close(plain);
+        close(encrypted);
+    }
+
     @Override
     public synchronized void close() {
         close(always);
-        close(sentinel);
-        close(plain);
+        closeClientPorts();
         try {
             if (socket != null) {
                 Files.deleteIfExists(socket);
@@ -199,7 +205,6 @@ public final class Listeners implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("cannot delete socket file {}: {}", socket, e.toString());
         }
-        close(encrypted);
         tls.close();
     }
 }
