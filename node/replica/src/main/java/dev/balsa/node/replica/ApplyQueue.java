@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,9 @@ final class ApplyQueue implements Executor {
 
     /** Longer than any task waits on a replica that keeps up. */
     private static final long BEHIND_NANOS = 250_000_000;
+    /** The interval at which a deferred task is checked. */
+    private static final int DEFERRAL_MILLIS = 5;
+    private static final BooleanSupplier NEVER = () -> false;
 
     private final EventLoop loop;
     private final LongSupplier nanos;
@@ -56,7 +60,7 @@ final class ApplyQueue implements Executor {
     private boolean ran;
 
     /** @param units the permits to release after the task has run */
-    private record Work(Runnable task, int units, long sinceNanos) {}
+    private record Work(Runnable task, BooleanSupplier deferred, int units, long sinceNanos) {}
 
     ApplyQueue(EventLoop loop, long maxBytes, LongSupplier nanos) {
         this.nanos = nanos;
@@ -67,7 +71,12 @@ final class ApplyQueue implements Executor {
 
     /** Runs {@code work} on the loop after all earlier tasks. Blocks until {@code bytes} fit in the queue. */
     void put(int bytes, Runnable work) {
-        add(bytes, work);
+        put(bytes, NEVER, work);
+    }
+
+    /** @param deferred called on the loop; the task and all later ones wait as long as it returns true */
+    void put(int bytes, BooleanSupplier deferred, Runnable work) {
+        add(bytes, deferred, work);
         lazyBytes = 0;
         var _ = announce(true);
     }
@@ -90,7 +99,7 @@ final class ApplyQueue implements Executor {
      */
     @Override
     public void execute(Runnable work) {
-        works.add(new Work(work, 0, nanos.getAsLong()));
+        works.add(new Work(work, NEVER, 0, nanos.getAsLong()));
         if (!announce(true)) {
             throw new RejectedExecutionException("the event loop has shut down");
         }
@@ -100,10 +109,10 @@ final class ApplyQueue implements Executor {
      * Like {@link #put}, for entries that no client is waiting for. Most calls do not wake the loop. The task runs in
      * the loop's next iteration, which a timer starts every {@value #LINGER_MILLIS} ms as long as such tasks arrive.
      */
-    void putLazily(int bytes, Runnable work) {
+    void putLazily(int bytes, BooleanSupplier deferred, Runnable work) {
         lazyBytes += bytes;
         boolean wake = !lingering || lazyBytes > LAZY_BYTES_MAX;
-        add(bytes, wake ? () -> linger(work) : work);
+        add(bytes, deferred, wake ? () -> linger(work) : work);
         if (wake) {
             lazyBytes = 0;
         }
@@ -114,13 +123,13 @@ final class ApplyQueue implements Executor {
         }
     }
 
-    private void add(int bytes, Runnable work) {
+    private void add(int bytes, BooleanSupplier deferred, Runnable work) {
         int wanted = Math.min(units, 1 + bytes / UNIT_BYTES);
         if (!room.tryAcquire(wanted)) {
             var _ = announce(true);
             room.acquireUninterruptibly(wanted);
         }
-        works.add(new Work(work, wanted, nanos.getAsLong()));
+        works.add(new Work(work, deferred, wanted, nanos.getAsLong()));
     }
 
     /** Schedules a drain, and wakes the loop if {@code wake} is set. Returns false if the loop has shut down. */
@@ -163,7 +172,12 @@ final class ApplyQueue implements Executor {
     private void drainSlice() {
         long began = nanos.getAsLong();
         while (true) {
-            Work work = works.poll();
+            Work work = works.peek();
+            if (work != null && work.deferred.getAsBoolean()) {
+                var _ = loop.schedule(drain, DEFERRAL_MILLIS, TimeUnit.MILLISECONDS);
+                return;
+            }
+            work = work == null ? null : works.poll();
             if (work == null) {
                 announced.set(false);
                 if (works.isEmpty() || !announced.compareAndSet(false, true)) {

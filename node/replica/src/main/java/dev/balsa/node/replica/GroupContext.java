@@ -27,7 +27,8 @@ final class GroupContext {
     @Nullable RaftGroup raft;
     private Role role = Role.FOLLOWER;
 
-    GroupContext(SlotGroupConfig config, EventLoop loop, GroupEnvironment environment, EntryRunner runner, long seed) {
+    GroupContext(String name, SlotGroupConfig config, EventLoop loop, GroupEnvironment environment, EntryRunner runner,
+            long seed) {
         this.config = config;
         this.loop = loop;
         this.environment = environment;
@@ -36,7 +37,7 @@ final class GroupContext {
         seeds = new SeedSequence(seed);
         applied = new ApplyQueue(loop, config.applyQueueMaxBytes(), environment::nanos);
         refusals = new Refusals(environment);
-        scripts = new ScriptWatch(loop, environment, clock, seeds, applied);
+        scripts = new ScriptWatch(new ScriptNesting(name, loop), environment, clock, seeds, applied);
     }
 
     void become(Role next) {

@@ -6,7 +6,6 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.task.FreeHeap;
 import dev.balsa.raft.RaftGroup;
-import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ final class ScriptWatch {
             + " dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN"
             + " NOSAVE command.";
 
-    private final EventLoop loop;
+    private final ScriptNesting nesting;
     private final ScriptSettings settings;
     private final LogClock clock;
     private final SeedSequence seeds;
@@ -103,8 +102,9 @@ final class ScriptWatch {
         }
     }
 
-    ScriptWatch(EventLoop loop, ScriptSettings settings, LogClock clock, SeedSequence seeds, ApplyQueue applied) {
-        this.loop = loop;
+    ScriptWatch(ScriptNesting nesting, ScriptSettings settings, LogClock clock, SeedSequence seeds,
+            ApplyQueue applied) {
+        this.nesting = nesting;
         this.settings = settings;
         this.clock = clock;
         this.seeds = seeds;
@@ -132,6 +132,10 @@ final class ScriptWatch {
     /** Sets an action that runs repeatedly once a script has been waiting for verdicts for seconds. */
     void onStall(Runnable action) {
         onStall = action;
+    }
+
+    ScriptNesting nesting() {
+        return nesting;
     }
 
     ScriptVerdicts verdicts() {
@@ -191,7 +195,7 @@ final class ScriptWatch {
     }
 
     private void turn() {
-        LoopTurn.take(loop);
+        nesting.yieldToLoop();
         turnNanos = System.nanoTime();
     }
 

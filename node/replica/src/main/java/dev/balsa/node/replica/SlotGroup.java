@@ -41,7 +41,7 @@ public final class SlotGroup implements Backend {
             EntryRunner runner, long seed) {
         this.name = name;
         this.runner = runner;
-        group = new GroupContext(config, loop, environment, runner, seed);
+        group = new GroupContext(name, config, loop, environment, runner, seed);
         features = new FeatureGate(runner, group.applied, environment);
         proposals = new ProposalQueue(group, features);
         blocked = new WaitingClients(group, proposals);

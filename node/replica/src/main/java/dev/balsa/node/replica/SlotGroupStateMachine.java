@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -115,11 +116,12 @@ public final class SlotGroupStateMachine implements StateMachine {
             times.applies(null);
             trigger.applied(bytes, System.nanoTime() - began, group.state().usedBytes());
         };
+        BooleanSupplier deferred = () -> group.scripts().nesting().defers(data);
         if (proposal == null) {
             // Follower path. A local read or a leader start goes through the same queue, so it runs after this entry.
-            queue.putLazily(bytes, work);
+            queue.putLazily(bytes, deferred, work);
         } else {
-            queue.put(bytes, work);
+            queue.put(bytes, deferred, work);
         }
     }
 

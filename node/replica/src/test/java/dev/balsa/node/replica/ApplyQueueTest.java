@@ -37,7 +37,7 @@ class ApplyQueueTest {
         CountDownLatch allThere = new CountDownLatch(1);
         loop.execute(() -> await(allThere));
         for (int i = 0; i < ENTRIES; i++) {
-            queue.putLazily(100, () -> {
+            queue.putLazily(100, () -> false, () -> {
                 spin();
                 applied.incrementAndGet();
             });
@@ -72,7 +72,7 @@ class ApplyQueueTest {
             if (i % 3 == 0) {
                 queue.put(700, () -> order.add(number));
             } else if (i % 3 == 1) {
-                queue.putLazily(700, () -> order.add(number));
+                queue.putLazily(700, () -> false, () -> order.add(number));
             } else {
                 queue.execute(() -> order.add(number));
             }

@@ -36,8 +36,8 @@ class ScriptWatchTest extends LoopSteps {
     private volatile long busyMillis = 1;
     private final SlotGroupConfig config = new SlotGroupConfig(
             16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
-    private final SlotGroup leader = group();
-    private final SlotGroup follower = group();
+    private final SlotGroup leader = group("g1");
+    private final SlotGroup follower = group("g0");
 
     @BeforeEach
     void lead() {
@@ -158,10 +158,7 @@ class ScriptWatchTest extends LoopSteps {
     /** Raft installs no snapshot while it saves one, and only the leader's snapshot might end the script's wait. */
     @Test
     void a_snapshot_does_not_wait_behind_a_script_that_receives_no_verdict() {
-        SlotGroupStateMachine machine = new SlotGroupStateMachine(leader, config,
-                new SlotGroupStateMachine.Parts(() -> new ReplicaState(16, 1 << 30), loop,
-                        new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(),
-                        new SavedState(), (_, _) -> {}, "self", failure -> told.add(failure.toString())));
+        SlotGroupStateMachine machine = machine(leader);
         run("return redis.call('SET', 'k', redis.call('INFO', 'server'))");
 
         machine.save(Path.of("unused"), new StateMachine.SnapshotDone() {
@@ -182,6 +179,33 @@ class ScriptWatchTest extends LoopSteps {
         assertThat(told).containsExactly("java.io.IOException: a script is waiting for the leader: try again", "+OK");
     }
 
+    /** The leader of the other group could be suspended in the same way, inside a script that waits for this one. */
+    @Test
+    void a_script_of_a_lower_group_does_not_start_inside_a_script_but_its_other_commands_run() {
+        ask("SET", "k", "v");
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        ScriptedRaft.Proposed write = raft.proposed.remove();
+        ByteBuffer plain = ByteBuffer.allocate(write.entry().remaining()).put(write.entry().duplicate()).flip();
+        onLoop(() -> leader.apply(++index, term, write.entry(), write.proposal()));
+        ByteBuffer waiting = run("return redis.call('SET', 'k', redis.call('INFO', 'server'))");
+        waiting = ByteBuffer.allocate(waiting.remaining()).put(waiting.duplicate()).flip();
+        ByteBuffer answer = verdict();
+        await().until(() -> told.size() == 2);
+
+        run(WITHOUT_END);
+        await().until(leader::isBusy);
+        SlotGroupStateMachine other = machine(follower);
+        other.apply(1, term, plain, null);
+        other.apply(2, term, waiting, null);
+        await().until(() -> has(follower));
+        ask("SCRIPT", "KILL");
+        verdict();
+        await().until(() -> told.size() == 4);
+
+        other.apply(3, term, answer, null);
+        await().until(() -> value(follower).startsWith("INFO server "));
+    }
+
     @Test
     void a_blocked_command_times_out_although_a_read_only_script_ran_at_its_deadline() {
         busyMillis = 600_000;
@@ -200,8 +224,15 @@ class ScriptWatchTest extends LoopSteps {
 
     // -- steps ----------------------------------------------------------------------------------------------------
 
-    private SlotGroup group() {
-        return new SlotGroup("g0", config, loop, new Impatient(),
+    private SlotGroupStateMachine machine(SlotGroup group) {
+        return new SlotGroupStateMachine(group, config,
+                new SlotGroupStateMachine.Parts(() -> new ReplicaState(16, 1 << 30), loop,
+                        new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(),
+                        new SavedState(), (_, _) -> {}, "self", failure -> told.add(failure.toString())));
+    }
+
+    private SlotGroup group(String name) {
+        return new SlotGroup(name, config, loop, new Impatient(),
                 new EntryRunner(
                         new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
                         {}, System::nanoTime,
