@@ -49,7 +49,7 @@ public final class Preflight {
             checkVersion(masters.server());
             for (SourceMaster master : all) {
                 try (RespClient client = master.address().open(access, TIMEOUT_MILLIS)) {
-                    checkIndexes(client);
+                    checkIndexes(master.address(), client);
                     // Redis 6 would answer the probe with a full copy.
                     if (!byScan && masters.sendsAbsoluteTimes()) {
                         checkReplication(master.address(), client);
@@ -78,9 +78,12 @@ public final class Preflight {
         }
     }
 
-    private static void checkIndexes(RespClient client) throws IOException {
+    private static void checkIndexes(SourceAddress master, RespClient client) throws IOException {
         client.send(RespClient.words("FT._LIST"));
         RespReply reply = client.receive();
+        if (reply instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown command")) {
+            throw new UserError(master.refusal(line).getMessage() + ". FT._LIST is needed to find search indexes");
+        }
         if (reply instanceof RespReply.Array(List<RespReply> indexes) && !indexes.isEmpty()) {
             throw new UserError("the source has " + indexes.size() + " search indexes, which Balsa does not support:"
                     + " drop them with FT.DROPINDEX. Nothing has changed");
