@@ -65,9 +65,20 @@ class JsonModelTest {
         assertThat(server.keyspace().usedBytes()).as("seed " + seed).isZero();
     }
 
+    @Test
+    void a_failed_command_undoes_the_changes_that_it_made_in_place() throws IOException {
+        server.call("JSON.SET", "d", "$", "[" + "100,".repeat(20_000) + "100]");
+        DataDigest before = digest();
+        assertThat(server.call("JSON.MSET", "d", "$[9000]", "7", "d", "$[9001]", "8", "missing", "$.a", "1"))
+                .isInstanceOf(Reply.Failure.class);
+        assertThat(digest()).isEqualTo(before);
+    }
+
     private DataDigest digest() {
         try (StateSnapshot snapshot = server.state().snapshot()) {
             return snapshot.digest();
+        } finally {
+            boolean _ = server.keyspace().reclaim(1); // Releases the view, so that changes are made in place again.
         }
     }
 

@@ -17,6 +17,7 @@ public final class Change {
     private final @Nullable Change parent;
     private final Change root;
     private final int depth;
+    private final Rope.@Nullable Place place;
     private @Nullable NavigableMap<Integer, Change> children;
     private @Nullable JsonValue replacement;
     private boolean removed;
@@ -31,17 +32,18 @@ public final class Change {
     private long addedBytes;
     private boolean pending;
 
-    Change(@Nullable Change parent, int depth) {
+    Change(@Nullable Change parent, int depth, Rope.@Nullable Place place) {
+        this.place = place;
         this.parent = parent;
         this.root = parent == null ? this : parent.root;
         this.depth = depth;
     }
 
-    Change child(int position) {
+    Change child(int position, Rope.@Nullable Place stored) {
         if (children == null) {
             children = new TreeMap<>();
         }
-        return children.computeIfAbsent(position, _ -> new Change(this, depth + 1));
+        return children.computeIfAbsent(position, _ -> new Change(this, depth + 1, stored));
     }
 
     /** Returns true the first time, so that a location that a path selects twice is changed once. */
@@ -105,6 +107,11 @@ public final class Change {
                 && containersAbove + value.depth() > JsonValue.DEPTH_MAX) {
             throw new ModuleException("ERR " + JsonParser.TOO_DEEP);
         }
+    }
+
+    /** Returns where the location is stored, if its parent is a rope. */
+    Rope.@Nullable Place place() {
+        return place;
     }
 
     boolean isPending() {

@@ -92,7 +92,9 @@ final class ChangeWriter {
             return;
         }
         Splicer rope = new Splicer(value);
-        rope.changeChildren(change.children().descendingMap());
+        if (!rope.tryChangeOnlyChild(change.children())) {
+            rope.changeChildren(change.children().descendingMap());
+        }
         rope.trim(change.keptFrom(), change.keptTo());
         rope.add(change.added(), change.addedAt());
         to.raw(rope.current);
@@ -130,6 +132,25 @@ final class ChangeWriter {
             header.rope(tag, root, extra);
             current = root != 0 ? new JsonValue(header.array(), 0, memory)
                     : tag == Tag.ARRAY ? JsonValue.EMPTY_ARRAY : JsonValue.EMPTY_OBJECT;
+        }
+
+        /** Changes a single entry at the place where the path has found it. */
+        boolean tryChangeOnlyChild(NavigableMap<Integer, Change> children) {
+            Change child = children.size() == 1 ? children.firstEntry().getValue() : null;
+            Rope.Place place = child == null ? null : child.place();
+            if (child == null || place == null || child.isRemoved()) {
+                return false;
+            }
+            int position = children.firstKey();
+            Entries entries = current.entries();
+            entries.seek(position, place);
+            Packer entry = new Packer(128);
+            entries.copyHead(entry);
+            write(entries.value(), child, entry);
+            if (!ropes.tryOverwrite(place, entry, width)) {
+                splice(position, position + 1, entry);
+            }
+            return true;
         }
 
         void changeChildren(NavigableMap<Integer, Change> descending) {

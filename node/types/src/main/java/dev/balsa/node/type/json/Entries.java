@@ -23,6 +23,7 @@ public final class Entries {
     /** The members of a large object in the order of their insertion, once {@link #next} has been called. */
     private Member @Nullable [] inserted;
     private int visited;
+    private Rope.@Nullable Leaf leaf;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Member(long number, int position, byte[] bytes, int at) {}
@@ -93,7 +94,20 @@ public final class Entries {
         return false;
     }
 
-    private void rewind(Rope.@Nullable Leaf leaf) {
+    /** Returns where the current entry of a rope is stored; null for a packed container, or if that is unknown. */
+    Rope.@Nullable Place place() {
+        return leaf == null || inserted != null ? null : new Rope.Place(leaf, at);
+    }
+
+    /** Moves to a position whose place is known. */
+    void seek(int index, Rope.Place place) {
+        rewind(place.leaf());
+        at = place.at();
+        position = index;
+    }
+
+    private void rewind(Rope.@Nullable Leaf start) {
+        leaf = start;
         bytes = leaf == null ? container.bytes() : leaf.bytes();
         at = leaf == null ? Tag.body(bytes, container.at()) : 0;
         end = leaf == null ? container.end() : bytes.length;

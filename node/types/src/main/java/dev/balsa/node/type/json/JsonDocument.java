@@ -102,11 +102,6 @@ public final class JsonDocument implements AutoCloseable {
         }
     }
 
-    /** Deletes the key. */
-    public void delete() {
-        key.remove();
-    }
-
     @Override
     public void close() {
         if (ropes != null) {

@@ -15,8 +15,8 @@ import java.util.function.IntConsumer;
  * The entry of an array is a packed element, and that of a string is a packed chunk. The entry of an object is a name,
  * a serial number and a value. These entries are sorted by name, and the numbers restore the order of insertion.
  *
- * Nodes are immutable: a change writes a new leaf and a new path to the root (path copying). A snapshot therefore needs
- * only the old root, and a failed command only has to free its new nodes.
+ * A change writes a new leaf and a new path to the root (path copying), so a snapshot needs only the old root.
+ * Without a snapshot, an entry is replaced in place if its leaf has room.
  */
 
 /** Reads the trees of large values; {@link RopeWriter} changes them. Stateless. */
@@ -28,7 +28,10 @@ final class Rope {
 
     /** @param first the position of the leaf's first entry */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Leaf(byte[] bytes, int first) {}
+    record Leaf(int node, byte[] bytes, int first) {}
+
+    /** @param at the offset of an entry in the bytes of its leaf */
+    record Place(Leaf leaf, int at) {}
 
     private Rope() {}
 
@@ -64,7 +67,8 @@ final class Rope {
     }
 
     private static long childAt(MemorySegment memory, int node, int index) {
-        return memory.get(ValueLayout.JAVA_LONG, ValueSpace.offset(node) + HEADER_BYTES + (long) index * Long.BYTES);
+        return memory.get(ValueLayout.JAVA_LONG_UNALIGNED,
+                ValueSpace.offset(node) + HEADER_BYTES + (long) index * Long.BYTES);
     }
 
     /** Combines a node and the number of its entries. */
@@ -84,14 +88,14 @@ final class Rope {
         int node = root;
         int first = 0;
         while (!isLeaf(memory, node)) {
-            long[] children = children(memory, node);
-            int index = 0;
-            while (first + countOf(children[index]) <= position) {
-                first += countOf(children[index++]);
+            long child = childAt(memory, node, 0);
+            for (int index = 1; first + countOf(child) <= position; index++) {
+                first += countOf(child);
+                child = childAt(memory, node, index);
             }
-            node = nodeOf(children[index]);
+            node = nodeOf(child);
         }
-        return new Leaf(entries(memory, node), first);
+        return new Leaf(node, entries(memory, node), first);
     }
 
     /** Returns the leaf of an object in which a name is or belongs. */
@@ -113,7 +117,7 @@ final class Rope {
             }
             node = nodeOf(childAt(memory, node, low));
         }
-        return new Leaf(entries(memory, node), first);
+        return new Leaf(node, entries(memory, node), first);
     }
 
     private static boolean beginsAfter(MemorySegment memory, int node, JsonValue name) {

@@ -11,7 +11,8 @@ import java.util.Set;
 
 /**
  * Builds and changes the {@link Rope}s of one document, as a transaction: the old nodes stay intact until
- * {@link #commit}, and {@link #abort} frees the new ones. Owned by the engine thread.
+ * {@link #commit} or are saved in an undo log, and {@link #abort} restores them and frees the new ones.
+ * Owned by the engine thread.
  */
 final class RopeWriter {
     private static final int LEAF_BYTES = (2 << 10) - Rope.HEADER_BYTES;
@@ -21,7 +22,11 @@ final class RopeWriter {
     private final MemorySegment memory;
     private final Set<Integer> written = new LinkedHashSet<>();
     private final List<Integer> replaced = new ArrayList<>();
+    private final List<Overwritten> undo = new ArrayList<>();
     private long grownBytes;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Overwritten(int leaf, byte[] entries) {}
 
     RopeWriter(ValueSpace space) {
         this.space = space;
@@ -35,6 +40,7 @@ final class RopeWriter {
     }
 
     void abort() {
+        undo.reversed().forEach(old -> fill(old.leaf, old.entries, 0, old.entries.length));
         written.forEach(space::free);
         long _ = end();
     }
@@ -43,6 +49,7 @@ final class RopeWriter {
         long grown = grownBytes;
         written.clear();
         replaced.clear();
+        undo.clear();
         grownBytes = 0;
         return grown;
     }
@@ -149,6 +156,32 @@ final class RopeWriter {
         return top;
     }
 
+    /** Replaces one entry by another within its leaf, if that has room and no snapshot needs it. */
+    boolean tryOverwrite(Rope.Place place, Packer entry, int width) {
+        Rope.Leaf leaf = place.leaf();
+        byte[] old = leaf.bytes();
+        int start = place.at();
+        int end = Tag.skip(old, start, width);
+        if (Arrays.equals(old, start, end, entry.array(), 0, entry.length())) {
+            return true;
+        }
+        int length = old.length - (end - start) + entry.length();
+        long room = space.capacity(leaf.node()) - Rope.HEADER_BYTES;
+        if (length > room || length < room - room / 8 || !space.changeable(leaf.node())) {
+            return false;
+        }
+        if (!written.contains(leaf.node())) {
+            undo.add(new Overwritten(leaf.node(), old));
+        }
+        long at = ValueSpace.offset(leaf.node()) + Rope.HEADER_BYTES + start;
+        memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(leaf.node()), length);
+        MemorySegment.copy(entry.array(), 0, memory, ValueLayout.JAVA_BYTE, at, entry.length());
+        if (length != old.length) {
+            MemorySegment.copy(old, end, memory, ValueLayout.JAVA_BYTE, at + entry.length(), old.length - end);
+        }
+        return true;
+    }
+
     private void splice(int node, int from, int to, Packer entries, int width, List<Long> result) {
         if (Rope.isLeaf(memory, node)) {
             byte[] bytes = Rope.entries(memory, node);
@@ -217,9 +250,14 @@ final class RopeWriter {
 
     private long leaf(byte[] bytes, int start, int end, int count) {
         int node = allocate(end - start, end - start, count);
-        MemorySegment.copy(bytes, start, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(node) + Rope.HEADER_BYTES,
-                end - start);
+        fill(node, bytes, start, end);
         return Rope.child(node, count);
+    }
+
+    private void fill(int leaf, byte[] bytes, int start, int end) {
+        memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(leaf), end - start);
+        MemorySegment.copy(bytes, start, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf) + Rope.HEADER_BYTES,
+                end - start);
     }
 
     private long inner(long[] children) {
