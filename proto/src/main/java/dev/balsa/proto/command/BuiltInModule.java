@@ -1,7 +1,9 @@
 package dev.balsa.proto.command;
 
 import dev.balsa.proto.resp.RespWriter;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The Redis modules whose commands are built in. Clients look for these names in HELLO, MODULE LIST and INFO. */
 public enum BuiltInModule {
@@ -22,6 +24,17 @@ public enum BuiltInModule {
 
     public String shown() {
         return shown;
+    }
+
+    /** Returns whether a command group belongs to a module. */
+    public static boolean hasGroup(String group) {
+        return Arrays.stream(values()).anyMatch(module -> module.groups.contains(group));
+    }
+
+    /** Returns the lines of INFO modules. */
+    public static String info() {
+        return Arrays.stream(values()).map(module -> "module:name=" + module.shown + ",ver=" + VERSION
+                + ",api=1,filters=0,usedby=[],using=[],options=[]").collect(Collectors.joining("\n"));
     }
 
     /** Returns the name of the module that has a command, or an empty string. */

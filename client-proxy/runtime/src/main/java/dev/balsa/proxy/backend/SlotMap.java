@@ -16,6 +16,8 @@ public final class SlotMap {
     private final int[] groupOfSlot = new int[Slots.COUNT];
     private final int[] groups;
     private final int single;
+    /** The number of slots of each of {@link #groups}. */
+    private final int[] sizes;
 
     public SlotMap(ClusterMap map) {
         this(slot -> {
@@ -29,7 +31,16 @@ public final class SlotMap {
         Arrays.setAll(groupOfSlot, owners);
         // In the order of their first slots.
         groups = Arrays.stream(groupOfSlot).filter(group -> group != NONE).distinct().toArray();
-        single = groups.length == 1 && Arrays.stream(groupOfSlot).allMatch(group -> group != NONE) ? groups[0] : NONE;
+        sizes = new int[groups.length];
+        for (int first = 0, end = 1; first < Slots.COUNT; end++) {
+            if (end == Slots.COUNT || groupOfSlot[end] != groupOfSlot[first]) {
+                if (groupOfSlot[first] != NONE) {
+                    sizes[position(groupOfSlot[first])] += end - first;
+                }
+                first = end;
+            }
+        }
+        single = groups.length == 1 && sizes[0] == Slots.COUNT ? groups[0] : NONE;
     }
 
     /** The group that serves a slot, or {@link #NONE}. */
@@ -55,6 +66,12 @@ public final class SlotMap {
     /** Id of the {@code i}-th group, in the order of their first slots. */
     public int group(int i) {
         return groups[i];
+    }
+
+    /** Returns the number of slots that a group serves. */
+    public int size(int group) {
+        int position = position(group);
+        return position == NONE ? 0 : sizes[position];
     }
 
     /** The first slot from {@code from} on that the group serves, or {@link #NONE}. */

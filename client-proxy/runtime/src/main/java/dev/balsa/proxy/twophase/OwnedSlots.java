@@ -1,9 +1,7 @@
 package dev.balsa.proxy.twophase;
 
 import dev.balsa.proto.resp.ReplyBytes;
-import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.SlotMap;
-import java.util.stream.IntStream;
 
 /** Reads the reply to BALSA HELD, with which a command on whole databases checks that it visits each slot once. */
 public final class OwnedSlots {
@@ -16,6 +14,6 @@ public final class OwnedSlots {
     public static long count(byte[] reply, int group, SlotMap map) {
         return reply[0] == '*' && ReplyBytes.number(reply, 0) > 0
                 ? ReplyBytes.number(reply, ReplyBytes.lineEnd(reply, 0))
-                : IntStream.range(0, Slots.COUNT).filter(slot -> map.groupOf(slot) == group).count();
+                : map.size(group);
     }
 }

@@ -150,8 +150,7 @@ public final class RandomRequests {
             case "hash" -> "hash";
             case "stream" -> "stream";
             case "string", "bitmap", "hyperloglog" -> "string";
-            case "json", "bf", "cf", "cms", "topk", "tdigest" -> spec.doc().group();
-            default -> "";
+            default -> TYPES.contains(spec.doc().group()) ? spec.doc().group() : "";
         };
         return (type.isEmpty() ? TYPES.get(random.nextInt(modules ? TYPES.size() : TYPES.indexOf("json"))) : type)
                 + random.nextInt(4);

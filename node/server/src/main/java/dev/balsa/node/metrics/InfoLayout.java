@@ -1,5 +1,6 @@
 package dev.balsa.node.metrics;
 
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proxy.metrics.InfoName;
 import dev.balsa.proxy.metrics.Metric;
 import java.util.ArrayList;
@@ -228,15 +229,14 @@ public final class InfoLayout {
             used_cpu_sys_children:0.000000
             used_cpu_user_children:0.000000
             # Modules
-            module:name=ReJSON,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]
-            module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]
+            <modules>
             # Commandstats
             # Errorstats
             # Latencystats
             # Cluster
             # Keyspace
             # Balsa_groups
-            """;
+            """.replace("<modules>", BuiltInModule.info());
     private static final List<String> GROUP = List.of("slots:", "role:", "term:", "leader:", "first:", "last:",
             "committed:", "applied:", "snapshot:", "lag:", "keys:", "bytes:", "log_bytes:", "log_time:");
 

@@ -1,6 +1,7 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.proto.acl.Categories;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
@@ -104,12 +105,11 @@ public final class Row {
         switch (group) {
             case "string", "connection", "list", "set", "hash", "stream", "bitmap", "hyperloglog", "geo" ->
                 categories.add(group);
-            case "json", "cms", "topk", "tdigest" -> categories.add(group);
             case "bf" -> categories.add("bloom");
             case "cf" -> categories.add("cuckoo");
             case "sorted-set" -> categories.add("sortedset");
             case "generic" -> categories.add("keyspace");
-            default -> {}
+            default -> categories.addAll(BuiltInModule.hasGroup(group) ? List.of(group) : List.of());
         }
         return group(group);
     }

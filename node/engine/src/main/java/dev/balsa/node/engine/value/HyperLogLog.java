@@ -2,8 +2,6 @@ package dev.balsa.node.engine.value;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /*
@@ -44,7 +42,6 @@ public final class HyperLogLog {
 
     private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private HyperLogLog() {}
 
@@ -85,27 +82,7 @@ public final class HyperLogLog {
 
     /** The hash of an element, which determines its register and value. */
     public static long hash(byte[] bytes, int offset, int length) {
-        return murmur64(bytes, offset, length, SEED);
-    }
-
-    /** MurmurHash64A, which the filters use with other seeds. */
-    public static long murmur64(byte[] bytes, int offset, int length, long seed) {
-        long m = 0xc6a4a7935bd1e995L;
-        long h = seed ^ (length * m);
-        int i = 0;
-        for (; i + 8 <= length; i += 8) {
-            long k = (long) LONGS.get(bytes, offset + i) * m;
-            k ^= k >>> 47;
-            h = (h ^ k * m) * m;
-        }
-        if (i < length) {
-            for (int j = length - 1; j >= i; j--) {
-                h ^= (bytes[offset + j] & 0xffL) << 8 * (j - i);
-            }
-            h *= m;
-        }
-        h = (h ^ h >>> 47) * m;
-        return h ^ h >>> 47;
+        return Murmur.hash64(bytes, offset, length, SEED);
     }
 
     public static int register(long hash) {

@@ -1,6 +1,6 @@
 package dev.balsa.node.type.sketch;
 
-import dev.balsa.node.engine.value.HyperLogLog;
+import dev.balsa.node.engine.value.Murmur;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ public final class Item {
     }
 
     long hash64(long seed) {
-        return HyperLogLog.murmur64(array, offset, length, seed);
+        return Murmur.hash64(array, offset, length, seed);
     }
 
     /** Returns an unsigned 32-bit hash. */
