@@ -13,6 +13,7 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.FrontendSettings;
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.tls.Tls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -40,6 +41,10 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     private final List<RespServer> servers = new ArrayList<>();
 
     public FakeCluster(int groupCount, @Nullable Random random) {
+        this(groupCount, random, new Broker());
+    }
+
+    public FakeCluster(int groupCount, @Nullable Random random, Broker broker) {
         List<ClusterMap.Group> members = new ArrayList<>();
         int width = Slots.COUNT / groupCount;
         for (int i = 0; i < groupCount; i++) {
@@ -50,7 +55,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
         }
         map = new ClusterMap(1, List.of(), members);
         slots = new SlotMap(map);
-        frontend = new Frontend(settings, TestCommands.specs(), this, FakeCluster::admin);
+        frontend = new Frontend(settings, TestCommands.specs(), this, FakeCluster::admin, broker);
     }
 
     private static void admin(Request request, Args args) {

@@ -203,7 +203,8 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             asked.values().forEach(answers -> answers.complete(List.of(Queries.NO_ANSWER)));
         }
         if (relayLink == null && frontend.publishesElsewhere()) {
-            relayLink = links.values().stream().filter(ChannelLink::isOpen).findFirst().orElse(null);
+            relayLink = nodes.get().stream().map(links::get).filter(each -> each != null && each.isOpen()).findFirst()
+                    .orElse(null);
             if (relayLink != null) {
                 relay.connected(relayLink.output());
             }
@@ -320,17 +321,20 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         broker().inbox().retainGroups(group -> map.group(group) != null);
     }
 
-    /** Opens and closes links so that there is one to each current node. */
+    /** Keeps a link to each node. A removed node keeps its link until it exits, because its clients can publish. */
     private void follow() {
         if (closed) {
             return;
         }
         List<String> now = nodes.get();
         for (String address : List.copyOf(links.keySet())) {
-            ChannelLink gone = now.contains(address) ? null : links.remove(address);
-            if (gone != null) {
-                gone.close();
-                changed(gone);
+            ChannelLink removed = now.contains(address) ? null : links.get(address);
+            if (removed != null && !removed.stream().isRunning()) {
+                links.remove(address);
+                removed.close();
+                changed(removed);
+            } else if (removed != null && removed.equals(relayLink)) {
+                changed(removed);
             }
         }
         for (String address : now) {
