@@ -48,7 +48,8 @@ class CrossGroupTransactionTest {
     @BeforeEach
     void start() throws IOException {
         clusterPort = Ports.free();
-        node = LocalNode.start(directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort);
+        node = LocalNode.start(directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort,
+                "--blocked-clients-max", "2");
         client = client(node.port());
         frontend = client(clusterPort);
         lent = key(0);
@@ -266,6 +267,14 @@ class CrossGroupTransactionTest {
             assertThat(client.reply()).isEqualTo("*2 $" + key.length() + " " + key + " $1 a");
         }
         assertThat(client.call("BLPOP " + lent + " " + own + " 0.05")).isEqualTo("*-1");
+        try (RawClient first = client(node.port()); RawClient second = client(node.port())) {
+            String other = "{" + lent + "}other";
+            first.send("BLPOP", other, "0");
+            second.send("BLPOP", other, "0");
+            await().atMost(TIMEOUT).until(() -> client.call("INFO clients").contains("blocked_clients:2"));
+            assertThat(client.call("BLPOP " + lent + " " + own + " 30")).startsWith("-ERR too many blocked clients");
+            assertThat(client.call("RPUSH " + other + " a b")).isEqualTo(":2");
+        }
         client.send("BLMOVE", lent, own, "LEFT", "RIGHT", "0");
         try (RawClient other = client(node.port())) {
             assertThat(other.call("RPUSH " + lent + " b")).isEqualTo(":1");

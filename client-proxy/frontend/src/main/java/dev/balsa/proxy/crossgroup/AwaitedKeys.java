@@ -2,6 +2,7 @@ package dev.balsa.proxy.crossgroup;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
@@ -11,6 +12,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -49,6 +51,11 @@ final class AwaitedKeys implements Backend, ReplySink {
         whole.waits();
         if (whole.unblocked() != null) {
             var _ = unblock(whole);
+            return;
+        }
+        if (untilNanos != 0 && untilNanos - System.nanoTime() <= 0) {
+            // A group that refuses at once would cancel the timer every time.
+            end(() -> router.answerNil(whole));
             return;
         }
         if (untilNanos != 0) {
@@ -115,9 +122,14 @@ final class AwaitedKeys implements Backend, ReplySink {
 
     @Override
     public void replied(Pending part, byte[] bytes, int offset, int length) {
-        boolean there = bytes[offset] != '-';
+        String error = bytes[offset] != '-' ? ""
+                : ReplyBytes.errorLine(Arrays.copyOfRange(bytes, offset, offset + length));
         part.keepReply(bytes, offset, 0);
-        retryAfter(there ? 0 : PAUSE_MILLIS);
+        if (error.startsWith(TOO_MANY_BLOCKED)) {
+            end(() -> router.fail(whole, error));
+        } else {
+            retryAfter(error.isEmpty() ? 0 : PAUSE_MILLIS);
+        }
     }
 
     @Override

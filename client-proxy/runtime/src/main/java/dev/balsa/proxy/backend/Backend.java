@@ -4,6 +4,9 @@ import dev.balsa.proto.resp.Args;
 
 /** Executes commands: a local slot group, a remote node, or the administrative commands of this process. */
 public interface Backend {
+    /** The start of the error for a command that would exceed {@code blocked-clients-max}. */
+    String TOO_MANY_BLOCKED = "ERR too many blocked clients";
+
     /**
      * Submits a request, which is completed exactly once through {@link Request}, possibly before this method returns.
      * Called on the request's event loop. Never blocks or throws.

@@ -4,6 +4,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import io.netty.channel.EventLoop;
@@ -47,7 +48,7 @@ final class WaitingClients {
     String refusal(int clientsMax) {
         Waiters waiters = runner.state().waiters();
         return runner.waiting() < clientsMax && waiters.bytes() < BYTES_MAX ? ""
-                : "ERR too many blocked clients (blocked-clients-max " + clientsMax + ")";
+                : Backend.TOO_MANY_BLOCKED + " (blocked-clients-max " + clientsMax + ")";
     }
 
     /** Updates the timer after requests may have blocked or time has passed. */
