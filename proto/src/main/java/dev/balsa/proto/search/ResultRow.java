@@ -1,0 +1,53 @@
+package dev.balsa.proto.search;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A document or a group in a result.
+ *
+ * @param key empty for a group
+ * @param distance the distance of a nearest neighbor, and otherwise 0
+ * @param sortKey the value of the SORTBY field of FT.SEARCH
+ * @param fields in the order of the reply; changed by the steps of an aggregation
+ */
+public record ResultRow(String key, double score, double distance, Value sortKey, Map<String, Value> fields) {
+    /** The order in which nearest neighbors are selected. */
+    public static final Comparator<ResultRow> BY_DISTANCE =
+            Comparator.comparingDouble(ResultRow::distance).thenComparing(ResultRow::key);
+
+    public static ResultRow of(Map<String, Value> fields) {
+        return new ResultRow("", 0, 0, Value.NIL, fields);
+    }
+
+    public Value get(String field) {
+        return fields.getOrDefault(field, Value.NIL);
+    }
+
+    /** Estimates the size on the heap. */
+    public long heapBytes() {
+        long bytes = 200L + key.length();
+        for (Value value : fields.values()) {
+            bytes += 48 + value.heapBytes();
+        }
+        return bytes;
+    }
+
+    Value toValue() {
+        List<Value> items = new ArrayList<>(List.of(Value.of(key), Value.of(score), Value.of(distance), sortKey));
+        fields.forEach((name, value) -> items.addAll(List.of(Value.of(name), value)));
+        return new Value.Items(items);
+    }
+
+    static ResultRow of(Value encoded) {
+        List<Value> items = encoded.items();
+        Map<String, Value> fields = new LinkedHashMap<>();
+        for (int i = 4; i < items.size(); i += 2) {
+            fields.put(items.get(i).text(), items.get(i + 1));
+        }
+        return new ResultRow(items.get(0).text(), items.get(1).number(), items.get(2).number(), items.get(3), fields);
+    }
+}

@@ -1,0 +1,268 @@
+package dev.balsa.proto.search;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments of FT.SEARCH or FT.AGGREGATE. Immutable after parsing. */
+public final class SearchRequest {
+    /** The limit of the offset plus the count of LIMIT, and of the neighbors of KNN. */
+    public static final int RESULTS_MAX = 1_000_000;
+
+    private static final int DIALECT_MAX = 4;
+    private static final long CURSOR_IDLE_MAX_MILLIS = 300_000;
+
+    private final String index;
+    private final String query;
+    private final @Nullable Aggregation aggregation;
+    private final Map<String, String> parameters = new HashMap<>();
+    /** The query syntax of the conditions that FILTER and GEOFILTER add. */
+    private final List<String> conditions = new ArrayList<>();
+    private final List<Load> loads = new ArrayList<>();
+    private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    private boolean loadsAll;
+    private @Nullable List<String> inKeys;
+    private @Nullable List<String> inFields;
+    private @Nullable String sortBy;
+    private @Nullable String language;
+    private Scorer scorer = Scorer.BM25STD;
+    private boolean descending;
+    private int dialect = 1;
+    private int slop = -1;
+    private int offset;
+    private int count = 10;
+    private long timeoutMillis;
+    private int cursorCount = 1_000;
+    private long cursorIdleMillis = CURSOR_IDLE_MAX_MILLIS;
+
+    /** The options without a value. */
+    public enum Flag { NOCONTENT, VERBATIM, NOSTOPWORDS, WITHSCORES, WITHSORTKEYS, INORDER, ADDSCORES, WITHCURSOR }
+
+    /** The scoring functions. */
+    public enum Scorer { BM25STD, BM25STD_TANH, BM25, TFIDF, TFIDF_DOCNORM, DISMAX, DOCSCORE }
+
+    /** @param identifier a field of the index, a field of a hash, or a JSON path */
+    public record Load(String identifier, String alias) {}
+
+    /** @param words the whole command */
+    public SearchRequest(List<String> words) {
+        Words in = new Words(words, 1);
+        index = in.next("the index");
+        query = in.next("the query");
+        aggregation = words.getFirst().equalsIgnoreCase("FT.AGGREGATE") ? new Aggregation() : null;
+        loadsAll = aggregation == null;
+        while (in.hasNext()) {
+            String option = in.keyword("the command");
+            if (!tryCommon(option, in)
+                    && !(aggregation == null ? trySearch(option, in) : tryAggregate(aggregation, option, in))) {
+                throw in.unknown();
+            }
+        }
+    }
+
+    private boolean tryCommon(String option, Words in) {
+        switch (option) {
+            case "VERBATIM", "NOSTOPWORDS", "INORDER" -> flags.add(Flag.valueOf(option));
+            case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The count is always exact.
+            case "DIALECT" -> dialect = (int) in.integer(option, 1, DIALECT_MAX);
+            case "SLOP" -> slop = (int) in.integer(option, -1, Integer.MAX_VALUE);
+            case "TIMEOUT" -> timeoutMillis = in.integer(option, 0, Integer.MAX_VALUE);
+            case "LANGUAGE" -> language = IndexDefinition.language(in.next(option));
+            case "SCORER" -> scorer = scorer(in.next(option));
+            case "PARAMS" -> {
+                Words pairs = new Words(in.counted(option), 0);
+                while (pairs.hasNext()) {
+                    String name = pairs.next(option);
+                    SearchException.require(pairs.hasNext(), "Parameters must be specified in PARAM VALUE pairs");
+                    SearchException.require(parameters.put(name, pairs.next(option)) == null,
+                            "Duplicate parameter `" + SearchException.shown(name) + "`");
+                }
+            }
+            case "HIGHLIGHT", "SUMMARIZE", "EXPLAINSCORE", "EXPANDER", "PAYLOAD", "WITHPAYLOADS", "FORMAT" ->
+                throw SearchException.unsupported(option);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Scorer scorer(String name) {
+        if (name.equals("HAMMING") || name.equals("BM25STD.NORM")) {
+            throw SearchException.unsupported("the scorer " + name);
+        }
+        return Arrays.stream(Scorer.values()).filter(scorer -> scorer.name().replace('_', '.').equals(name)).findAny()
+                .orElseThrow(() -> new SearchException("No such scorer " + SearchException.shown(name)));
+    }
+
+    private boolean trySearch(String option, Words in) {
+        switch (option) {
+            case "NOCONTENT", "WITHSCORES", "WITHSORTKEYS" -> flags.add(Flag.valueOf(option));
+            case "INKEYS" -> inKeys = in.counted(option);
+            case "INFIELDS" -> inFields = in.counted(option);
+            case "FILTER", "GEOFILTER" -> {
+                StringBuilder condition = new StringBuilder("@");
+                in.next(option).chars().forEach(c -> condition.append('\\').append((char) c));
+                condition.append(":[");
+                for (int i = option.equals("FILTER") ? 2 : 4; i > 0; i--) {
+                    condition.append(' ').append(in.next(option));
+                }
+                conditions.add(condition + "]");
+            }
+            case "RETURN" -> {
+                loadsAll = false;
+                readLoads(in.counted(option));
+                flags.addAll(loads.isEmpty() ? List.of(Flag.NOCONTENT) : List.of());
+            }
+            case "SORTBY" -> {
+                sortBy = Aggregation.fieldName(in.next(option));
+                descending = !in.take("ASC") && in.take("DESC");
+            }
+            case "LIMIT" -> {
+                offset = (int) in.integer(option, 0, RESULTS_MAX);
+                count = (int) in.integer(option, 0, RESULTS_MAX - offset);
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean tryAggregate(Aggregation steps, String option, Words in) {
+        switch (option) {
+            case "ADDSCORES" -> flags.add(Flag.ADDSCORES);
+            case "WITHSCHEMA" -> throw SearchException.unsupported(option);
+            case "LOAD" -> {
+                SearchException.require(!steps.isGrouped(), "ERR LOAD must precede GROUPBY");
+                if (in.take("*")) {
+                    loadsAll = true;
+                } else {
+                    readLoads(in.counted(option));
+                }
+            }
+            case "WITHCURSOR" -> {
+                flags.add(Flag.WITHCURSOR);
+                while (in.peek().equals("COUNT") || in.peek().equals("MAXIDLE")) {
+                    if (in.keyword(option).equals("COUNT")) {
+                        cursorCount = (int) in.integer("COUNT", 1, Integer.MAX_VALUE);
+                    } else {
+                        cursorIdleMillis = Math.min(in.integer("MAXIDLE", 1, Long.MAX_VALUE), CURSOR_IDLE_MAX_MILLIS);
+                    }
+                }
+            }
+            default -> {
+                return steps.tryParse(option, in);
+            }
+        }
+        return true;
+    }
+
+    private void readLoads(List<String> words) {
+        for (Words in = new Words(words, 0); in.hasNext(); ) {
+            String identifier = aggregation == null ? in.next("RETURN") : Aggregation.fieldName(in.next("LOAD"));
+            loads.add(new Load(identifier, in.take("AS") ? in.next("AS") : identifier));
+        }
+    }
+
+    /** Returns the order of the documents of FT.SEARCH: by SORTBY, or else by distance and score; and then by key. */
+    public Comparator<ResultRow> order() {
+        Comparator<ResultRow> first = sortBy != null ? (a, b) -> Value.compare(a.sortKey(), b.sortKey(), descending)
+                : Comparator.comparingDouble(ResultRow::distance).thenComparingDouble(row -> -row.score());
+        return first.thenComparing(ResultRow::key);
+    }
+
+    /** Returns whether the reply depends on the scores of the documents. */
+    public boolean needsScores() {
+        return aggregation != null ? has(Flag.ADDSCORES) : has(Flag.WITHSCORES) || sortBy == null && count > 0;
+    }
+
+    public boolean has(Flag flag) {
+        return flags.contains(flag);
+    }
+
+    public String index() {
+        return index;
+    }
+
+    public String query() {
+        return query;
+    }
+
+    /** Returns the steps of FT.AGGREGATE, or null for FT.SEARCH. */
+    public @Nullable Aggregation aggregation() {
+        return aggregation;
+    }
+
+    public Map<String, String> parameters() {
+        return parameters;
+    }
+
+    public List<String> conditions() {
+        return conditions;
+    }
+
+    public List<Load> loads() {
+        return loads;
+    }
+
+    public boolean loadsAll() {
+        return loadsAll;
+    }
+
+    public @Nullable List<String> inKeys() {
+        return inKeys;
+    }
+
+    public @Nullable List<String> inFields() {
+        return inFields;
+    }
+
+    public @Nullable String sortBy() {
+        return sortBy;
+    }
+
+    public @Nullable String language() {
+        return language;
+    }
+
+    public Scorer scorer() {
+        return scorer;
+    }
+
+    public int dialect() {
+        return dialect;
+    }
+
+    /** Returns the most words between the words of the query, or -1 for any number. */
+    public int slop() {
+        return slop;
+    }
+
+    public int offset() {
+        return offset;
+    }
+
+    public int count() {
+        return count;
+    }
+
+    /** Returns 0 if the request sets no timeout. */
+    public long timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    public int cursorCount() {
+        return cursorCount;
+    }
+
+    public long cursorIdleMillis() {
+        return cursorIdleMillis;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.balsa.proto.search;
+
+import dev.balsa.proto.resp.RespWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The merged result of FT.SEARCH or FT.AGGREGATE, and its reply. Immutable. */
+public record SearchResult(SearchRequest request, long total, List<ResultRow> rows) {
+    public static SearchResult merge(SearchRequest request, List<Partial.Rows> parts) {
+        List<ResultRow> rows = parts.stream().flatMap(part -> part.rows().stream()).toList();
+        long total = parts.stream().mapToLong(Partial.Rows::total).sum();
+        int nearest = parts.getFirst().nearest();
+        if (nearest != Partial.Rows.ALL) {
+            rows = rows.stream().sorted(ResultRow.BY_DISTANCE).limit(nearest).toList();
+            total = rows.size();
+        }
+        Aggregation aggregation = request.aggregation();
+        if (aggregation == null) {
+            return new SearchResult(request, total,
+                    rows.stream().sorted(request.order()).skip(request.offset()).limit(request.count()).toList());
+        }
+        Aggregation.Result result = nearest == Partial.Rows.ALL ? aggregation.finish(rows, total)
+                : aggregation.run(rows, 0);
+        return new SearchResult(request, result.total(), result.rows());
+    }
+
+    /** Returns the result with the rows of a range. */
+    public SearchResult page(int from, int to) {
+        return new SearchResult(request, total, rows.subList(from, to));
+    }
+
+    public void reply(RespWriter out) {
+        if (out.protocol() == 3) {
+            replyAsMap(out);
+            return;
+        }
+        boolean documents = request.aggregation() == null;
+        long parts = Stream.of(documents, request.has(SearchRequest.Flag.WITHSCORES),
+                request.has(SearchRequest.Flag.WITHSORTKEYS), hasContent()).filter(Boolean::booleanValue).count();
+        out.array(1 + rows.size() * parts);
+        out.integer(total);
+        for (ResultRow row : rows) {
+            if (documents) {
+                out.bulk(Letters.bytes(row.key()));
+            }
+            if (request.has(SearchRequest.Flag.WITHSCORES)) {
+                out.real(row.score());
+            }
+            if (request.has(SearchRequest.Flag.WITHSORTKEYS)) {
+                replySortKey(row, out);
+            }
+            if (hasContent()) {
+                replyFields(row, out);
+            }
+        }
+    }
+
+    private boolean hasContent() {
+        return !request.has(SearchRequest.Flag.NOCONTENT);
+    }
+
+    private void replyAsMap(RespWriter out) {
+        out.map(5);
+        out.simple("attributes");
+        out.array(0);
+        out.simple("format");
+        out.simple("STRING");
+        out.simple("results");
+        out.array(rows.size());
+        rows.forEach(row -> replyAsMap(row, out));
+        out.simple("total_results");
+        out.integer(total);
+        out.simple("warning");
+        out.array(0);
+    }
+
+    private void replyAsMap(ResultRow row, RespWriter out) {
+        Map<String, Runnable> entries = new LinkedHashMap<>();
+        if (request.aggregation() == null) {
+            entries.put("id", () -> out.bulk(Letters.bytes(row.key())));
+        }
+        if (request.has(SearchRequest.Flag.WITHSCORES)) {
+            entries.put("score", () -> out.real(row.score()));
+        }
+        if (request.has(SearchRequest.Flag.WITHSORTKEYS)) {
+            entries.put("sortkey", () -> replySortKey(row, out));
+        }
+        if (hasContent()) {
+            entries.put("extra_attributes", () -> replyFields(row, out));
+        }
+        entries.put("values", () -> out.array(0));
+        out.map(entries.size());
+        entries.forEach((name, value) -> {
+            out.simple(name);
+            value.run();
+        });
+    }
+
+    private static void replySortKey(ResultRow row, RespWriter out) {
+        Value key = row.sortKey();
+        (key.isNil() ? key : Value.of((key instanceof Value.Real ? "#" : "$") + key.text())).reply(out);
+    }
+
+    private static void replyFields(ResultRow row, RespWriter out) {
+        out.map(row.fields().size());
+        row.fields().forEach((name, value) -> {
+            out.bulk(Letters.bytes(name));
+            value.reply(out);
+        });
+    }
+}
