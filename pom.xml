@@ -24,6 +24,7 @@
     <module>node/lua</module>
     <module>node/engine</module>
     <module>node/types</module>
+    <module>node/search</module>
     <module>node/commands</module>
     <module>node/replica</module>
     <module>node/cluster</module>
@@ -54,6 +55,7 @@
     <jackson.version>2.22.3</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
+    <lucene.version>10.6.0</lucene.version>
     <re2j.version>1.8</re2j.version>
     <preact.version>10.27.2</preact.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -141,6 +143,8 @@
       <dependency><groupId>ch.randelshofer</groupId><artifactId>fastdoubleparser</artifactId><version>${fastdoubleparser.version}</version></dependency>
       <!-- The regular expressions of JSONPath. Unlike java.util.regex, it needs linear time and a bounded stack. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <!-- The Snowball stemmers of full-text search. -->
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <!-- Reads the key formats of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <!-- Updates the console's tables without losing focus or selection, in 5 KB and better than custom code would. Only one file of it goes into the jar. -->
@@ -189,6 +193,7 @@
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-search</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-replica</artifactId><version>${project.version}</version></dependency>
@@ -248,7 +253,8 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-restricted</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-restricted,-incubating</arg>
+              <arg>--add-modules=jdk.incubator.vector</arg>
               <arg>-Werror</arg>
               <!-- javac exits before the optimising compiler pays off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>

@@ -8,6 +8,7 @@
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-search</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-lua</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><scope>test</scope></dependency>

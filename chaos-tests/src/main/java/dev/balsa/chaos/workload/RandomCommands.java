@@ -21,8 +21,8 @@ public final class RandomCommands {
 
     private static final int KEYS = 14;
     private static final int MANY = 200;
-    private static final Set<String> GROUPS_WITHOUT_DATA =
-            Set.of("cluster", "connection", "pubsub", "scripting", "server", "transactions");
+    private static final Set<String> GROUPS_WITHOUT_KEYS =
+            Set.of("cluster", "connection", "pubsub", "scripting", "search", "server", "transactions");
     /** Commands that contact or wait for other servers, or that are self-tests. */
     private static final Set<String> LEFT_OUT = Set.of(
             "migrate", "restore-asking", "waitaof", "pfdebug", "pfselftest", "help");
@@ -55,7 +55,7 @@ public final class RandomCommands {
         this.odd = new OddWords(random);
         for (Command command : Commands.TABLE.all()) {
             CommandSpec spec = command.spec();
-            if (!GROUPS_WITHOUT_DATA.contains(spec.doc().group())) {
+            if (!GROUPS_WITHOUT_KEYS.contains(spec.doc().group())) {
                 specs.addAll(spec.subcommands());
                 specs.add(spec);
             }

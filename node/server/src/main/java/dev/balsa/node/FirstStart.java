@@ -15,6 +15,7 @@ import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.InternalRequest;
@@ -167,6 +168,10 @@ final class FirstStart {
             groups.forEach(group -> submit(group, 0, Args.of("FLUSHALL")));
             staging.libraries().forEach(this::putLibrary);
             staging.forEach((database, entry) -> put(database, entry, total));
+            byte[] indexes = staging.catalog().toBytes();
+            if (indexes.length > 0) {
+                groups.forEach(group -> submit(group, 0, InternalCommand.SET_INDEXES.args((Object) indexes)));
+            }
             take(IN_FLIGHT_MAX_BYTES);
         } catch (UncheckedIOException e) {
             throw new IOException("importing " + staging + " failed: " + e.getMessage(), e);

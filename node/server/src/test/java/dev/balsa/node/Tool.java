@@ -6,15 +6,18 @@ import java.io.StringWriter;
 import java.util.stream.Stream;
 
 /** Runs the CLI in this process. */
-final class Tool {
+public final class Tool {
     private Tool() {}
 
     /** Runs a command against the server on a local port and returns its output. */
-    static String at(int port, String... words) {
+    public static String at(int port, String... words) {
+        return run(Stream.concat(Stream.of(words), Stream.of("--addr", "127.0.0.1:" + port)).toArray(String[]::new));
+    }
+
+    public static String run(String... words) {
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
-        int _ = Balsa.commandLine().setOut(out).setErr(out).execute(
-                Stream.concat(Stream.of(words), Stream.of("--addr", "127.0.0.1:" + port)).toArray(String[]::new));
+        int _ = Balsa.commandLine().setOut(out).setErr(out).execute(words);
         return said.toString();
     }
 }

@@ -8,7 +8,7 @@ public final class Categories {
             "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo",
             "stream", "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction",
             "scripting",
-            "json", "bloom", "cuckoo", "cms", "topk", "tdigest");
+            "json", "bloom", "cuckoo", "cms", "topk", "tdigest", "search", "vectorset");
 
     private Categories() {}
 }

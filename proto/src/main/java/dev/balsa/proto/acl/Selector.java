@@ -115,6 +115,16 @@ record Selector(
                 key -> (key.access() & Pattern.READ) != 0 && key.shownText().equals("*"));
     }
 
+    /** Only a pattern of plain characters and a final star is known to match all keys with a prefix. */
+    boolean allowsPrefix(String prefix, int access) {
+        return allKeys || keys.stream().anyMatch(key -> {
+            String text = key.shownText();
+            long plain = text.chars().takeWhile(c -> "*?[\\".indexOf(c) < 0).count();
+            return (key.access() & access) == access && plain == text.length() - 1 && text.endsWith("*")
+                    && prefix.startsWith(text.substring(0, (int) plain));
+        });
+    }
+
     /** All command rules, including the first, as ACL GETUSER shows them. */
     String shownCommands() {
         String first = startsWithAll ? "+@all" : "-@all";

@@ -72,6 +72,13 @@ public record User(
         return false;
     }
 
+    /** Returns whether the user may read, or also write, every key that begins with one of the prefixes. */
+    public boolean allowsPrefixes(List<String> prefixes, boolean writes) {
+        int access = writes ? Pattern.READ | Pattern.WRITE : Pattern.READ;
+        return prefixes.stream().allMatch(prefix ->
+                selectors.stream().anyMatch(selector -> selector.allowsPrefix(prefix, access)));
+    }
+
     /** Returns whether the user may subscribe to the channel, or to the pattern, which is compared literally. */
     public boolean allowsChannel(byte[] channel, boolean pattern) {
         for (Selector selector : selectors) {

@@ -8,7 +8,9 @@ import java.util.stream.Collectors;
 /** The Redis modules whose commands are built in. Clients look for these names in HELLO, MODULE LIST and INFO. */
 public enum BuiltInModule {
     JSON("ReJSON", "json"),
-    BLOOM("bf", "bf", "cf", "cms", "topk", "tdigest");
+    BLOOM("bf", "bf", "cf", "cms", "topk", "tdigest"),
+    SEARCH("search", "search"),
+    VECTOR_SETS("vectorset", "vectorset");
 
     /** The release whose commands are implemented, 8.8.0. */
     public static final int VERSION = 80_800;

@@ -31,6 +31,8 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         ANY_GROUP,
         /** The only group; refused if there are several. */
         ONLY_GROUP,
+        /** The frontend, which merges the parts of all groups. In a transaction, the only group. */
+        SEARCH,
         /** The administrative backend of the process. */
         ADMIN
     }
@@ -99,6 +101,9 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         }
         if (InternalCommand.PEER.is(name)) {
             return Kind.PUBSUB;
+        }
+        if (name.startsWith("ft.")) {
+            return Kind.SEARCH;
         }
         int bar = name.indexOf('|');
         return switch (bar < 0 ? name : name.substring(0, bar)) {

@@ -41,6 +41,9 @@ public enum InternalCommand {
     // Slot migration.
     SLOTS, SLOT_IMPORT("SLOTIN"), SLOT_RUN("SLOTRUN"), OWNED_SLOTS("HELD"),
 
+    // Search; see Partial and Catalog.
+    SEARCH, GET_INDEXES("GETINDEXES"), SET_INDEXES("SETINDEXES"),
+
     // Replication from and to Redis.
     FOLLOW, APPLY, PAUSE_WRITES("HOLD"),
 

@@ -32,7 +32,7 @@ final class QueuedCommands {
         int before = count;
         count = before + 1;
         switch (entry.kind()) {
-            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> {
+            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH -> {
                 if (groupCount == ofGroup.length) {
                     ofGroup = Arrays.copyOf(ofGroup, Math.max(8, groupCount * 2));
                 }

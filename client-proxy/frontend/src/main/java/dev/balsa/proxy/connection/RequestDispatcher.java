@@ -28,6 +28,7 @@ import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.route.Split;
 import dev.balsa.proxy.script.ScriptCalls;
 import dev.balsa.proxy.script.ScriptRights;
+import dev.balsa.proxy.search.SearchCall;
 import dev.balsa.proxy.transaction.Transactions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -150,6 +151,7 @@ final class RequestDispatcher implements Requests {
         return switch (entry.kind()) {
             case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> byGroup(entry, args);
             case SESSION, USERS, PUBSUB -> here(entry, args);
+            case SEARCH -> search(entry, args);
             case ADMIN, TRANSACTION -> administration(entry, args);
         };
     }
@@ -267,7 +269,7 @@ final class RequestDispatcher implements Requests {
                 case SESSION -> SessionCommands.run(client, entry, args, take(entry));
                 case USERS -> UserChanges.run(client, take(entry), args);
                 case PUBSUB -> subscriptions.execute(entry, args);
-                case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, ADMIN ->
+                case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH, ADMIN ->
                     crossGroup.submit(take(entry), Router.KEYLESS, args);
             }
         } finally {
@@ -386,6 +388,17 @@ final class RequestDispatcher implements Requests {
         answers.awaitAlone(pending);
         session.commandDone();
         UserChanges.run(client, pending, args);
+        return true;
+    }
+
+    private boolean search(CommandEntry entry, Args args) {
+        if (answers.unanswered() > 0) {
+            return false;
+        }
+        Pending pending = take(entry);
+        answers.awaitAlone(pending);
+        session.commandDone();
+        SearchCall.run(client, pending, args);
         return true;
     }
 

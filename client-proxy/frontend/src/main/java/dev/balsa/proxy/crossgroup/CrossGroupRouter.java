@@ -89,7 +89,7 @@ public final class CrossGroupRouter {
             case ONLY_GROUP -> router.fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
                     + " is not supported: the databases are spread over several groups, which cannot be changed"
                     + " atomically");
-            case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB -> submitToAdmin(pending, args);
+            case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB, SEARCH -> submitToAdmin(pending, args);
         }
     }
 

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Sends commands on behalf of a client's request, and outlives that request. Owned by the client's event loop. */
-record RoutedClient(Router router, EventLoopClock clock, int database, int protocol, long id, long origin)
+public record RoutedClient(Router router, EventLoopClock clock, int database, int protocol, long id, long origin)
         implements GroupClient {
-    RoutedClient(Router router, Pending whole) {
+    public RoutedClient(Router router, Pending whole) {
         this(router, new EventLoopClock(whole.loop()), whole.database(), whole.protocol(), whole.clientId(),
                 whole.origin());
     }

@@ -2,6 +2,7 @@ package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.acl.Denial.Reason;
+import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.SortAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
@@ -37,7 +38,8 @@ public final class AccessCheck {
             // A nested BALSA AT is rejected by its handler.
             return there == null || there.name().equals(entry.name()) ? null : deniedTo(user, client, there, inner);
         }
-        return SortAccess.denied(user, entry, args);
+        String inline = client.session().isInTransaction() ? IndexAccess.deniedInline(user, entry, args) : null;
+        return inline != null ? inline : SortAccess.denied(user, entry, args);
     }
 
     /** Rechecks a queued command at EXEC, as the user's rules may have changed. Returns null if it is allowed. */

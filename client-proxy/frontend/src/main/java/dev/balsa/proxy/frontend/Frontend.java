@@ -20,6 +20,7 @@ import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.search.Cursors;
 import dev.balsa.proxy.tracking.Invalidations;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -44,6 +45,7 @@ public final class Frontend {
     private final Sentinel sentinel;
     private final FrontendStats stats = new FrontendStats(this);
     private final Broker broker;
+    private final Cursors cursors = new Cursors();
     private final Invalidations invalidations = new Invalidations();
     private final Users users;
     private final AclLog aclLog = new AclLog();
@@ -98,6 +100,10 @@ public final class Frontend {
     /** The Pub/Sub subscriptions. */
     public Channels channels() {
         return broker.channels();
+    }
+
+    public Cursors cursors() {
+        return cursors;
     }
 
     public Broker broker() {

@@ -14,9 +14,10 @@ public final class UnsupportedCommands {
     private static final Map<Pattern, String> ADVICE = Map.ofEntries(
             row("AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
                     + "|SCAN|SEEK|SET)", "arrays are not supported. Use a list or a hash"),
-            row("V(ADD|CARD|DIM|EMB|GETATTR|INFO|ISMEMBER|LINKS|RANDMEMBER|RANGE|REM|SETATTR|SIM)",
-                    "vector sets are not supported. Use a vector database for these keys"),
-            row("FT[.].+", "search is not supported. Use sets or sorted sets as indexes"),
+            row("FT[.](HYBRID|PROFILE|EXPLAIN|EXPLAINCLI|CONFIG)", "it is not supported. Use FT.SEARCH and FT.INFO"),
+            row("FT[.](SUG(ADD|DEL|GET|LEN)|SPELLCHECK|DICT(ADD|DEL|DUMP)|SYN(ADD|DUMP|UPDATE))",
+                    "suggestions, spelling and synonyms are not supported. Use prefix, fuzzy and OR queries"),
+            row("FT[.](ADD|DEL|DROP|GET|MGET)", "it is not supported. Use the commands of hashes, and FT.DROPINDEX"),
             row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
             row("CL[.]THROTTLE", "it is not supported. Use INCREX with UBOUND, EX and ENX"),
             row("HOTKEYS", "it is not supported. Use redis-cli --hotkeys with an LFU policy, or BALSA KEYS"),

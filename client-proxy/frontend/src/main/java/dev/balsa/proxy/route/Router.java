@@ -100,7 +100,7 @@ public final class Router {
             case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots, entry) ? slots.single() : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
             case ONLY_GROUP -> slots.single() != SlotMap.NONE ? slots.single() : KEYLESS;
-            case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB -> KEYLESS;
+            case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH -> KEYLESS;
         };
     }
 
@@ -126,7 +126,7 @@ public final class Router {
         return switch (entry.kind()) {
             case KEYED, SPLIT, TRANSACTION ->
                 slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP ->
+            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP, SEARCH ->
                 slots.single() != SlotMap.NONE && (isAlone(slots, entry) || !spansGroups()) ? slots.single() : KEYLESS;
             case SESSION, USERS, ADMIN, PUBSUB -> KEYLESS;
         };

@@ -58,7 +58,7 @@ final class InTransaction implements ReplySink {
             case SESSION, USERS, PUBSUB, ADMIN -> true;
             // Commands that only report on scripts and functions neither read nor write data.
             case ALL_GROUPS, ANY_GROUP -> !entry.spec().isWrite() && !entry.spec().isReadOnly();
-            case TRANSACTION, KEYED, SPLIT, ONLY_GROUP -> false;
+            case TRANSACTION, KEYED, SPLIT, ONLY_GROUP, SEARCH -> false;
         };
     }
 

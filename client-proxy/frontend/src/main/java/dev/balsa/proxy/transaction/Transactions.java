@@ -251,7 +251,8 @@ public final class Transactions implements ReplySink {
     private String target(CommandEntry entry, Args args) {
         boolean runs = entry.spec().isWrite() || entry.spec().isReadOnly();
         int found = runs ? router.groupInTransaction(entry, args) : Router.KEYLESS;
-        if (found == Router.KEYLESS && !(runs && router.spansGroups() && entry.kind() != CommandEntry.Kind.ADMIN)) {
+        if (found == Router.KEYLESS && !(runs && router.spansGroups() && entry.kind() != CommandEntry.Kind.ADMIN
+                && entry.kind() != CommandEntry.Kind.SEARCH)) {
             return "ERR " + entry.name().toUpperCase(Locale.ROOT).replace('|', ' ')
                     + " is not supported inside a transaction";
         }

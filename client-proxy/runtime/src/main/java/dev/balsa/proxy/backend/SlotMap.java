@@ -3,7 +3,9 @@ package dev.balsa.proxy.backend;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /** The groups of a cluster map, indexed by slot. Immutable. */
 public final class SlotMap {
@@ -16,8 +18,8 @@ public final class SlotMap {
     private final int[] groupOfSlot = new int[Slots.COUNT];
     private final int[] groups;
     private final int single;
-    /** The number of slots of each of {@link #groups}. */
-    private final int[] sizes;
+    /** The slots of each of {@link #groups}. */
+    private final BitSet[] owned;
 
     public SlotMap(ClusterMap map) {
         this(slot -> {
@@ -31,16 +33,16 @@ public final class SlotMap {
         Arrays.setAll(groupOfSlot, owners);
         // In the order of their first slots.
         groups = Arrays.stream(groupOfSlot).filter(group -> group != NONE).distinct().toArray();
-        sizes = new int[groups.length];
+        owned = Stream.generate(BitSet::new).limit(groups.length).toArray(BitSet[]::new);
         for (int first = 0, end = 1; first < Slots.COUNT; end++) {
             if (end == Slots.COUNT || groupOfSlot[end] != groupOfSlot[first]) {
                 if (groupOfSlot[first] != NONE) {
-                    sizes[position(groupOfSlot[first])] += end - first;
+                    owned[position(groupOfSlot[first])].set(first, end);
                 }
                 first = end;
             }
         }
-        single = groups.length == 1 && sizes[0] == Slots.COUNT ? groups[0] : NONE;
+        single = groups.length == 1 && owned[0].cardinality() == Slots.COUNT ? groups[0] : NONE;
     }
 
     /** The group that serves a slot, or {@link #NONE}. */
@@ -70,8 +72,13 @@ public final class SlotMap {
 
     /** Returns the number of slots that a group serves. */
     public int size(int group) {
+        return slotsOf(group).cardinality();
+    }
+
+    /** Returns the slots that a group serves. The caller must not change the set. */
+    public BitSet slotsOf(int group) {
         int position = position(group);
-        return position == NONE ? 0 : sizes[position];
+        return position == NONE ? new BitSet() : owned[position];
     }
 
     /** The first slot from {@code from} on that the group serves, or {@link #NONE}. */

@@ -109,10 +109,14 @@ final class MigrationAttempt {
         shareScripts(held == 0);
     }
 
-    /** A group without slots has missed function loads, and any group may lack some scripts. */
+    /** A group without slots has missed function loads and index definitions, and any group may lack some scripts. */
     private void shareScripts(boolean functions) throws IOException, InterruptedException {
         if (functions && ask(id, words("FUNCTION", "DUMP")) instanceof RespReply.Bulk(byte[] dump)) {
             ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
+        }
+        byte[] all = between(now -> now.keyspace().indexDefinitions());
+        if (functions && all.length > 0) {
+            ask(next.target(), InternalCommand.SET_INDEXES.words((Object) all));
         }
         for (byte[] text : between(now -> now.scripts().texts())) {
             ask(next.target(), InternalCommand.PUT_SCRIPT.words(text));

@@ -17,6 +17,7 @@ import dev.balsa.node.command.list.ListPopCommands;
 import dev.balsa.node.command.script.FunctionCommands;
 import dev.balsa.node.command.script.ScriptCommands;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.command.search.SearchCommands;
 import dev.balsa.node.command.server.ClusterCommands;
 import dev.balsa.node.command.server.ConnectionCommands;
 import dev.balsa.node.command.server.PsyncCommands;
@@ -48,6 +49,7 @@ import dev.balsa.node.command.string.BitCommands;
 import dev.balsa.node.command.string.CounterCommands;
 import dev.balsa.node.command.string.HyperLogLogCommands;
 import dev.balsa.node.command.string.StringCommands;
+import dev.balsa.node.command.vector.VectorSetCommands;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -81,6 +83,7 @@ public final class Commands {
             IdempotencyCommands.TABLE,
             JsonWriteCommands.TABLE, JsonReadCommands.TABLE, JsonScalarCommands.TABLE, JsonArrayCommands.TABLE,
             BloomCommands.TABLE, CuckooCommands.TABLE, CountMinCommands.TABLE, TopKCommands.TABLE,
+            VectorSetCommands.TABLE, SearchCommands.TABLE,
             TDigestCommands.TABLE,
             KeyCommands.TABLE,
             ObjectCommands.TABLE,

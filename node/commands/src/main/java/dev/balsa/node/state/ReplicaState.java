@@ -2,15 +2,18 @@ package dev.balsa.node.state;
 
 import dev.balsa.node.engine.KeyObserver;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.search.Indexes;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.search.Catalog;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of one group: a keyspace and the {@link StateSection}s beside it. Two replicas that have applied
- * the same entries have the same state. FLUSHALL affects the keys alone. The group's event loop owns the state.
+ * the same entries have the same state. FLUSHALL affects only the keys and the indexes. The group's event loop owns the
+ * state.
  */
 public final class ReplicaState implements AutoCloseable {
     private final Keyspace keyspace;
@@ -25,6 +28,7 @@ public final class ReplicaState implements AutoCloseable {
     private final Scripts scripts;
     private final UndeclaredKeyUses undeclaredKeyUses = new UndeclaredKeyUses();
     private final LongCommand longCommand;
+    private final Indexes indexes;
     private @Nullable ReplicaState scratch;
     private ClusterMetadata cluster = ClusterMetadata.NONE;
 
@@ -33,6 +37,7 @@ public final class ReplicaState implements AutoCloseable {
         this.keyspace = keyspace;
         scripts = new Scripts(keyspace.libraries());
         longCommand = new LongCommand(keyspace.slabs());
+        indexes = new Indexes(keyspace, slots);
         keyspace.attach(new Observer(), slots, source::isFollowed);
     }
 
@@ -80,6 +85,10 @@ public final class ReplicaState implements AutoCloseable {
         return features;
     }
 
+    public Indexes indexes() {
+        return indexes;
+    }
+
     public Scripts scripts() {
         return scripts;
     }
@@ -122,9 +131,9 @@ public final class ReplicaState implements AutoCloseable {
         readers.markReady(keyspace);
     }
 
-    /** Returns the bytes of keys, values, tables, scripts and functions. */
+    /** Returns the bytes of keys, values, tables, scripts, functions and indexes. */
     public long usedBytes() {
-        return keyspace.usedBytes() + scripts.bytes();
+        return keyspace.usedBytes() + scripts.bytes() + indexes.heapBytes();
     }
 
     /** Opens a view of the whole state; see {@link Keyspace#snapshot}. */
@@ -144,12 +153,14 @@ public final class ReplicaState implements AutoCloseable {
     private final class Observer implements KeyObserver {
         @Override
         public boolean isActive() {
-            return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || transactions.remoteKeys().areHere();
+            return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || transactions.remoteKeys().areHere()
+                    || indexes.isActive();
         }
 
         @Override
         public void changed(int database, byte[] key, int offset, int length) {
             marks.changed(database, key, offset, length);
+            indexes.changed(database, key, offset, length);
             waiters.changed(database, key, offset, length);
             readers.changed(database, key, offset, length);
             transactions.remoteKeys().changed(database, key, offset, length);
@@ -158,6 +169,9 @@ public final class ReplicaState implements AutoCloseable {
         @Override
         public void flushing(int database) {
             marks.changed(database, key -> exists(database, key));
+            if (database == 0) {
+                indexes.catalog(Catalog.EMPTY);
+            }
             replaced(database);
         }
 
@@ -172,6 +186,9 @@ public final class ReplicaState implements AutoCloseable {
         }
 
         private void replaced(int database) {
+            if (database == 0) {
+                indexes.replaced();
+            }
             slots.emptied();
             waiters.changed(database);
             readers.changed(database);

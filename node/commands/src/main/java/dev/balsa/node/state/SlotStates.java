@@ -2,6 +2,7 @@ package dev.balsa.node.state;
 
 import dev.balsa.node.engine.SlotFilter;
 import dev.balsa.node.engine.rdb.RdbMerge;
+import dev.balsa.node.search.Indexes;
 import dev.balsa.proto.slot.Slots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The slots that a group holds, part of its replicated state. Until the first migration the {@link #version} is 0, and
  * the group holds the slots that it was bootstrapped with. Owned by the engine thread.
  */
-public final class SlotStates implements SlotFilter {
+public final class SlotStates implements SlotFilter, Indexes.Ownership {
     /** The AUX field of a snapshot that holds {@link #toBytes}. */
     public static final String FIELD = "balsa-slots";
 
@@ -105,6 +106,7 @@ public final class SlotStates implements SlotFilter {
     private final TreeMap<Integer, Long> arrivalMillis = new TreeMap<>();
     private long departureMillis;
     /** Counts the changes of the group's slots. While it is 0, no ownership checks are needed. */
+    @Override
     public int version() {
         return version;
     }
@@ -119,6 +121,7 @@ public final class SlotStates implements SlotFilter {
     }
 
     /** Returns whether the group runs commands for the slot. */
+    @Override
     public boolean holds(int slot) {
         return version == 0 || held.get(slot);
     }
@@ -168,6 +171,7 @@ public final class SlotStates implements SlotFilter {
     }
 
     /** The epoch with which a slot arrived in this group. */
+    @Override
     public int epoch(int slot) {
         return epochs.length == 0 ? 0 : epochs[slot];
     }

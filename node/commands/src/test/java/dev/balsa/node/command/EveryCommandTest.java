@@ -3,7 +3,6 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -55,7 +54,7 @@ class EveryCommandTest {
         assertThat(thrown.values()).as("seed " + seed).isEmpty();
         // The generic tests are only as good as these requests.
         assertThat(succeeded).containsKeys(Commands.TABLE.specs().all().stream()
-                .filter(spec -> !BuiltInModule.of(spec).isEmpty() && !spec.name().endsWith("loadchunk"))
+                .filter(spec -> RandomRequests.isOfModuleType(spec) && !spec.name().endsWith("loadchunk"))
                 .map(CommandSpec::name).toArray(String[]::new));
     }
 
@@ -101,7 +100,8 @@ class EveryCommandTest {
     }
 
     private static List<String> fromScript(int protocol, List<String> request) {
-        List<String> words = new ArrayList<>(List.of("EVAL", "redis.setresp(" + protocol + ") return redis.pcall(unpack(ARGV))", "0"));
+        List<String> words = new ArrayList<>(
+                List.of("EVAL", "redis.setresp(" + protocol + ") return redis.pcall(unpack(ARGV))", "0"));
         words.addAll(request);
         return words;
     }

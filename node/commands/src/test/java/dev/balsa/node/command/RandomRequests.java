@@ -15,7 +15,8 @@ import java.util.Random;
 public final class RandomRequests {
     /** The keys are these words with a number below 4. */
     static final List<String> TYPES =
-            List.of("list", "set", "zset", "hash", "stream", "string", "json", "bf", "cf", "cms", "topk", "tdigest");
+            List.of("list", "set", "zset", "hash", "stream", "string", "json", "bf", "cf", "cms", "topk", "tdigest",
+                    "vectorset");
 
     private static final List<String> PATHS = List.of("$", "$", "$", ".", "$.a", ".a", "$.b", "$..a", "$..*", "$.*",
             "$.b[0]", "$.b[-1]", "$.b[1:]", "$.c.a", "$..[?@ > 1]", "$..[?@.a || @ =~ 'x']", "$[", "..b");
@@ -52,8 +53,12 @@ public final class RandomRequests {
     /** Returns requests for the commands of module types, and for some that work on keys of any type. */
     static RandomRequests ofModules(long seed) {
         return new RandomRequests(seed, COMMANDS.stream().map(Command::spec)
-                .filter(spec -> !BuiltInModule.of(spec).isEmpty() || spec.name().matches("del|copy|rename|dump|type"))
+                .filter(spec -> isOfModuleType(spec) || spec.name().matches("del|copy|rename|dump|type"))
                 .toList(), false);
+    }
+
+    static boolean isOfModuleType(CommandSpec spec) {
+        return !BuiltInModule.of(spec).isEmpty() && !spec.keySpecs().isEmpty();
     }
 
     private static List<Command> commands() {
@@ -116,13 +121,18 @@ public final class RandomRequests {
             words.add(one("0", "-1", "x", "1000000", "2000000", "3000000", "4000000", "5000000"));
             return;
         }
+        if (argument.name().equals("blob")) {
+            words.add(one("abcAdefB", "abcBdefA", "xyzAxyzA", "abc"));
+            return;
+        }
         if (argument.name().matches("path|json")) {
             words.add(one((argument.name().equals("path") ? PATHS : DOCUMENTS).toArray(String[]::new)));
             return;
         }
         switch (argument.type()) {
             case PURE_TOKEN -> words.add(argument.token());
-            case ONEOF -> add(spec, List.of(argument.arguments().get(random.nextInt(argument.arguments().size()))), words);
+            case ONEOF -> add(spec, List.of(argument.arguments().get(random.nextInt(argument.arguments().size()))),
+                    words);
             case BLOCK -> add(spec, argument.arguments(), words);
             case KEY -> words.add(key(spec));
             case INTEGER -> {
@@ -137,7 +147,8 @@ public final class RandomRequests {
             case PATTERN -> words.add(one("*", "a*", "[a-", "?", "\\"));
             case STRING -> words.add(argument.name().matches(".*(id|start|end).*") && spec.name().startsWith("x")
                     ? IDS.get(random.nextInt(IDS.size()))
-                    : argument.name().matches("min|max|start|stop") ? one("-", "+", "[a", "(c", "-inf", "+inf", "(2", "0", "-1")
+                    : argument.name().matches("min|max|start|stop")
+                    ? one("-", "+", "[a", "(c", "-inf", "+inf", "(2", "0", "-1")
                             : word(spec));
         }
     }
@@ -157,7 +168,8 @@ public final class RandomRequests {
     }
 
     private String number(CommandSpec spec) {
-        return random.nextInt(12) == 0 ? odd(spec) : String.valueOf(random.nextInt(14) - (random.nextInt(4) == 0 ? 10 : 0));
+        return random.nextInt(12) == 0 ? odd(spec)
+                : String.valueOf(random.nextInt(14) - (random.nextInt(4) == 0 ? 10 : 0));
     }
 
     private String word(CommandSpec spec) {

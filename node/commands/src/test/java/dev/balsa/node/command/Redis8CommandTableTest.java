@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.Argument;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;
@@ -45,7 +46,8 @@ class Redis8CommandTableTest {
         try (RedisConnection redis = new RedisConnection(Reference.REDIS_8_8);
                 EngineServer balsa = new EngineServer(1)) {
             for (CommandSpec their : shared(redis)) {
-                if (!flags(their).equals(flags(ours(their).spec()))) {
+                // A module that declares no flags gets those of a write for all its commands.
+                if (BuiltInModule.of(ours(their).spec()).isEmpty() && !flags(their).equals(flags(ours(their).spec()))) {
                     different.put(their.name(), flags(ours(their).spec()) + ", in Redis " + flags(their));
                 }
             }

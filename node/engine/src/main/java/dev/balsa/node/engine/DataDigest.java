@@ -32,7 +32,8 @@ public record DataDigest(long high, long low, long keys) {
         for (byte[] code : snapshot.libraries().values()) {
             digest = digest.plus(0, code, 0, code.length);
         }
-        return digest;
+        byte[] indexes = snapshot.indexDefinitions();
+        return indexes.length == 0 ? digest : digest.plus(0, indexes, 0, indexes.length);
     }
 
     /** Returns this digest with a further part. The order of parts does not matter, and an empty part adds nothing. */

@@ -43,6 +43,7 @@ public final class Keyspace implements AutoCloseable {
     private final FieldExpiry fields;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private final FunctionLibraries libraries = new FunctionLibraries();
+    private byte[] indexDefinitions = {};
     private KeyObserver observer = KeyObserver.NONE;
     private SlotFilter slots = SlotFilter.NONE;
     private BooleanSupplier expirySuspended = () -> false;
@@ -142,6 +143,15 @@ public final class Keyspace implements AutoCloseable {
         return Database.removeKeys(databases, slot, limit);
     }
 
+    /** Returns the stored form of the definitions of the search indexes, which must not be modified. */
+    public byte[] indexDefinitions() {
+        return indexDefinitions;
+    }
+
+    public void indexDefinitions(byte[] stored) {
+        indexDefinitions = stored;
+    }
+
     public FunctionLibraries libraries() {
         return libraries;
     }
@@ -173,6 +183,25 @@ public final class Keyspace implements AutoCloseable {
     public void timeOfLoading(long millis) {
         time(0, millis);
         expiredUpToMillis = 0;
+    }
+
+    /** Runs work that must see the keys as they are at the log time, also in the middle of a read. */
+    public void atLogTime(Runnable work) {
+        long upTo = expiredUpToMillis;
+        KeyChanges noted = changes;
+        expiredUpToMillis = logMillis;
+        changes = null;
+        try {
+            work.run();
+        } finally {
+            expiredUpToMillis = upTo;
+            changes = noted;
+        }
+    }
+
+    /** Records that a read depends on a key with this expiry time, as if it had looked the key up. */
+    public void dependsOnExpiry(long deadlineMillis) {
+        boolean _ = isExpired(deadlineMillis);
     }
 
     public long logMillis() {
@@ -442,7 +471,7 @@ public final class Keyspace implements AutoCloseable {
         }
         epoch++;
         slabs.seal();
-        view = new SnapshotView(blobs, large.view(), limits, logMillis, databases, libraries.byName(),
+        view = new SnapshotView(blobs, large.view(), limits, logMillis, databases, libraries.byName(), indexDefinitions,
                 (BitSet) slots.left().clone());
         space.viewOpened();
         leaving.viewOpened();

@@ -16,6 +16,9 @@ public interface Snapshot extends AutoCloseable {
     /** The source code of each function library, by name. */
     SortedMap<String, byte[]> libraries();
 
+    /** See {@link Keyspace#indexDefinitions()}. */
+    byte[] indexDefinitions();
+
     int databases();
 
     /**

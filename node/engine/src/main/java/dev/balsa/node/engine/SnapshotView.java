@@ -46,6 +46,7 @@ final class SnapshotView implements Snapshot {
     private final long[] sizes;
     private final long[] sizesWithExpiry;
     private final SortedMap<String, byte[]> libraries;
+    private final byte[] indexDefinitions;
     private final BitSet leftOut;
     private volatile int listed;
     private volatile int passed;
@@ -54,8 +55,9 @@ final class SnapshotView implements Snapshot {
     private boolean used;
 
     SnapshotView(Blobs blobs, LargeValues.View large, EncodingLimits limits, long logMillis, Database[] databases,
-            SortedMap<String, byte[]> libraries, BitSet leftOut) {
+            SortedMap<String, byte[]> libraries, byte[] indexDefinitions, BitSet leftOut) {
         this.libraries = libraries;
+        this.indexDefinitions = indexDefinitions;
         this.leftOut = leftOut;
         this.limits = limits;
         this.blobs = blobs;
@@ -98,6 +100,11 @@ final class SnapshotView implements Snapshot {
     @Override
     public EncodingLimits limits() {
         return limits;
+    }
+
+    @Override
+    public byte[] indexDefinitions() {
+        return indexDefinitions;
     }
 
     @Override

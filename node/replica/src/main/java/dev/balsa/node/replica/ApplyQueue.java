@@ -40,7 +40,6 @@ final class ApplyQueue implements Executor {
     private static final long BEHIND_NANOS = 250_000_000;
     /** The interval at which a deferred task is checked. */
     private static final int DEFERRAL_MILLIS = 5;
-    private static final BooleanSupplier NEVER = () -> false;
 
     private final EventLoop loop;
     private final LongSupplier nanos;
@@ -71,7 +70,7 @@ final class ApplyQueue implements Executor {
 
     /** Runs {@code work} on the loop after all earlier tasks. Blocks until {@code bytes} fit in the queue. */
     void put(int bytes, Runnable work) {
-        put(bytes, NEVER, work);
+        put(bytes, () -> false, work);
     }
 
     /** @param deferred called on the loop; the task and all later ones wait as long as it returns true */
@@ -99,7 +98,7 @@ final class ApplyQueue implements Executor {
      */
     @Override
     public void execute(Runnable work) {
-        works.add(new Work(work, NEVER, 0, nanos.getAsLong()));
+        works.add(new Work(work, () -> false, 0, nanos.getAsLong()));
         if (!announce(true)) {
             throw new RejectedExecutionException("the event loop has shut down");
         }

@@ -245,6 +245,7 @@ public final class EntryRunner {
             keyspace.time(logMillis(), logMillis());
             keyspace.removeDue(Housekeeping.SLICE);
         }
+        state.indexes().entryApplied();
         listeners.entryEnds(state);
         appliedIndex = index;
         reportApplied(index);

@@ -1,12 +1,17 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
+import dev.balsa.node.search.Indexes;
 import java.util.concurrent.TimeUnit;
 
-/** Expires keys and reclaims memory, in slices between iterations of the group's loop, which owns the instance. */
+/**
+ * Expires keys, reclaims memory and builds indexes, in slices between iterations of the group's loop, which owns the
+ * instance.
+ */
 final class Housekeeping {
     /** Keys and blobs freed in one slice: well under a millisecond. */
     static final int SLICE = 512;
+    private static final long INDEXING_NANOS = 2_000_000;
 
     private final GroupContext group;
     private final EntryRunner runner;
@@ -79,7 +84,8 @@ final class Housekeeping {
 
     /** @param garbage whether there is memory to reclaim */
     void schedule(boolean garbage) {
-        if (!scheduled && (garbage || mayRemove() && runner.keyspace().nextExpiryMillis() <= runner.logMillis())) {
+        if (!scheduled && (garbage || runner.state().indexes().hasWork()
+                || mayRemove() && runner.keyspace().nextExpiryMillis() <= runner.logMillis())) {
             scheduled = true;
             // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
             var _ = group.loop.schedule(work, 0, TimeUnit.NANOSECONDS);
@@ -95,7 +101,16 @@ final class Housekeeping {
                 runner.keyspace().removeDue(SLICE); // This may also remove other expired keys.
                 met = false;
             }
+            maintainIndexes();
             schedule(runner.keyspace().reclaim(SLICE));
+        }
+    }
+
+    private void maintainIndexes() {
+        Indexes indexes = runner.state().indexes();
+        long began = runner.nanos();
+        for (int i = 0; i < SLICE && indexes.hasWork() && runner.nanos() - began < INDEXING_NANOS; i++) {
+            indexes.step();
         }
     }
 

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * delay. The group's loop owns the queue.
  */
 final class ProposalQueue {
+    /** This command takes hundreds of times as long as others, and an entry is applied without a pause. */
+    private static final String GRAPH_INSERTION = "vadd";
+    private static final int INSERTIONS_PER_ENTRY = 8;
+
     private final GroupContext group;
     private final FeatureGate features;
     private final ReadRunner reader;
@@ -26,6 +30,9 @@ final class ProposalQueue {
     private final Runnable flush = this::flush;
     private final Pacer pacer;
     private long waitingBytes;
+    private long insertions;
+    /** The last batch, if it has enough work for one iteration of the loop. */
+    private @Nullable Batch full;
     private boolean flushScheduled;
     /** Set while proposals are paused; completes when no entry is in flight. */
     private @Nullable CompletableFuture<Void> paused;
@@ -64,7 +71,11 @@ final class ProposalQueue {
     void add(Request request, Args args) {
         int bytes = args.end() - args.start();
         waitingBytes += bytes;
-        openBatch(bytes).addWrite(request, args);
+        Batch batch = openBatch(bytes);
+        batch.addWrite(request, args);
+        if (request.spec().name().equals(GRAPH_INSERTION) && ++insertions % INSERTIONS_PER_ENTRY == 0) {
+            full = batch;
+        }
         scheduleFlush();
     }
 
@@ -95,10 +106,11 @@ final class ProposalQueue {
 
     private Batch openBatch(int bytes) {
         Batch last = waiting.peekLast();
-        if (last == null || last.size() >= group.config.entryMaxCommands()
+        if (last == null || last == full || last.size() >= group.config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > group.config.entryMaxBytes()) {
             last = group.batches.take().under(group.runner.state().slots().version());
             waiting.add(last);
+            full = null;
         }
         return last;
     }

@@ -46,6 +46,9 @@ final class PassingView implements Snapshot {
         ReplicaState state = new ReplicaState(keyspace);
         DumpSlices.read(dump, listener, view -> {
             view.libraries().values().forEach(keyspace.libraries()::add);
+            if (view.indexDefinitions().length > 0) {
+                keyspace.indexDefinitions(view.indexDefinitions());
+            }
             view.forEach((database, entry) -> {
                 if (isNamed(entry)) {
                     hold(state, database, entry);
@@ -117,6 +120,11 @@ final class PassingView implements Snapshot {
     @Override
     public EncodingLimits limits() {
         return held.limits();
+    }
+
+    @Override
+    public byte[] indexDefinitions() {
+        return held.indexDefinitions();
     }
 
     @Override

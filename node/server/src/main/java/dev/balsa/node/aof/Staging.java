@@ -6,6 +6,7 @@ import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.search.Catalog;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
@@ -142,6 +143,11 @@ public final class Staging implements AutoCloseable {
     /** Returns the source code of the function libraries. */
     public Collection<byte[]> libraries() {
         return view.libraries().values();
+    }
+
+    /** Returns the definitions of the search indexes. */
+    public Catalog catalog() {
+        return Catalog.of(view.indexDefinitions());
     }
 
     /** Visits all keys, database by database. May be called once. */

@@ -96,6 +96,8 @@ final class Changes implements AutoCloseable {
             }
             // Heartbeats and Pub/Sub messages change no data.
             case "", "PING", "REPLCONF", "PUBLISH", "SPUBLISH" -> spread.add(offset, database);
+            // The definitions of search indexes are copied at the cutover.
+            case String name when name.startsWith("FT.") -> spread.add(offset, database);
             default -> {
                 Args command = OldForms.dated(word, args, () -> spool.cameMillis(offset));
                 if (master.isAlone()) {

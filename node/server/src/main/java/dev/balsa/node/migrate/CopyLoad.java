@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * thread.
  */
 final class CopyLoad implements AutoCloseable {
-    /** Redis Stack saves this data even without indexes or triggers. {@link Preflight} refuses indexes. */
+    /** Redis Stack saves this data even without indexes or triggers. {@link IndexCopy} copies indexes. */
     private static final Pattern SEARCH_DATA =
             Pattern.compile(".*auxiliary data of module (ft_index0|scdtype00|GearsType|Vk-Search).*");
     private static final int TOLD_KEYS = 1 << 18;

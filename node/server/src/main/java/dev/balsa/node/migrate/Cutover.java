@@ -55,9 +55,10 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
             }
             if (sides.stream().anyMatch(side -> side.name().isEmpty())) {
                 goOn(sides);
-                return;
+            } else {
+                run(sides);
             }
-            run(sides);
+            IndexCopy.run(source, access, target, out);
         } finally {
             for (Side side : sides) {
                 side.client().close();

@@ -8,6 +8,7 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class Preflight {
             checkVersion(masters.server());
             for (SourceMaster master : all) {
                 try (RespClient client = master.address().open(access, TIMEOUT_MILLIS)) {
-                    checkIndexes(master.address(), client);
+                    checkIndexes(IndexCopy.read(master.address(), client));
                     // Redis 6 would answer the probe with a full copy.
                     if (!byScan && masters.sendsAbsoluteTimes()) {
                         checkReplication(master.address(), client);
@@ -78,15 +79,10 @@ public final class Preflight {
         }
     }
 
-    private static void checkIndexes(SourceAddress master, RespClient client) throws IOException {
-        client.send(RespClient.words("FT._LIST"));
-        RespReply reply = client.receive();
-        if (reply instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown command")) {
-            throw new UserError(master.refusal(line).getMessage() + ". FT._LIST is needed to find search indexes");
-        }
-        if (reply instanceof RespReply.Array(List<RespReply> indexes) && !indexes.isEmpty()) {
-            throw new UserError("the source has " + indexes.size() + " search indexes, which Balsa does not support:"
-                    + " drop them with FT.DROPINDEX. Nothing has changed");
+    private void checkIndexes(List<IndexDefinition> indexes) throws IOException {
+        if (!indexes.isEmpty() && target.isBelowLevel(ClusterVersion.REDIS_8)) {
+            throw new UserError("search indexes need cluster version " + ClusterVersion.REDIS_8 + " at " + target
+                    + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 

@@ -70,6 +70,7 @@ public final class ScanCopy {
                 masters.add(master.address().open(access, TIMEOUT_MILLIS));
             }
             copy(masters);
+            IndexCopy.run(source, access, target, out);
         } finally {
             masters.forEach(RespClient::close);
         }

@@ -4,6 +4,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.proto.acl.Denial;
+import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.SortAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
@@ -97,7 +98,8 @@ public final class UserRights {
         @Override
         public @Nullable String problem(Args args) {
             CommandEntry entry = INDEX.find(args);
-            return entry == null ? null : SortAccess.denied(user, entry, args);
+            String denied = entry == null ? null : IndexAccess.deniedInline(user, entry, args);
+            return entry == null || denied != null ? denied : SortAccess.denied(user, entry, args);
         }
     }
 }

@@ -25,6 +25,9 @@ public interface CommandContext {
     /** Returns whether this group owns the slot. The result is the same on every replica. */
     boolean owns(int slot);
 
+    /** Returns whether this group owns all slots. */
+    boolean ownsAll();
+
     /** The recorder of command effects, or null if there is none. */
     @Nullable ChangeRecorder recorder();
 }

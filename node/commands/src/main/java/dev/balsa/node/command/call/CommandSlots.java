@@ -111,7 +111,8 @@ public final class CommandSlots {
             case "scan" -> to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE
                     : Slots.ofCursor(Scan.cursor(args, 1)));
             case "sort", "sort_ro" -> ofSort(command, args, to);
-            case "keys", "dbsize", "randomkey" -> to.read(HERE);
+            case "keys", "dbsize", "randomkey", "balsa|search", "ft.search", "ft.aggregate",
+                    "ft.tagvals" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
             default -> ofCommand(command, args, to);
         }

@@ -175,6 +175,11 @@ public final class Scripting implements CommandContext {
     }
 
     @Override
+    public boolean ownsAll() {
+        return surroundings.ownsAll();
+    }
+
+    @Override
     public boolean owns(int slot) {
         return surroundings.owns(slot);
     }

@@ -23,6 +23,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.key.KeyCommands;
 import dev.balsa.node.command.script.ScriptCommands;
+import dev.balsa.node.command.search.SearchCommands;
 import dev.balsa.node.command.stream.StreamReadCommands;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
@@ -201,6 +202,7 @@ public final class ServerCommands {
                     elsewhere("heat", 4, NOSCRIPT).of("server").internal()
                             .doc("7.2.0", "O(N), N = slots",
                                     "Returns the load by slot of a group that this node leads."),
+                    SearchCommands.PART, SearchCommands.GET_CATALOG, SearchCommands.SET_CATALOG,
                     SlotCommands.HELD, elsewhere("leads", 3, NOSCRIPT, LOADING, STALE).of("server").internal()
                             .doc("7.2.0", "O(N), N = groups",
                                     "Returns the groups that this node leads and the owners of slots."),

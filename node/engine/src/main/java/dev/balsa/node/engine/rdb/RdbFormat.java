@@ -40,6 +40,8 @@ final class RdbFormat {
 
     /** A header field of Balsa's files: values keep their written encoding, regardless of the limits. */
     static final String FORMS_FIELD = "balsa-forms";
+    /** The AUX field with the definitions of the search indexes. */
+    static final String INDEXES_FIELD = "balsa-indexes";
 
     static final int TYPE_STRING = 0;
     static final int TYPE_MODULE = 7;

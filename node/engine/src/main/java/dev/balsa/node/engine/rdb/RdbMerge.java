@@ -109,7 +109,8 @@ public final class RdbMerge {
             usedBytes += Long.parseLong(new String(value, StandardCharsets.US_ASCII));
         }
         // Balsa's other fields hold the state of one group, and only that group reads them.
-        if (first && (!name.startsWith("balsa-") || name.equals(RdbFormat.FORMS_FIELD))) {
+        if (first && (!name.startsWith("balsa-") || name.equals(RdbFormat.FORMS_FIELD)
+                || name.equals(RdbFormat.INDEXES_FIELD))) {
             fields.put(name, value);
         }
     }

@@ -236,6 +236,8 @@ public final class RdbReader {
         byte[] value = in.copyOfString();
         if (name.equals(RdbFormat.NEXT_FIELD)) {
             form = new String(value, StandardCharsets.UTF_8);
+        } else if (name.equals(RdbFormat.INDEXES_FIELD)) {
+            keyspace.indexDefinitions(value);
         } else if (name.equals(RdbFormat.FORMS_FIELD)) {
             unmarked = "";
             form = unmarked;

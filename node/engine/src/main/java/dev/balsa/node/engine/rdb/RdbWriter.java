@@ -88,6 +88,11 @@ public final class RdbWriter {
         writeField("used-mem", options.usedBytes());
         writeField("aof-base", 0);
         writeField(RdbFormat.FORMS_FIELD, 1);
+        if (snapshot.indexDefinitions().length > 0) {
+            out.writeByte(RdbFormat.OPCODE_AUX);
+            out.writeString(RdbFormat.INDEXES_FIELD);
+            out.writeString(snapshot.indexDefinitions(), snapshot.indexDefinitions().length);
+        }
         options.fields().writeTo((name, value, offset, length) -> {
             out.writeByte(RdbFormat.OPCODE_AUX);
             out.writeString(name);

@@ -7,6 +7,7 @@ import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.search.Letters;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,6 +56,14 @@ final class ImportRun {
         total = staging.keys();
     }
 
+    /** The command fails if the target has another index of that name, unless an earlier attempt has created it. */
+    private static RespReply define(RespClient client, List<String> command, boolean repeated) throws IOException {
+        client.send(command.stream().map(Letters::bytes).toArray(byte[][]::new));
+        RespReply reply = client.receive();
+        return repeated && reply instanceof RespReply.Error(String line) && line.endsWith("already exists") ? reply
+                : ImportLink.good(reply);
+    }
+
     void run() throws IOException {
         checkDatabases();
         for (byte[] code : staging.libraries()) {
@@ -62,6 +71,9 @@ final class ImportRun {
                 client.send(word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
                 return ImportLink.good(client.receive());
             });
+        }
+        for (List<String> command : staging.catalog().commands()) {
+            link.run((client, repeated) -> define(client, command, repeated));
         }
         try (fields) {
             staging.forEach(this::copy);

@@ -22,7 +22,7 @@ public final class JsonDocument implements AutoCloseable {
         this.key = key;
     }
 
-    static JsonValue rootOf(ModuleView view) {
+    public static JsonValue rootOf(ModuleView view) {
         return view.large() instanceof LargeDocument large ? large.root() : new JsonValue(view.bytes(), 0);
     }
 

@@ -1,0 +1,71 @@
+package dev.balsa.proxy.search;
+
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.ResultRow;
+import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.search.SearchResult;
+import dev.balsa.proto.search.Words;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The open cursors of FT.AGGREGATE in one process. A cursor holds the rest of a finished result, and belongs to the
+ * user who opened it. Thread-safe (synchronized).
+ */
+public final class Cursors {
+    private static final long MAX_BYTES = 2 * HeapBudget.MAX_BYTES;
+
+    private final Map<Long, Cursor> open = new HashMap<>();
+    private final SecureRandom ids = new SecureRandom();
+
+    private record Cursor(SearchResult result, String user, int position, long bytes, long usedNanos) {
+        boolean hasExpired() {
+            return System.nanoTime() - usedNanos > TimeUnit.MILLISECONDS.toNanos(result.request().cursorIdleMillis());
+        }
+    }
+
+    /** Replies with the first rows of a result, and keeps the others. */
+    synchronized void open(SearchResult result, String user, RespWriter out) {
+        open.values().removeIf(Cursor::hasExpired);
+        long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
+        SearchException.require(bytes + open.values().stream().mapToLong(Cursor::bytes).sum() <= MAX_BYTES,
+                "ERR the open cursors would exceed " + (MAX_BYTES >> 20) + " MB: read or delete some");
+        read(ids.nextLong(1, 1L << 53), new Cursor(result, user, 0, bytes, 0), result.request().cursorCount(), out);
+    }
+
+    /** Executes FT.CURSOR. */
+    synchronized void execute(List<String> command, String user, RespWriter out) {
+        open.values().removeIf(Cursor::hasExpired);
+        Words words = new Words(command, 3);
+        long id = words.integer("the cursor", 0, Long.MAX_VALUE);
+        long count = words.take("COUNT") ? words.integer("COUNT", 1, Integer.MAX_VALUE) : 0;
+        boolean deletes = command.get(1).equalsIgnoreCase("DEL");
+        SearchException.require(!words.hasNext() && (deletes || command.get(1).equalsIgnoreCase("READ")),
+                "Unknown subcommand: use READ or DEL");
+        Cursor cursor = open.get(id);
+        if (cursor == null || !cursor.user.equals(user)) {
+            throw new SearchException(deletes ? "Cursor does not exist" : "Cursor not found, id: " + id);
+        }
+        open.remove(id);
+        if (deletes) {
+            out.ok();
+        } else {
+            read(id, cursor, count == 0 ? cursor.result.request().cursorCount() : count, out);
+        }
+    }
+
+    private void read(long id, Cursor cursor, long count, RespWriter out) {
+        int size = cursor.result.rows().size();
+        int end = (int) Math.min(size, cursor.position + count);
+        if (end < size) {
+            open.put(id, new Cursor(cursor.result, cursor.user, end, cursor.bytes, System.nanoTime()));
+        }
+        out.array(2);
+        cursor.result.page(cursor.position, end).reply(out);
+        out.integer(end < size ? id : 0);
+    }
+}

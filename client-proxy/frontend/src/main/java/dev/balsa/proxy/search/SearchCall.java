@@ -1,0 +1,203 @@
+package dev.balsa.proxy.search;
+
+import dev.balsa.proto.acl.IndexAccess;
+import dev.balsa.proto.acl.User;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.search.Catalog;
+import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.search.IndexInfo;
+import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.search.SearchRequest;
+import dev.balsa.proto.search.SearchResult;
+import dev.balsa.proto.search.Words;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Response;
+import dev.balsa.proxy.crossgroup.RoutedClient;
+import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A client's FT command, and the requests to the groups on its behalf. Owned by the client's event loop. */
+public final class SearchCall {
+    private final Router router;
+    private final Pending whole;
+    private final User user;
+    private final Cursors cursors;
+    private final List<String> words;
+
+    private SearchCall(Client client, Pending whole, Args args) {
+        this.router = client.loop().router(Mode.PLAIN);
+        this.whole = whole;
+        this.user = client.session().account().user();
+        this.cursors = client.frontend().cursors();
+        this.words = Words.of(args, 0);
+    }
+
+    /** Executes a command and replies to {@code pending}. A cluster-aware client also gets the result of all groups. */
+    public static void run(Client client, Pending pending, Args args) {
+        SearchCall call = new SearchCall(client, pending, args);
+        call.guarded(call::start);
+    }
+
+    private void start() {
+        switch (whole.entry().name()) {
+            case "ft.search", "ft.aggregate" -> search(new SearchRequest(words));
+            case "ft.info" -> query(words, 0,
+                    parts -> reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), out)));
+            case "ft.tagvals" -> query(words, 0, parts -> reply(out -> IndexInfo.replyTags(counts(parts), out)));
+            case "ft.cursor" -> reply(out -> cursors.execute(words, user.name(), out));
+            case "ft._list" -> send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));
+            case "ft.dropindex" -> drop();
+            case "ft.create" -> {
+                require(user.allowsPrefixes(new IndexDefinition(words.subList(1, words.size())).prefixes(), false));
+                change(words);
+            }
+            default -> changeExisting();
+        }
+    }
+
+    private static void require(boolean allowed) {
+        SearchException.require(allowed, IndexAccess.DENIED);
+    }
+
+    private void search(SearchRequest request) {
+        query(words, request.timeoutMillis(), parts -> {
+            SearchResult result = merge(request, parts);
+            reply(out -> {
+                if (request.has(SearchRequest.Flag.WITHCURSOR)) {
+                    cursors.open(result, user.name(), out);
+                } else {
+                    result.reply(out);
+                }
+            });
+        });
+    }
+
+    private static SearchResult merge(SearchRequest request, List<Partial> parts) {
+        return SearchResult.merge(request, parts.stream().map(part -> (Partial.Rows) part.outcome()).toList());
+    }
+
+    private static List<Partial.Counts> counts(List<Partial> parts) {
+        return parts.stream().map(part -> (Partial.Counts) part.outcome()).toList();
+    }
+
+    private void query(List<String> command, long timeoutMillis, Consumer<List<Partial>> then) {
+        new Scatter(this, command, timeoutMillis, then).start();
+    }
+
+    // -- definitions ------------------------------------------------------------------------------------------------
+
+    /** Checks the user's right to the index, or to the one behind the alias. */
+    private void changeExisting() {
+        String name = whole.entry().name().equals("ft.alter") ? words.get(1) : words.getLast();
+        if (user.unrestricted()) {
+            change(words);
+        } else {
+            query(List.of("FT.INFO", name), 0, _ -> change(words));
+        }
+    }
+
+    private void change(List<String> command) {
+        send(Catalog.GROUP, bytes(command), reply -> copyCatalog(
+                Arrays.stream(groups()).filter(group -> group != Catalog.GROUP).toArray(),
+                () -> whole.reply(reply, 0, reply.length)));
+    }
+
+    /** Copies the definitions to groups. A group that fails gets them from the next query, which notices the lack. */
+    void copyCatalog(int[] groups, Runnable then) {
+        if (groups.length == 0) {
+            then.run();
+            return;
+        }
+        RoutedClient client = new RoutedClient(router, whole);
+        client.send(Catalog.GROUP, InternalCommand.GET_INDEXES.words(), response -> {
+            if (!(response instanceof Response.Reply(byte[] reply)) || reply[0] != '$') {
+                guarded(then);
+                return;
+            }
+            int[] unanswered = {groups.length};
+            for (int group : groups) {
+                client.send(group, InternalCommand.SET_INDEXES.words((Object) ReplyBytes.bulk(reply, 0)), _ -> {
+                    if (--unanswered[0] == 0) {
+                        guarded(then);
+                    }
+                });
+            }
+        });
+    }
+
+    private void drop() {
+        boolean deletes = words.size() == 3 && words.getLast().equalsIgnoreCase("DD");
+        SearchException.require(deletes || words.size() == 2 || words.size() == 3 && words.getLast().isEmpty(),
+                "Unknown argument: FT.DROPINDEX accepts only DD");
+        List<String> drop = words.subList(0, 2);
+        query(List.of("FT.INFO", words.get(1)), 0, parts -> {
+            if (deletes) {
+                require(user.allowsPrefixes(parts.getFirst().prefixes(), true));
+                new DocumentDeletion(this, words.get(1), () -> change(drop)).start();
+            } else {
+                change(drop);
+            }
+        });
+    }
+
+    // -- requests and replies ---------------------------------------------------------------------------------------
+
+    Router router() {
+        return router;
+    }
+
+    User user() {
+        return user;
+    }
+
+    Pending whole() {
+        return whole;
+    }
+
+    /** Returns all groups, the metadata group first. A group without slots may receive some at any time. */
+    int[] groups() {
+        return router.map().groups().stream().mapToInt(ClusterMap.Group::id).sorted().toArray();
+    }
+
+    static List<byte[]> bytes(List<String> words) {
+        return words.stream().map(Letters::bytes).toList();
+    }
+
+    /** Sends a command to a group. Anything but a reply that is no error ends the call. */
+    private void send(int group, List<byte[]> command, Consumer<byte[]> then) {
+        new RoutedClient(router, whole).send(group, command, response -> {
+            switch (response) {
+                case Response.Reply(byte[] reply) when reply[0] == '-' -> whole.reply(reply, 0, reply.length);
+                case Response.Reply(byte[] reply) -> guarded(() -> then.accept(reply));
+                case Response.Refused(Request.Refusal why, _) -> router.giveUp(whole, why);
+                case Response.Unknown(String reason) -> whole.outcomeUnknown(reason);
+            }
+        });
+    }
+
+    /** Runs a step, and replies with its refusal if there is one. */
+    void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (SearchException refusal) {
+            router.fail(whole, refusal.line());
+        }
+    }
+
+    private void reply(Consumer<RespWriter> writer) {
+        RespWriter out = new RespWriter(256).protocol(whole.protocol());
+        writer.accept(out);
+        whole.reply(out.array(), 0, out.length());
+    }
+}

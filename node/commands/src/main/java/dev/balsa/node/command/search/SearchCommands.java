@@ -1,0 +1,204 @@
+package dev.balsa.node.command.search;
+
+import static dev.balsa.proto.command.CommandFlag.DENYOOM;
+import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
+import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.ModuleRows;
+import dev.balsa.node.command.call.Row;
+import dev.balsa.node.engine.module.ModuleException;
+import dev.balsa.node.search.Index;
+import dev.balsa.node.search.Indexes;
+import dev.balsa.node.search.Search;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.search.Catalog;
+import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.search.IndexInfo;
+import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.search.SearchRequest;
+import dev.balsa.proto.search.SearchResult;
+import dev.balsa.proto.search.Words;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The FT commands. A frontend sends the changes of definitions to the metadata group, and queries to all groups as
+ * BALSA SEARCH. A query runs as itself only in a transaction or a script.
+ */
+public final class SearchCommands {
+    private static final String COMMON = " [VERBATIM] [PARAMS params=(count:integer name value...)] [SCORER scorer]"
+            + " [LANGUAGE language] [TIMEOUT milliseconds:integer] [DIALECT dialect:integer]";
+
+    public static final List<Command> TABLE = Row.table(
+            read("ft._list", 1, SearchCommands::list).doc("2.0.0", "O(N)", "Replies with the names of all indexes."),
+            read("ft.aggregate", -3, SearchCommands::inline)
+                    .syntax("index query [LOAD load=(count:integer field...)] [step...] [ADDSCORES]"
+                            + " [cursor=(WITHCURSOR [COUNT rows:integer] [MAXIDLE idle:integer])]" + COMMON)
+                    .doc("1.1.0", "O(N), N = matches",
+                    "Transforms, groups and sorts the documents that match a query."),
+            change("ft.aliasadd", 3, (catalog, args) -> catalog.alias(args.text(1), args.text(2), false))
+                    .syntax("alias index").doc("1.0.0", "O(1)", "Adds an alias of an index."),
+            change("ft.aliasdel", 2, (catalog, args) -> catalog.unalias(args.text(1)))
+                    .syntax("alias").doc("1.0.0", "O(1)", "Removes an alias."),
+            change("ft.aliasupdate", 3, (catalog, args) -> catalog.alias(args.text(1), args.text(2), true))
+                    .syntax("alias index").doc("1.0.0", "O(1)", "Adds an alias, or moves it to another index."),
+            change("ft.alter", -6, SearchCommands::alter, DENYOOM).syntax("index SCHEMA ADD field...")
+                    .doc("1.0.0", "O(N) in the background, N = keys", "Adds fields to an index."),
+            change("ft.create", -5, (catalog, args) -> catalog.create(definition(Words.of(args, 1))), DENYOOM)
+                    .syntax("index [ON type=(HASH | JSON)] [PREFIX prefixes=(count:integer prefix...)] [FILTER filter]"
+                            + " [LANGUAGE language] [STOPWORDS stopwords=(count:integer word...)] SCHEMA field...")
+                    .doc("1.0.0", "O(N) in the background, N = keys", "Creates an index of hashes or JSON documents."),
+            Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
+                    .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
+                    .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
+            change("ft.dropindex", -2, (catalog, args) -> catalog.drop(args.text(1))).acl("dangerous")
+                    .syntax("index [DD]")
+                    .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
+            Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
+            .syntax("index")
+                    .doc("1.0.0", "O(1)", "Replies with the definition and the size of an index."),
+            read("ft.search", -3, SearchCommands::inline)
+                    .syntax("index query [NOCONTENT] [WITHSCORES] [WITHSORTKEYS] [INKEYS keys=(count:integer name...)]"
+                            + " [INFIELDS fields=(count:integer field...)] [RETURN return=(count:integer field...)]"
+                            + " [SLOP slop:integer] [INORDER] [SORTBY sort=(field [order=(ASC | DESC)])]"
+                            + " [LIMIT range=(offset:integer count:integer)]" + COMMON)
+                    .doc("1.0.0", "O(N), N = matches", "Replies with the documents that match a query."),
+            read("ft.tagvals", 3, SearchCommands::inline).syntax("index field")
+                    .doc("1.0.0", "O(N), N = documents", "Replies with the distinct values of a tag field."));
+
+    /** BALSA SEARCH statistics command...: the group's {@link Partial} answer to a query. */
+    public static final Row PART = internal(Row.read("search", -4, SearchCommands::part, NOSCRIPT, NO_MULTI))
+            .doc("7.4.0", "O(N), N = matches", "Returns one group's part of a search.");
+    public static final Row GET_CATALOG = internal(Row.read("getindexes", 2,
+            call -> call.reply().bulk(call.state().indexes().catalog().toBytes()), NOSCRIPT, NO_MULTI))
+            .doc("7.4.0", "O(1)", "Returns the definitions of the search indexes.");
+    public static final Row SET_CATALOG = internal(Row.write("setindexes", 3,
+            changing((_, args) -> Catalog.of(args.copy(2))), NOSCRIPT, NO_MULTI)).silent()
+            .doc("7.4.0", "O(1)", "Replaces a group's copy of the definitions of the search indexes.");
+
+    private SearchCommands() {}
+
+    private static Row internal(Row row) {
+        return row.of("server").internal().requires(Feature.LEVEL_3);
+    }
+
+    private static Row read(String name, int arity, Command.Body body) {
+        return ModuleRows.read("search", name, arity, refusing(body));
+    }
+
+    private static Row change(String name, int arity, BiFunction<Catalog, Args, Catalog> change, CommandFlag... more) {
+        CommandFlag[] flags = Stream.concat(Stream.of(NOSCRIPT, NO_MULTI), Stream.of(more)).toArray(CommandFlag[]::new);
+        return ModuleRows.write("search", name, arity, changing(change), flags).silent();
+    }
+
+    private static Command.Body refusing(Command.Body body) {
+        return call -> {
+            try {
+                body.run(call);
+            } catch (SearchException refusal) {
+                call.reply().error(refusal.line());
+            }
+        };
+    }
+
+    // -- definitions ------------------------------------------------------------------------------------------------
+
+    private static Command.Body changing(BiFunction<Catalog, Args, Catalog> change) {
+        return refusing(call -> {
+            Indexes indexes = call.state().indexes();
+            SearchException.require(call.databaseIndex() == 0 || !call.args().is(0, "FT.CREATE"),
+                    "Cannot create index on db != 0");
+            indexes.catalog(change.apply(indexes.catalog(), call.args()));
+            call.reply().ok();
+        });
+    }
+
+    private static IndexDefinition definition(List<String> words) {
+        IndexDefinition definition = new IndexDefinition(words);
+        Indexes.check(definition);
+        return definition;
+    }
+
+    private static Catalog alter(Catalog catalog, Args args) {
+        List<String> words = new ArrayList<>(catalog.index(args.text(1)).words());
+        SearchException.require(args.is(2, "SCHEMA") && args.is(3, "ADD"),
+                "ERR the name of the index must be followed by SCHEMA ADD");
+        words.addAll(Words.of(args, 4));
+        return catalog.with(definition(words));
+    }
+
+    private static void list(Call call) {
+        Collection<IndexDefinition> all = call.state().indexes().catalog().indexes();
+        call.reply().set(all.size());
+        all.forEach(index -> IndexInfo.write(index.name(), call.reply()));
+    }
+
+    // -- queries ----------------------------------------------------------------------------------------------------
+
+    /** Every replica may run this, so it completes the index and searches it exactly. */
+    private static void inline(Call call) {
+        SearchException.require(call.context().ownsAll(),
+                "ERR a search in a transaction or a script needs a cluster with one group: send it by itself");
+        List<String> words = Words.of(call.args(), 0);
+        Indexes indexes = call.state().indexes();
+        Index index = indexes.index(words.get(1));
+        boolean _ = indexes.complete(index, true);
+        if (call.args().is(0, "FT.TAGVALS")) {
+            IndexInfo.replyTags(List.of(index.tags(words.get(2))), call.reply());
+            return;
+        }
+        SearchRequest request = new SearchRequest(words);
+        SearchException.require(!request.has(SearchRequest.Flag.WITHCURSOR),
+                "ERR a transaction or a script cannot open a cursor");
+        SearchResult.merge(request, List.of(new Search(index, request, true).run(null))).reply(call.reply());
+    }
+
+    private static void part(Call call) {
+        Indexes indexes = call.state().indexes();
+        List<String> prefixes = List.of();
+        Partial.Outcome outcome;
+        try {
+            List<String> words = Words.of(call.args(), 3);
+            Index index = indexes.index(words.size() > 1 ? words.get(1) : "");
+            prefixes = index.definition().prefixes();
+            outcome = answer(call, index, words);
+        } catch (SearchException refusal) {
+            outcome = new Partial.Refused(refusal.line());
+        } catch (ModuleException refusal) {
+            outcome = new Partial.Refused(refusal.line());
+        }
+        SlotStates slots = call.state().slots();
+        call.reply().bulk(new Partial(indexes.catalog().checksum(), slots.version() == 0 ? null
+                : slots.held(), prefixes,
+                outcome).toBytes());
+    }
+
+    /** The statistics are empty in the first round. A group that has only some slots then answers with its own. */
+    private static Partial.Outcome answer(Call call, Index index, List<String> words) {
+        boolean complete = call.state().indexes().complete(index, false);
+        if (call.args().is(3, "FT.INFO")) {
+            return index.counts();
+        }
+        if (call.args().is(3, "FT.TAGVALS")) {
+            return complete ? index.tags(words.getLast()) : new Partial.Building();
+        }
+        Search search = new Search(index, new SearchRequest(words), false);
+        if (!complete) {
+            return new Partial.Building();
+        }
+        if (call.args().length(2) > 0 && Partial.of(call.args().copy(2)).outcome() instanceof Partial.Counts sums) {
+            return search.run(sums);
+        }
+        return search.needsStatistics() && !call.context().ownsAll() ? search.statistics()
+                : search.run(null);
+    }
+}

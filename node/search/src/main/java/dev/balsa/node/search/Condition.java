@@ -1,0 +1,48 @@
+package dev.balsa.node.search;
+
+import dev.balsa.proto.search.GeoPoint;
+import java.util.List;
+
+/** A node of a parsed query. Fields are given by their numbers. Immutable. */
+sealed interface Condition {
+    Condition ALL = new All();
+    Condition NOTHING = new Or(List.of());
+
+    record All() implements Condition {}
+
+    /** @param slop the most other words between the matches of the parts; negative for any number */
+    record And(List<Condition> parts, int slop, boolean inOrder) implements Condition {}
+
+    record Or(List<Condition> parts) implements Condition {}
+
+    record Not(Condition negated) implements Condition {}
+
+    /** Matches all documents, and adds to the scores of some. */
+    record Optional(Condition wanted) implements Condition {}
+
+    record Weighted(Condition inner, double weight) implements Condition {}
+
+    /** @param stems whether a word also matches those with the same stem */
+    record Word(List<Integer> fields, TermPattern pattern, boolean stems) implements Condition {}
+
+    record Tag(int field, TermPattern pattern) implements Condition {}
+
+    /** Both bounds are inclusive. */
+    record Range(int field, double least, double most) implements Condition {}
+
+    record Circle(int field, GeoPoint center, double meters) implements Condition {}
+
+    record Missing(int field) implements Condition {}
+
+    /** @param alias the field that receives the distance; empty for none */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Ball(int field, float[] center, double radius, String alias) implements Condition {}
+
+    /**
+     * The root of a KNN query.
+     *
+     * @param ef the effort of a graph search; 0 for the default
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Neighbors(Condition filter, int field, float[] center, int k, int ef, String alias) implements Condition {}
+}

@@ -1,0 +1,193 @@
+package dev.balsa.node.search;
+
+import dev.balsa.node.type.json.Entries;
+import dev.balsa.node.type.json.JsonValue;
+import dev.balsa.proto.search.Expression;
+import dev.balsa.proto.search.Field;
+import dev.balsa.proto.search.GeoPoint;
+import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.search.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Finds the terms and the vectors of one document. Used once. */
+final class Extractor {
+    /** The words between two values of a field, so that no phrase spans them. */
+    private static final int VALUE_GAP = 100;
+
+    private final IndexDefinition index;
+    private final Analyzer analyzer;
+    private final Source source;
+    private final List<Term> terms = new ArrayList<>();
+    private final Map<Integer, List<float[]>> vectors = new HashMap<>();
+    private final String language;
+    private int position;
+    private double length;
+
+    Extractor(IndexDefinition index, Analyzer analyzer, Source source) {
+        this.index = index;
+        this.analyzer = analyzer;
+        this.source = source;
+        String own = Letters.lower(source.load(index.languageField(), false).text());
+        language = IndexDefinition.LANGUAGES.contains(own) ? own : index.language();
+    }
+
+    /** Returns whether the FILTER of the index accepts the document. */
+    boolean isAccepted(String key) {
+        Expression filter = index.filter();
+        return filter == null || filter.term().of(name -> {
+            Field field = index.field(name);
+            return name.equals("__key") ? Value.of(key) : source.load(field == null ? name : field.identifier(), false);
+        }).isTrue();
+    }
+
+    /** @throws SearchException if a field has a value that its type does not allow */
+    Document extract(String key, long expiryMillis) {
+        for (int number = 0; number < index.fields().size(); number++) {
+            Field field = index.fields().get(number);
+            boolean present = source instanceof Source.Json json
+                    ? addJson(number, field, json.select(field.identifier()))
+                    : addText(number, field, source.load(field.identifier(), false));
+            if (present && field.has(Field.Flag.INDEXMISSING)) {
+                terms.add(new Term(Term.PRESENT + number, "", position));
+            }
+        }
+        if (expiryMillis != 0) {
+            terms.add(new Term(Term.EXPIRY, Term.ofNumber((double) expiryMillis), position));
+        }
+        double score = source.load(index.scoreField(), false).number();
+        return new Document(key, Double.isFinite(score) ? score : index.score(), Math.round(length), terms);
+    }
+
+    /** Returns the vectors that {@link #extract} has found in a field. */
+    List<float[]> vectors(int field) {
+        return vectors.getOrDefault(field, List.of());
+    }
+
+    private static void require(boolean valid, Field field) {
+        if (!valid) {
+            throw new SearchException("Invalid value for the " + field.type() + " field " + field.name());
+        }
+    }
+
+    private boolean addJson(int number, Field field, List<JsonValue> matches) {
+        boolean present = false;
+        for (JsonValue match : matches) {
+            if (field.type() == Field.Type.VECTOR && match.type() != JsonValue.Type.NULL) {
+                addVector(number, field, floats(match, field));
+            } else if (match.type() == JsonValue.Type.ARRAY) {
+                for (Entries elements = match.entries(); elements.next(); ) {
+                    addScalar(number, field, elements.value());
+                }
+            } else {
+                addScalar(number, field, match);
+            }
+            present |= match.type() != JsonValue.Type.NULL;
+        }
+        return present;
+    }
+
+    private static float[] floats(JsonValue array, Field field) {
+        require(array.type() == JsonValue.Type.ARRAY && array.size() == field.vectors().dimensions(), field);
+        float[] vector = new float[field.vectors().dimensions()];
+        for (Entries elements = array.entries(); elements.next(); ) {
+            require(elements.value().isNumeric(), field);
+            vector[elements.position()] = (float) elements.value().doubleValue();
+        }
+        return vector;
+    }
+
+    private void addScalar(int number, Field field, JsonValue value) {
+        switch (value.type()) {
+            case NULL -> {}
+            case STRING -> {
+                require(field.type() != Field.Type.NUMERIC, field);
+                boolean _ = addText(number, field, Value.of(Letters.of(value.utf8())));
+                position += field.type() == Field.Type.TEXT ? VALUE_GAP : 0;
+            }
+            case BOOLEAN -> {
+                require(field.type() == Field.Type.TAG, field);
+                add(number, field, Boolean.toString(value.isTrue()));
+            }
+            case INTEGER, NUMBER -> {
+                require(field.type() == Field.Type.NUMERIC, field);
+                add(number, field, Term.ofNumber(value.doubleValue()));
+            }
+            case ARRAY, OBJECT -> require(false, field);
+        }
+    }
+
+    /** Returns whether the value is present. */
+    private boolean addText(int number, Field field, Value value) {
+        if (value.isNil()) {
+            return false;
+        }
+        String text = value.text();
+        switch (field.type()) {
+            case TEXT -> addWords(number, field, text);
+            case TAG -> addTags(number, field, text);
+            case NUMERIC -> {
+                require(!Double.isNaN(value.number()), field);
+                add(number, field, Term.ofNumber(value.number()));
+            }
+            case GEO -> {
+                GeoPoint place = GeoPoint.parse(text);
+                require(place != null, field);
+                Objects.requireNonNull(place);
+                add(number, field, Term.ofNumber(place.latitude()) + Term.ofNumber(place.longitude()));
+            }
+            case VECTOR -> {
+                require(text.length() == VectorBytes.size(field.vectors()), field);
+                addVector(number, field, VectorBytes.read(text, field.vectors()));
+            }
+        }
+        return true;
+    }
+
+    private void add(int number, Field field, String text) {
+        if (!field.has(Field.Flag.NOINDEX)) {
+            terms.add(new Term(number, text, position));
+        }
+    }
+
+    private void addVector(int number, Field field, float[] vector) {
+        require(VectorBytes.isFinite(vector), field);
+        vectors.computeIfAbsent(number, _ -> new ArrayList<>()).add(vector);
+    }
+
+    private void addWords(int number, Field field, String text) {
+        if (field.has(Field.Flag.NOINDEX)) {
+            return;
+        }
+        if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
+            add(number, field, "");
+        }
+        for (String word : Analyzer.words(text)) {
+            if (!index.stopWords().contains(word)) {
+                position++;
+                length += field.weight();
+                add(number, field, word);
+                String stem = field.has(Field.Flag.NOSTEM) ? word : analyzer.stemToIndex(word, language);
+                if (!stem.equals(word)) {
+                    add(number, field, Term.STEM + stem);
+                }
+            }
+        }
+    }
+
+    private void addTags(int number, Field field, String text) {
+        for (int start = 0, end; start <= text.length(); start = end + 1) {
+            end = field.separator().isEmpty() ? -1 : text.indexOf(field.separator(), start);
+            end = end < 0 ? text.length() : end;
+            String tag = field.separator().isEmpty() ? text : text.substring(start, end).trim();
+            if (!tag.isEmpty() || field.has(Field.Flag.INDEXEMPTY)) {
+                add(number, field, field.has(Field.Flag.CASESENSITIVE) ? tag : Letters.lower(tag));
+            }
+        }
+    }
+}

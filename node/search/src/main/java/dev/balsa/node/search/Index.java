@@ -1,0 +1,298 @@
+package dev.balsa.node.search;
+
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.module.ModuleException;
+import dev.balsa.node.engine.value.OrderedMap;
+import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.proto.search.Field;
+import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.search.IndexInfo;
+import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.slot.Slots;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * An index is complete when nothing is left in these queues:
+ *
+ *     changed     the keys that commands have changed
+ *     due         the documents whose key or field has expired by the log time
+ *     swept       all documents, after the group has lost slots
+ *     unscanned   the slots of a new index, and those that the group has received
+ *
+ * Each step reads a key again and replaces its document, so the order of the steps does not matter.
+ */
+
+/**
+ * The contents of one index in one replica: a function of its definition and of the keys. Owned by the engine thread.
+ */
+public final class Index {
+    private static final int SCAN_STEP_KEYS = 4;
+    private static final int EMPTY_SLOTS_PER_STEP = 256;
+
+    private final IndexDefinition definition;
+    private final Keyspace keyspace;
+    private final Analyzer analyzer;
+    private final List<byte[]> prefixes;
+    private final Source.Paths paths = new Source.Paths();
+    private final OrderedMap entries;
+    private final Documents documents;
+    private final Map<Integer, VectorField> vectors = new TreeMap<>();
+
+    private final LinkedHashSet<String> changed = new LinkedHashSet<>();
+    private final BitSet slots = new BitSet();
+    private final BitSet unscanned = new BitSet();
+    /** The slots whose documents the sweep reads again. */
+    private final BitSet doubtful = new BitSet();
+    private int swept;
+    private int scannedSlot;
+    private long scanPosition;
+    /** No document expires before this time. */
+    private long expiryMillis = Long.MAX_VALUE;
+    private long failures;
+
+    Index(IndexDefinition definition, Keyspace keyspace, ValueSpace space, Analyzer analyzer) {
+        this.definition = definition;
+        this.keyspace = keyspace;
+        this.analyzer = analyzer;
+        prefixes = definition.prefixes().stream().map(Letters::bytes).toList();
+        entries = new OrderedMap(space);
+        documents = new Documents(space);
+        for (int number = 0; number < definition.fields().size(); number++) {
+            if (definition.fields().get(number).type() == Field.Type.VECTOR) {
+                vectors.put(number, new VectorField(space, definition.fields().get(number).vectors()));
+            }
+        }
+    }
+
+    public IndexDefinition definition() {
+        return definition;
+    }
+
+    Analyzer analyzer() {
+        return analyzer;
+    }
+
+    OrderedMap entries() {
+        return entries;
+    }
+
+    Documents documents() {
+        return documents;
+    }
+
+    VectorField vectors(int field) {
+        return Objects.requireNonNull(vectors.get(field));
+    }
+
+    /** Returns the number of a key's document, or {@link OrderedMap#ABSENT}. */
+    int find(String key) {
+        return entries.get(Term.prefix(Term.KEY, key));
+    }
+
+    @Nullable Source open(String key, Source.Paths parsed) {
+        return Source.open(keyspace.database(0), Letters.bytes(key), definition.isOfJson(), parsed);
+    }
+
+    /** Returns the figures of FT.INFO. */
+    public Partial.Counts counts() {
+        return new Partial.Counts(Map.of(
+                IndexInfo.DOCUMENTS, (double) documents.count(),
+                IndexInfo.TERM_BYTES, (double) entries.memoryBytes(),
+                IndexInfo.DOCUMENT_BYTES, (double) documents.memoryBytes(),
+                IndexInfo.VECTOR_BYTES, vectors.values().stream().mapToDouble(VectorField::memoryBytes).sum(),
+                IndexInfo.UNLINKED, vectors.values().stream().mapToDouble(VectorField::unlinked).sum(),
+                IndexInfo.UNSCANNED_SLOTS, (double) unscanned.cardinality(),
+                IndexInfo.FAILURES, (double) failures), definition.words());
+    }
+
+    /** Returns the distinct values of a tag field. */
+    public Partial.Counts tags(String name) {
+        Field field = definition.field(name);
+        SearchException.require(field != null, "No such field");
+        SearchException.require(Objects.requireNonNull(field).type() == Field.Type.TAG, "Not a tag field");
+        byte[] prefix = Term.prefix(definition.numberOf(name), "");
+        Set<String> tags = new LinkedHashSet<>();
+        HeapBudget budget = new HeapBudget();
+        for (OrderedMap.Cursor entry = entries.from(prefix); entry.next() && entry.startsWith(prefix); ) {
+            budget.spend(tags.add(Term.text(entry)) ? 100L + entry.length() : 0);
+        }
+        return new Partial.Counts(Map.of(), List.copyOf(tags));
+    }
+
+    // -- causes of work ---------------------------------------------------------------------------------------------
+
+    private boolean hasPrefix(byte[] key, int offset, int length) {
+        for (byte[] prefix : prefixes) {
+            if (length >= prefix.length
+                    && Arrays.equals(key, offset, offset + prefix.length, prefix, 0, prefix.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void changed(byte[] key, int offset, int length) {
+        if (hasPrefix(key, offset, length)) {
+            changed.add(new String(key, offset, length, StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    /** @param moved the slots that have arrived, departed, or both */
+    void slotsChanged(BitSet held, BitSet moved) {
+        if (moved.intersects(slots)) {
+            doubtful.or(moved);
+            swept = 0;
+        }
+        slots.clear();
+        slots.or(held);
+        unscanned.or(moved);
+        unscanned.and(held);
+        scanPosition = 0;
+    }
+
+    int changedKeys() {
+        return changed.size();
+    }
+
+    /** Returns whether the index reflects all keys at the log time. */
+    boolean isComplete() {
+        return changed.isEmpty() && doubtful.isEmpty() && unscanned.isEmpty() && expiryMillis > keyspace.logMillis();
+    }
+
+    boolean hasWork() {
+        return !isComplete() || vectors.values().stream().anyMatch(VectorField::hasWork);
+    }
+
+    /** Returns a time before which no document expires. */
+    long expiryMillis() {
+        return expiryMillis;
+    }
+
+    // -- steps ------------------------------------------------------------------------------------------------------
+
+    /** Does a small part of the work. The time of the keyspace must be the log time. */
+    void step() {
+        if (!changed.isEmpty()) {
+            refresh(changed.removeFirst());
+        } else if (expiryMillis <= keyspace.logMillis()) {
+            expire();
+        } else if (!doubtful.isEmpty()) {
+            sweep();
+        } else if (!unscanned.isEmpty()) {
+            scan();
+        } else {
+            vectors.values().stream().filter(VectorField::hasWork).forEach(VectorField::step);
+        }
+    }
+
+    /** Updates the time of the next expiry, and reads the document again if that time has come. */
+    void expire() {
+        byte[] prefix = Term.prefix(Term.EXPIRY, "");
+        OrderedMap.Cursor first = entries.from(prefix);
+        boolean any = first.next() && first.startsWith(prefix);
+        expiryMillis = any ? (long) Term.number(first.key(), Term.FIELD_BYTES) : Long.MAX_VALUE;
+        if (expiryMillis <= keyspace.logMillis()) {
+            refresh(documents.key(Term.document(first)));
+        }
+    }
+
+    private void sweep() {
+        int number = documents.all().nextSetBit(swept);
+        swept = number + 1;
+        if (number < 0) {
+            doubtful.clear();
+        } else if (doubtful.get(slotOf(documents.key(number)))) {
+            refresh(documents.key(number));
+        }
+    }
+
+    private void scan() {
+        Database database = keyspace.database(0);
+        int slot = unscanned.nextSetBit(0);
+        for (int i = 0; i < EMPTY_SLOTS_PER_STEP && slot >= 0 && database.sizeOfSlot(slot) == 0; i++) {
+            unscanned.clear(slot);
+            slot = unscanned.nextSetBit(slot);
+        }
+        if (slot >= 0) {
+            scanPosition = database.readSlot(slot, slot == scannedSlot ? scanPosition : 0, SCAN_STEP_KEYS, ref -> {
+                byte[] key = new byte[database.keyLength(ref)];
+                MemorySegment.copy(database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0,
+                        key.length);
+                changed(key, 0, key.length);
+            });
+            scannedSlot = slot;
+            unscanned.set(slot, scanPosition >= 0);
+            scanPosition = Math.max(scanPosition, 0);
+        }
+    }
+
+    private static int slotOf(String key) {
+        return Slots.slot(Letters.bytes(key), 0, key.length());
+    }
+
+    /** Replaces the document of a key. A key with an invalid value is left out. */
+    private void refresh(String key) {
+        Source source = slots.get(slotOf(key)) ? open(key, paths) : null;
+        long nextExpiry = source == null ? 0 : keyspace.nextExpiryMillis(0, Letters.bytes(key), 0, key.length());
+        Extractor extractor = null;
+        Document document = null;
+        try {
+            extractor = source == null ? null : new Extractor(definition, analyzer, source);
+            document = extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry);
+        } catch (SearchException | ModuleException _) {
+            failures++;
+        }
+        store(key, document, document == null ? null : extractor);
+        if (nextExpiry != 0) {
+            expiryMillis = Math.min(expiryMillis, nextExpiry);
+        }
+    }
+
+    private void store(String key, @Nullable Document document, @Nullable Extractor extractor) {
+        int old = find(key);
+        if (old == OrderedMap.ABSENT && document == null) {
+            return;
+        }
+        int number = old == OrderedMap.ABSENT ? documents.freeNumber() : old;
+        Map<Term, Integer> before = old == OrderedMap.ABSENT ? new HashMap<>() : documents.get(old).frequencies();
+        if (document == null) {
+            documents.remove(number);
+            entries.remove(Term.prefix(Term.KEY, key));
+        } else {
+            documents.put(number, document);
+            if (old == OrderedMap.ABSENT) {
+                entries.put(Term.prefix(Term.KEY, key), number);
+            }
+            document.frequencies().forEach((term, count) -> {
+                if (!count.equals(before.remove(term))) {
+                    entries.put(term.key(number), count);
+                }
+            });
+        }
+        before.keySet().forEach(term -> entries.remove(term.key(number)));
+        vectors.forEach((field, stored) ->
+                stored.put(number, extractor == null ? List.of() : extractor.vectors(field)));
+    }
+
+    /** Frees a part of an index that is no longer used. Returns false if nothing was left. */
+    boolean free(int limit) {
+        return entries.free(limit) + documents.free(limit)
+                + vectors.values().stream().mapToInt(field -> field.free(limit)).sum() > 0;
+    }
+}

@@ -1,0 +1,210 @@
+package dev.balsa.node.search;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.proto.search.Catalog;
+import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.slot.Slots;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The search indexes of one replica, over database 0. The catalog is replicated state. The contents are derived from it
+ * and from the keys, and exist only after the first search or background step. Owned by the engine thread.
+ */
+public final class Indexes {
+    /** The changed keys that may wait at the end of an entry, and that a search therefore takes itself. */
+    private static final int BACKLOG_KEYS = 64;
+    /** The steps that a search spends on an incomplete index before it reports that. */
+    private static final int SEARCH_STEPS = 4 * BACKLOG_KEYS;
+    private static final int FREE_STEP = 64;
+    /** Background work stops below this much free address space, so that the log can still be applied. */
+    private static final long FREE_MIN_BYTES = 64 << 20;
+
+    private final Keyspace keyspace;
+    private final Ownership ownership;
+    /** A space of its own, because snapshots never read an index. */
+    private final ValueSpace space;
+    private final Analyzer analyzer = new Analyzer();
+    private final Map<String, Index> contents = new TreeMap<>();
+    private final ArrayDeque<Index> dropped = new ArrayDeque<>();
+    /** The parsed form of the keyspace's definitions, which a loader may replace. */
+    private Catalog catalog = Catalog.EMPTY;
+    /** Whether {@link #contents} has an index for each definition. */
+    private boolean started = true;
+    private int slotsVersion;
+    /** For each slot, its epoch plus one if the contents cover it, and otherwise 0. */
+    private int[] epochs = {};
+
+    /** The slots that the group holds. */
+    public interface Ownership {
+        /** Returns a number that changes whenever the slots do. */
+        int version();
+
+        boolean holds(int slot);
+
+        /** Returns a number that differs each time that a slot arrives. */
+        int epoch(int slot);
+    }
+
+    public Indexes(Keyspace keyspace, Ownership ownership) {
+        this.keyspace = keyspace;
+        this.ownership = ownership;
+        this.space = new ValueSpace(keyspace.slabs(), keyspace.slabs()::free);
+    }
+
+    /** Refuses a definition whose JSON paths are malformed. */
+    public static void check(IndexDefinition index) {
+        Source.Paths paths = new Source.Paths();
+        index.fields().stream().filter(_ -> index.isOfJson()).forEach(field -> paths.get(field.identifier()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the array is replaced, never modified
+    public Catalog catalog() {
+        byte[] stored = keyspace.indexDefinitions();
+        if (stored != catalog.toBytes()) {
+            catalog(Catalog.of(stored));
+        }
+        return catalog;
+    }
+
+    public void catalog(Catalog changed) {
+        catalog = changed;
+        keyspace.indexDefinitions(changed.toBytes());
+        Set<IndexDefinition> kept = new HashSet<>(changed.indexes());
+        contents.values().removeIf(index -> !kept.contains(index.definition()) && dropped.add(index));
+        started = contents.size() == kept.size();
+    }
+
+    /** Returns the memory on the heap. That outside the heap is part of the keyspace's. */
+    public long heapBytes() {
+        return space.heapBytes();
+    }
+
+    // -- changes of the keyspace ------------------------------------------------------------------------------------
+
+    /** Returns whether {@link #changed} must be called. */
+    public boolean isActive() {
+        return !contents.isEmpty();
+    }
+
+    public void changed(int database, byte[] key, int offset, int length) {
+        if (database == 0) {
+            for (Index index : contents.values()) {
+                index.changed(key, offset, length);
+            }
+        }
+    }
+
+    /** Called when database 0 gets other keys. */
+    public void replaced() {
+        dropped.addAll(contents.values());
+        contents.clear();
+        started = catalog().indexes().isEmpty();
+    }
+
+    // -- work -------------------------------------------------------------------------------------------------------
+
+    /** Creates the contents of new definitions, and tells all contents of slots that have migrated. */
+    private void follow() {
+        Collection<IndexDefinition> definitions = catalog().indexes();
+        if (!contents.isEmpty() && slotsVersion != ownership.version()) {
+            BitSet moved = new BitSet();
+            BitSet held = readSlots(moved);
+            contents.values().forEach(index -> index.slotsChanged(held, moved));
+        }
+        if (!started) {
+            started = true;
+            BitSet held = readSlots(new BitSet());
+            for (IndexDefinition definition : definitions) {
+                contents.computeIfAbsent(definition.name(), _ -> {
+                    Index index = new Index(definition, keyspace, space, analyzer);
+                    index.slotsChanged(held, held);
+                    return index;
+                });
+            }
+        }
+    }
+
+    private BitSet readSlots(BitSet moved) {
+        slotsVersion = ownership.version();
+        epochs = epochs.length == 0 ? new int[Slots.COUNT] : epochs;
+        BitSet held = new BitSet();
+        for (int slot = 0; slot < Slots.COUNT; slot++) {
+            int epoch = ownership.holds(slot) ? ownership.epoch(slot) + 1 : 0;
+            held.set(slot, epoch != 0);
+            moved.set(slot, epoch != epochs[slot]);
+            epochs[slot] = epoch;
+        }
+        return held;
+    }
+
+    public boolean hasWork() {
+        if (keyspace.indexDefinitions().length == 0) {
+            return !dropped.isEmpty();
+        }
+        follow();
+        return !dropped.isEmpty() || hasRoom() && contents.values().stream().anyMatch(Index::hasWork);
+    }
+
+    private boolean hasRoom() {
+        return keyspace.freeBytes() > Math.min(FREE_MIN_BYTES, keyspace.slabs().memory().byteSize() / 8);
+    }
+
+    /** Does a small part of the background work. */
+    public void step() {
+        if (!dropped.isEmpty() && !dropped.getFirst().free(FREE_STEP)) {
+            dropped.removeFirst();
+        }
+        follow();
+        keyspace.atLogTime(() -> contents.values().stream().filter(index -> hasRoom() && index.hasWork())
+                .forEach(Index::step));
+    }
+
+    /**
+     * Indexes the keys that an entry has changed, apart from a small backlog. This slows writers to the indexes' pace.
+     */
+    public void entryApplied() {
+        for (Index index : contents.values()) {
+            if (index.changedKeys() > BACKLOG_KEYS && hasRoom()) {
+                follow();
+                keyspace.atLogTime(() -> {
+                    while (index.changedKeys() > BACKLOG_KEYS) {
+                        index.step();
+                    }
+                });
+            }
+        }
+    }
+
+    /** Returns the contents of an index, which may be incomplete. */
+    public Index index(String name) {
+        follow();
+        return Objects.requireNonNull(contents.get(catalog.index(name).name()));
+    }
+
+    /**
+     * Tries to complete an index for a search, and returns whether it is complete. Like any read, this reports a
+     * document that has expired by the clock but not by the log time.
+     *
+     * @param always true to complete it however long that takes
+     */
+    public boolean complete(Index index, boolean always) {
+        keyspace.atLogTime(() -> {
+            for (long steps = 0; !index.isComplete() && (always || steps < SEARCH_STEPS && hasRoom()); steps++) {
+                index.step();
+            }
+            if (index.isComplete() && index.expiryMillis() != Long.MAX_VALUE) {
+                index.expire();
+            }
+        });
+        keyspace.dependsOnExpiry(index.expiryMillis());
+        return index.isComplete();
+    }
+}

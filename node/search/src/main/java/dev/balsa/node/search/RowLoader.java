@@ -1,0 +1,113 @@
+package dev.balsa.node.search;
+
+import dev.balsa.proto.search.Aggregation;
+import dev.balsa.proto.search.Field;
+import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.ResultRow;
+import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.search.SearchRequest;
+import dev.balsa.proto.search.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the values of a query's rows from their keys. Used for one query. */
+final class RowLoader {
+    private static final String KEY = "__key";
+    private static final String SCORE = "__score";
+
+    private final Index index;
+    private final SearchRequest request;
+    private final Source.Paths paths = new Source.Paths();
+    /** The distances of the documents, by the names of their fields. */
+    private final Map<String, Map<Integer, Float>> distances;
+    /** The fields that the steps of an aggregation read, and that LOAD does not name. */
+    private final List<String> implied = new ArrayList<>();
+    private final boolean asArrays;
+
+    RowLoader(Index index, SearchRequest request, Map<String, Map<Integer, Float>> distances) {
+        this.index = index;
+        this.request = request;
+        this.distances = distances;
+        this.asArrays = request.dialect() > 2 && index.definition().isOfJson();
+        Aggregation aggregation = request.aggregation();
+        String sortBy = request.sortBy();
+        for (String name : aggregation != null ? aggregation.inputs() : sortBy != null ? List.of(sortBy)
+                : List.<String>of()) {
+            boolean loaded = request.loads().stream().anyMatch(load -> load.alias().equals(name));
+            SearchException.require(loaded || index.definition().field(name) != null || distances.containsKey(name)
+                    || name.equals(KEY) || aggregation != null
+                    && (request.loadsAll() || name.equals(SCORE) && request.needsScores()),
+                    "Property `" + SearchException.shown(name) + "` not loaded nor in schema");
+            if (!loaded && aggregation != null && !name.equals(SCORE)) {
+                implied.add(name);
+            }
+        }
+        request.loads().stream().map(SearchRequest.Load::identifier)
+                .filter(identifier -> index.definition().isOfJson() && identifier.startsWith("$")).forEach(paths::get);
+    }
+
+    /** Returns the value that FT.SEARCH sorts a document by. Text is compared without its case. */
+    Value sortKey(int document, String key) {
+        String name = request.sortBy();
+        if (name == null) {
+            return Value.NIL;
+        }
+        String identifier = request.loads().stream().filter(load -> load.alias().equals(name))
+                .map(SearchRequest.Load::identifier).findAny().orElse(name);
+        Value value = load(document, key, index.open(key, paths), identifier, true, false);
+        Field field = index.definition().field(identifier);
+        boolean folds = field != null && !field.has(Field.Flag.UNF) && !field.has(Field.Flag.CASESENSITIVE);
+        return folds && value instanceof Value.Text(String text) ? Value.of(Letters.lower(text)) : value;
+    }
+
+    /** Adds the fields that the request asks for to a row. */
+    void fill(int document, ResultRow row) {
+        if (request.has(SearchRequest.Flag.NOCONTENT)) {
+            return;
+        }
+        boolean aggregates = request.aggregation() != null;
+        Source source = index.open(row.key(), paths);
+        Map<String, Value> fields = row.fields();
+        if (request.has(SearchRequest.Flag.ADDSCORES)) {
+            fields.put(SCORE, Value.of(row.score()));
+        }
+        if (aggregates || request.loadsAll()) {
+            distances.keySet().forEach(name -> put(fields, name, load(document, row.key(), source, name, true, false)));
+        }
+        String sortBy = request.sortBy();
+        if (request.loadsAll() && sortBy != null) {
+            put(fields, sortBy, load(document, row.key(), source, sortBy, false, asArrays));
+        }
+        for (SearchRequest.Load load : request.loads()) {
+            put(fields, load.alias(), load(document, row.key(), source, load.identifier(), aggregates, asArrays));
+        }
+        implied.forEach(name -> put(fields, name, load(document, row.key(), source, name, true, false)));
+        if (request.loadsAll() && source != null) {
+            source.loadAll(fields, asArrays);
+        }
+    }
+
+    private static void put(Map<String, Value> fields, String name, Value value) {
+        if (!value.isNil()) {
+            fields.put(name, value);
+        }
+    }
+
+    /** @param typed whether the value of a numeric field becomes a number */
+    private Value load(int document, String key, @Nullable Source source, String name, boolean typed, boolean all) {
+        Map<Integer, Float> yielded = distances.get(name);
+        if (yielded != null) {
+            Float distance = yielded.get(document);
+            return distance == null ? Value.NIL : Value.of(distance);
+        }
+        if (name.equals(KEY) || source == null) {
+            return name.equals(KEY) ? Value.of(key) : Value.NIL;
+        }
+        Field field = index.definition().field(name);
+        Value value = source.load(field == null ? name : field.identifier(), all);
+        boolean numeric = typed && field != null && field.type() == Field.Type.NUMERIC && !Double.isNaN(value.number());
+        return numeric ? Value.of(value.number()) : value;
+    }
+}

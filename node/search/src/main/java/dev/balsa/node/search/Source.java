@@ -1,0 +1,110 @@
+package dev.balsa.node.search;
+
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Hashes;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.module.ModuleType;
+import dev.balsa.node.engine.module.ModuleTypes;
+import dev.balsa.node.type.json.JsonDocument;
+import dev.balsa.node.type.json.JsonPrinter;
+import dev.balsa.node.type.json.JsonType;
+import dev.balsa.node.type.json.JsonValue;
+import dev.balsa.node.type.json.Node;
+import dev.balsa.node.type.jsonpath.Budget;
+import dev.balsa.node.type.jsonpath.JsonPath;
+import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A hash or a JSON document as an index reads it. Valid until the keyspace changes. */
+sealed interface Source {
+    ModuleType JSON = ModuleTypes.of(JsonType.class);
+
+    /** Returns null if the key is missing or has another type. */
+    static @Nullable Source open(Database database, byte[] key, boolean ofJson, Paths paths) {
+        int ref = database.find(key, 0, key.length);
+        if (ref == Keyspace.MISSING) {
+            return null;
+        }
+        if (!ofJson) {
+            return database.type(ref) == ValueType.HASH ? new Hash(database.hashes(), ref) : null;
+        }
+        return database.type(ref) == ValueType.MODULE && database.entry(ref).module().type().equals(JSON)
+                ? new Json(JsonDocument.rootOf(database.entry(ref).module()), paths) : null;
+    }
+
+    /**
+     * Returns the value of a field or a path for a reply.
+     *
+     * @param all whether all matches of a path are returned as a JSON array, instead of the first one
+     */
+    Value load(String identifier, boolean all);
+
+    /** Adds the whole content to the fields of a reply. */
+    void loadAll(Map<String, Value> into, boolean all);
+
+    /** The JSON paths that have been parsed. */
+    final class Paths {
+        private final Map<String, JsonPath> parsed = new HashMap<>();
+
+        JsonPath get(String text) {
+            return parsed.computeIfAbsent(text, _ -> JsonPath.parse(Letters.bytes(text), 0, text.length()));
+        }
+    }
+
+    record Hash(Hashes hashes, int ref) implements Source {
+        @Override
+        public Value load(String identifier, boolean all) {
+            return hashes.find(ref, Letters.bytes(identifier), 0, identifier.length())
+                    ? Value.of(Letters.of(hashes.value().copy())) : Value.NIL;
+        }
+
+        @Override
+        public void loadAll(Map<String, Value> into, boolean all) {
+            hashes.forEach(ref, (field, value) ->
+                    into.putIfAbsent(Letters.of(field.copy()), Value.of(Letters.of(value.copy()))));
+        }
+    }
+
+    record Json(JsonValue root, Paths paths) implements Source {
+        List<JsonValue> select(String path) {
+            return paths.get(path).select(Node.root(root), new Budget()).stream().map(Node::value).toList();
+        }
+
+        @Override
+        public Value load(String identifier, boolean all) {
+            List<JsonValue> matches = identifier.startsWith("$") ? select(identifier) : List.of();
+            if (matches.isEmpty()) {
+                return Value.NIL;
+            }
+            if (all) {
+                return Value.of(matches.stream().map(Json::text).collect(Collectors.joining(",", "[", "]")));
+            }
+            JsonValue first = matches.getFirst();
+            return switch (first.type()) {
+                case NULL -> Value.NIL;
+                case BOOLEAN -> Value.of(first.isTrue());
+                case INTEGER, NUMBER -> Value.of(first.doubleValue());
+                case STRING -> Value.of(Letters.of(first.utf8()));
+                case ARRAY, OBJECT -> Value.of(text(first));
+            };
+        }
+
+        @Override
+        public void loadAll(Map<String, Value> into, boolean all) {
+            into.put("$", Value.of(all ? "[" + text(root) + "]" : text(root)));
+        }
+
+        private static String text(JsonValue value) {
+            JsonPrinter printer = new JsonPrinter(Integer.MAX_VALUE);
+            printer.print(value);
+            return new String(printer.array(), 0, printer.length(), StandardCharsets.ISO_8859_1);
+        }
+    }
+}

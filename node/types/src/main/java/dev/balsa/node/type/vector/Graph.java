@@ -1,0 +1,308 @@
+package dev.balsa.node.type.vector;
+
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * Malkov and Yashunin, "Efficient and robust approximate nearest neighbor search using Hierarchical Navigable Small
+ * World graphs", 2018. Here every link is mutual, as the dump format of Redis requires. A removal can then find all
+ * links to a node and reconnect its neighbors, so the graph needs no tombstones.
+ *
+ * The result of an operation depends only on the nodes, their numbers and the order of their links.
+ */
+
+/** An HNSW graph over {@link Nodes}, some of which may not be linked yet. Owned by the engine thread. */
+public final class Graph {
+    /** The highest layer. */
+    static final int LEVEL_MAX = 16;
+    private static final int NONE = -1;
+
+    private final Nodes nodes;
+    private final int m;
+    /** A linked node of the highest level; of several, the one with the lowest number. */
+    private int entry = NONE;
+    /** Tells the linked nodes from the others. */
+    private final IntPredicate linked;
+    /** Keeps the reads of {@link Nodes#touch} from being optimized away. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
+    /** Creates a graph in which the nodes that {@code linked} accepts are linked already. */
+    public Graph(Nodes nodes, IntPredicate linked) {
+        this.nodes = nodes;
+        this.m = nodes.shape().m();
+        this.linked = linked;
+        findEntry(NONE);
+    }
+
+    /** Creates the graph of a copy or a fork of the other graph's nodes. */
+    Graph(Nodes nodes, Graph other) {
+        this.nodes = nodes;
+        this.m = other.m;
+        this.linked = other.linked;
+        this.entry = other.entry;
+    }
+
+    /** Returns the level for a hash: each level is {@code m} times as rare as the one below it. */
+    public static int level(long hash, int m) {
+        int level = 0;
+        for (long left = hash >>> 1; m > 1 && level < LEVEL_MAX && left % m == 0; left /= m) {
+            level++;
+        }
+        return level;
+    }
+
+    public int topLevel() {
+        return entry == NONE ? 0 : nodes.level(entry);
+    }
+
+    private void findEntry(int except) {
+        entry = NONE;
+        for (int node = 0; node < nodes.size(); node++) {
+            if (node != except && linked.test(node)) {
+                offerEntry(node);
+            }
+        }
+    }
+
+    private void offerEntry(int node) {
+        if (entry == NONE || nodes.level(node) > topLevel() || nodes.level(node) == topLevel() && node < entry) {
+            entry = node;
+        }
+    }
+
+    // -- searching --------------------------------------------------------------------------------------------------
+
+    /**
+     * Returns up to {@code ef} close nodes that a filter accepts.
+     *
+     * @param visitsMax the number of nodes after which the search ends
+     */
+    public Nearest search(long vector, int ef, @Nullable IntPredicate filter, long visitsMax) {
+        return entry == NONE ? new Nearest() : search(vector, descend(vector, 0), 0, ef, filter, visitsMax);
+    }
+
+    /** Returns the match that a greedy search of the layers above {@code layer} ends with. */
+    private long descend(long vector, int layer) {
+        long best = Nearest.match(nodes.distance(vector, entry), entry);
+        for (int above = topLevel(); above > layer; above--) {
+            long before;
+            do {
+                before = best;
+                for (int next : nodes.links(Nearest.node(before), above)) {
+                    best = Math.min(best, Nearest.match(nodes.distance(vector, next), next));
+                }
+            } while (best != before);
+        }
+        return best;
+    }
+
+    private Nearest search(long vector, long start, int layer, int ef, @Nullable IntPredicate filter, long visitsMax) {
+        Nearest found = new Nearest();
+        Nearest candidates = new Nearest(); // Complemented, so that the top is the closest.
+        NodeSet visited = new NodeSet(Math.min(nodes.size(), 16L * ef));
+        int[] links = new int[2 * m];
+        boolean _ = visited.add(Nearest.node(start));
+        candidates.add(~start);
+        if (filter == null || filter.test(Nearest.node(start))) {
+            found.add(start);
+        }
+        while (candidates.size() > 0 && visited.size() < visitsMax
+                && (found.size() < ef || ~candidates.top() <= found.top())) {
+            int count = unvisited(links, nodes.links(Nearest.node(~candidates.removeTop()), layer, links), visited);
+            for (int i = 0; i < count; i++) {
+                long match = Nearest.match(nodes.distance(vector, links[i]), links[i]);
+                if (found.size() < ef || match < found.top()) {
+                    candidates.add(~match);
+                    if (filter == null || filter.test(links[i])) {
+                        found.offer(match, ef);
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Moves the links that have not been visited to the start, and returns their number. */
+    private int unvisited(int[] links, int count, NodeSet visited) {
+        int fresh = 0;
+        for (int i = 0; i < count; i++) {
+            links[fresh] = links[i];
+            fresh += visited.add(links[i]) ? 1 : 0;
+        }
+        int sum = 0;
+        for (int i = 0; i < fresh; i++) {
+            sum += nodes.touch(links[i]);
+        }
+        touched = sum;
+        return fresh;
+    }
+
+    // -- linking ----------------------------------------------------------------------------------------------------
+
+    /** Links a node that has no links. */
+    public void link(int node, int ef) {
+        if (entry != NONE) {
+            int top = Math.min(nodes.level(node), topLevel());
+            long start = descend(nodes.vectorAt(node), top);
+            for (int layer = top; layer >= 0; layer--) {
+                long[] candidates = search(nodes.vectorAt(node), start, layer, Math.max(ef, m), null, Long.MAX_VALUE)
+                        .sorted();
+                connect(node, layer, candidates);
+                start = candidates[0];
+            }
+        }
+        offerEntry(node);
+    }
+
+    /** Prefers candidates in different directions: those that are closer to the node than to its other neighbors. */
+    private void connect(int node, int layer, long[] candidates) {
+        for (int i = 0; i < candidates.length && nodes.degree(node, layer) < nodes.shape().linksMax(layer); i++) {
+            if (!isBehindNeighbor(node, layer, candidates[i])) {
+                tryLink(node, layer, candidates[i], false);
+            }
+        }
+        for (int i = 0; i < candidates.length && nodes.degree(node, layer) < m / 2; i++) {
+            tryLink(node, layer, candidates[i], true);
+        }
+        int closest = Nearest.node(candidates[0]);
+        if (nodes.degree(node, layer) == 0 && closest != node) {
+            // The node takes the place of a link, which keeps both ends reachable.
+            int other = nodes.links(closest, layer)[0];
+            cut(closest, other, layer);
+            join(node, closest, layer);
+            join(node, other, layer);
+        }
+    }
+
+    private boolean isBehindNeighbor(int node, int layer, long candidate) {
+        for (int neighbor : nodes.links(node, layer)) {
+            if (nodes.between(neighbor, Nearest.node(candidate)) < Nearest.distance(candidate)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** @param urgent whether a full candidate also gives up a link that is shorter than the new one */
+    private void tryLink(int node, int layer, long candidate, boolean urgent) {
+        int to = Nearest.node(candidate);
+        if (to == node || nodes.hasLink(node, layer, to)) {
+            return;
+        }
+        if (nodes.degree(to, layer) == nodes.shape().linksMax(layer)) {
+            int dropped = dispensable(to, layer, node, urgent ? Float.NEGATIVE_INFINITY : Nearest.distance(candidate));
+            if (dropped == NONE) {
+                return;
+            }
+            cut(to, dropped, layer);
+        }
+        join(node, to, layer);
+    }
+
+    /**
+     * Returns the neighbor that a full node gives up for a newcomer: the farthest one that lies behind the newcomer, or
+     * else the farthest one. A neighbor with few links keeps them.
+     */
+    private int dispensable(int full, int layer, int newcomer, float beyond) {
+        Nearest farthest = new Nearest();
+        for (int neighbor : nodes.links(full, layer)) {
+            float distance = nodes.between(full, neighbor);
+            if (distance > beyond && nodes.degree(neighbor, layer) > Math.max(1, m / 2)) {
+                farthest.add(Nearest.match(distance, neighbor));
+            }
+        }
+        int fallback = farthest.size() == 0 ? NONE : Nearest.node(farthest.top());
+        while (farthest.size() > 0) {
+            long match = farthest.removeTop();
+            if (nodes.between(newcomer, Nearest.node(match)) < Nearest.distance(match)) {
+                return Nearest.node(match);
+            }
+        }
+        return fallback;
+    }
+
+    private void join(int a, int b, int layer) {
+        nodes.addLink(a, layer, b);
+        nodes.addLink(b, layer, a);
+    }
+
+    private void cut(int a, int b, int layer) {
+        nodes.removeLink(a, layer, b);
+        nodes.removeLink(b, layer, a);
+    }
+
+    // -- removing ---------------------------------------------------------------------------------------------------
+
+    /** Removes the links of a node, and reconnects its neighbors. */
+    void unlink(int node) {
+        if (node == entry) {
+            findEntry(node);
+        }
+        for (int layer = 0; layer <= nodes.level(node); layer++) {
+            int[] neighbors = nodes.links(node, layer);
+            for (int neighbor : neighbors) {
+                cut(node, neighbor, layer);
+            }
+            reconnect(neighbors, layer);
+        }
+    }
+
+    /**
+     * Joins the closest pairs among the former neighbors of a node. A pair is joined if both have lost a link without
+     * replacement, or if no other link connects their parts of the neighborhood (Kruskal's algorithm).
+     */
+    private void reconnect(int[] neighbors, int layer) {
+        int count = neighbors.length;
+        int[] parts = IntStream.range(0, count).toArray();
+        Nearest pairs = new Nearest();
+        for (int a = 0; a < count; a++) {
+            for (int b = 0; b < a; b++) {
+                if (nodes.hasLink(neighbors[a], layer, neighbors[b])) {
+                    merge(parts, a, b);
+                } else {
+                    pairs.add(Nearest.match(nodes.between(neighbors[a], neighbors[b]), a * count + b));
+                }
+            }
+        }
+        boolean[] replaced = new boolean[count];
+        for (long pair : pairs.sorted()) {
+            int a = Nearest.node(pair) / count;
+            int b = Nearest.node(pair) % count;
+            int degree = Math.max(nodes.degree(neighbors[a], layer), nodes.degree(neighbors[b], layer));
+            boolean wanted = parts[a] != parts[b] || !replaced[a] && !replaced[b] && degree < m;
+            if (wanted && degree < nodes.shape().linksMax(layer)) {
+                join(neighbors[a], neighbors[b], layer);
+                merge(parts, a, b);
+                replaced[a] = true;
+                replaced[b] = true;
+            }
+        }
+    }
+
+    private static void merge(int[] parts, int a, int b) {
+        int from = parts[a];
+        int to = parts[b];
+        for (int i = 0; from != to && i < parts.length; i++) {
+            parts[i] = parts[i] == from ? to : parts[i];
+        }
+    }
+
+    /** Removes a node. The last node takes its number. */
+    public void remove(int node) {
+        unlink(node);
+        int last = nodes.size() - 1;
+        boolean renumbered = last != node && linked.test(last);
+        for (int layer = 0; renumbered && layer <= nodes.level(last); layer++) {
+            for (int neighbor : nodes.links(last, layer)) {
+                nodes.replaceLink(neighbor, layer, last, node);
+            }
+        }
+        nodes.remove(node);
+        if (renumbered) {
+            entry = entry == last ? node : entry;
+            offerEntry(node);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.balsa.node.type.vector;
+
+import java.lang.foreign.MemorySegment;
+
+/*
+ * Floating-point addition is not associative, so replicas agree only if they add in the same order. Element i goes to
+ * partial sum i mod 16, without fused multiply-add. Sums j and j + 8 are then added, these eight results are added from
+ * the first to the last, and the elements after the last multiple of 16 follow. Every implementation keeps this order.
+ */
+
+/** The inner loops of distances, over two vectors in one segment. Stateless. */
+interface Kernels {
+    int PARTIAL_SUMS = 16;
+    /** Uses SIMD instructions if the JVM has the Vector API and the compiler that it needs. */
+    Kernels BEST = hasSimd() ? new SimdKernels() : new ScalarKernels();
+    Kernels SCALAR = new ScalarKernels();
+
+    float dot(MemorySegment memory, long a, long b, int dimensions);
+
+    float squaredDistance(MemorySegment memory, long a, long b, int dimensions);
+
+    int dotOfBytes(MemorySegment memory, long a, long b, int dimensions);
+
+    /** Without the optimizing compiler, the Vector API is far slower than a plain loop. */
+    private static boolean hasSimd() {
+        String info = System.getProperty("java.vm.info", "");
+        return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent() && !info.contains("interpreted")
+                && !info.contains("emulated-client");
+    }
+}

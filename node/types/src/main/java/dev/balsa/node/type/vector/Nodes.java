@@ -1,0 +1,318 @@
+package dev.balsa.node.type.vector;
+
+import dev.balsa.node.engine.value.ValueSpace;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.function.LongFunction;
+
+/*
+ * A node is one block outside the heap:
+ *
+ *     level | payload length | encoded vector | count, 2 M links of layer 0 | count, M links of layer 1 ... | payload
+ *
+ * Nodes are numbered from 0 without gaps. Pages on the heap map the numbers to the blocks. While a snapshot is open, a
+ * page or a block is copied before its first change.
+ */
+
+/** The storage of the vectors and the links of a {@link Graph}. Changed by the engine thread. */
+public final class Nodes {
+    private static final int PAGE_SHIFT = 10;
+    private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
+    private static final int LEVEL_AT = 0;
+    private static final int PAYLOAD_LENGTH_AT = 4;
+    private static final int VECTOR_AT = 8;
+    private static final int NODE_HEAP_BYTES = Integer.BYTES;
+    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
+
+    private final ValueSpace space;
+    private final MemorySegment memory;
+    private final Shape shape;
+    private final Metric metric;
+    private final int dimensions;
+    private final int linksAt;
+    private int[][] pages = {};
+    private int[] pageEpochs = {};
+    private int size;
+    private long bytes;
+
+    /** @param m the number of links in a layer, and half of that in layer 0; 0 for vectors without a graph */
+    public record Shape(Metric metric, int dimensions, int m) {
+        int vectorBytes() {
+            return Metric.ELEMENTS_AT + metric.elementBytes(dimensions);
+        }
+
+        int linksMax(int layer) {
+            return layer == 0 ? 2 * m : m;
+        }
+    }
+
+    public Nodes(ValueSpace space, Shape shape) {
+        this.space = space;
+        this.memory = space.memory();
+        this.shape = shape;
+        this.metric = shape.metric;
+        this.dimensions = shape.dimensions;
+        this.linksAt = VECTOR_AT + Math.ceilDiv(shape.vectorBytes(), Integer.BYTES) * Integer.BYTES;
+    }
+
+    /** Returns an instance that shares the blocks, and receives all further changes. */
+    Nodes fork(ValueSpace to) {
+        Nodes fork = new Nodes(to, shape);
+        fork.pages = pages.clone();
+        fork.pageEpochs = pageEpochs.clone();
+        fork.size = size;
+        fork.bytes = bytes;
+        return fork;
+    }
+
+    Nodes copy() {
+        Nodes copy = new Nodes(space, shape);
+        for (int node = 0; node < size; node++) {
+            copy.append(copy.copyOf(ref(node), blockBytes(node), blockBytes(node)));
+        }
+        return copy;
+    }
+
+    public Shape shape() {
+        return shape;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public long memoryBytes() {
+        return bytes + (long) size * NODE_HEAP_BYTES;
+    }
+
+    // -- blocks -----------------------------------------------------------------------------------------------------
+
+    private int ref(int node) {
+        return pages[node >>> PAGE_SHIFT][node & PAGE_MASK];
+    }
+
+    private long at(int node) {
+        return ValueSpace.offset(ref(node));
+    }
+
+    private void setRef(int node, int ref) {
+        int page = node >>> PAGE_SHIFT;
+        if (space.mustCopy(pageEpochs[page]) || (node & PAGE_MASK) == pages[page].length) {
+            int length = Math.max(pages[page].length, Math.min(PAGE_MASK + 1, 2 * (node & PAGE_MASK) + 2));
+            pages[page] = Arrays.copyOf(pages[page], length);
+            pageEpochs[page] = space.epoch();
+        }
+        pages[page][node & PAGE_MASK] = ref;
+    }
+
+    private int append(int ref) {
+        if (size >>> PAGE_SHIFT == pages.length) {
+            pages = Arrays.copyOf(pages, pages.length + 1);
+            pages[pages.length - 1] = new int[0];
+            pageEpochs = Arrays.copyOf(pageEpochs, pages.length);
+        }
+        setRef(size, ref);
+        space.heapChanged(NODE_HEAP_BYTES);
+        return size++;
+    }
+
+    private int allocate(long length) {
+        int ref = space.allocate(length);
+        bytes += space.capacity(ref);
+        return ref;
+    }
+
+    private void release(int ref) {
+        bytes -= space.capacity(ref);
+        space.free(ref);
+    }
+
+    private int copyOf(int ref, long kept, long length) {
+        int copy = allocate(length);
+        MemorySegment.copy(memory, ValueSpace.offset(ref), memory, ValueSpace.offset(copy), kept);
+        return copy;
+    }
+
+    private void reallocate(int node, long kept, long length) {
+        int old = ref(node);
+        setRef(node, copyOf(old, kept, length));
+        release(old);
+    }
+
+    private long atForWrite(int node) {
+        if (!space.changeable(ref(node))) {
+            reallocate(node, blockBytes(node), blockBytes(node));
+        }
+        return at(node);
+    }
+
+    private int layerAt(int layer) {
+        return linksAt + Integer.BYTES * (layer == 0 ? 0 : layer + (layer + 1) * shape.m);
+    }
+
+    private long blockBytes(int node) {
+        return (long) layerAt(level(node) + 1) + memory.get(INT, at(node) + PAYLOAD_LENGTH_AT);
+    }
+
+    private byte[] read(long from, int length) {
+        byte[] copy = new byte[length];
+        MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, from, copy, 0, length);
+        return copy;
+    }
+
+    private void write(byte[] from, long to) {
+        MemorySegment.copy(from, 0, memory, ValueLayout.JAVA_BYTE, to, from.length);
+    }
+
+    // -- nodes ------------------------------------------------------------------------------------------------------
+
+    /** Adds a node without links, and returns its number. */
+    public int add(byte[] vector, int level, byte[] payload) {
+        int ref = allocate((long) layerAt(level + 1) + payload.length);
+        long at = ValueSpace.offset(ref);
+        memory.set(INT, at + LEVEL_AT, level);
+        memory.set(INT, at + PAYLOAD_LENGTH_AT, payload.length);
+        write(vector, at + VECTOR_AT);
+        for (int layer = 0; layer <= level; layer++) {
+            memory.set(INT, at + layerAt(layer), 0);
+        }
+        write(payload, at + layerAt(level + 1));
+        return append(ref);
+    }
+
+    /** Frees a node, and gives its number to the last one. */
+    void remove(int node) {
+        release(ref(node));
+        size--;
+        space.heapChanged(-NODE_HEAP_BYTES);
+        if (node != size) {
+            setRef(node, ref(size));
+        }
+    }
+
+    /** Frees at most {@code limit} nodes without regard to their links, and returns their number. */
+    public int free(int limit) {
+        int count = Math.min(limit, size);
+        for (int i = 0; i < count; i++) {
+            remove(size - 1);
+        }
+        return count;
+    }
+
+    public int level(int node) {
+        return memory.get(INT, at(node) + LEVEL_AT);
+    }
+
+    public byte[] vector(int node) {
+        return read(at(node) + VECTOR_AT, shape.vectorBytes());
+    }
+
+    void vector(int node, byte[] vector) {
+        write(vector, atForWrite(node) + VECTOR_AT);
+    }
+
+    public byte[] payload(int node) {
+        return read(at(node) + layerAt(level(node) + 1), memory.get(INT, at(node) + PAYLOAD_LENGTH_AT));
+    }
+
+    /** Returns the first four bytes of the payload. */
+    public int payloadInt(int node) {
+        return memory.get(INT, at(node) + layerAt(level(node) + 1));
+    }
+
+    void payload(int node, byte[] payload) {
+        int payloadAt = layerAt(level(node) + 1);
+        reallocate(node, payloadAt, (long) payloadAt + payload.length);
+        memory.set(INT, at(node) + PAYLOAD_LENGTH_AT, payload.length);
+        write(payload, at(node) + payloadAt);
+    }
+
+    // -- distances --------------------------------------------------------------------------------------------------
+
+    /** Returns the address of a node's vector, which is valid until the node changes. */
+    long vectorAt(int node) {
+        return at(node) + VECTOR_AT;
+    }
+
+    /** Calls a function with the address of a temporary copy of an encoded vector. */
+    public <T> T withVector(byte[] vector, LongFunction<T> function) {
+        int ref = space.allocate(vector.length);
+        try {
+            write(vector, ValueSpace.offset(ref));
+            return function.apply(ValueSpace.offset(ref));
+        } finally {
+            space.free(ref);
+        }
+    }
+
+    public float distance(long vector, int node) {
+        return metric.distance(Kernels.BEST, memory, vector, vectorAt(node), dimensions);
+    }
+
+    public float between(int a, int b) {
+        return distance(vectorAt(a), b);
+    }
+
+    /** Like {@link #between}, for the thread of a snapshot. */
+    float betweenOnAnyThread(int a, int b) {
+        return metric.distance(Kernels.SCALAR, memory, vectorAt(a), vectorAt(b), dimensions);
+    }
+
+    /** Reads three words of a node, so that the cache misses of several nodes overlap. */
+    int touch(int node) {
+        long at = at(node);
+        return memory.get(INT, at) + memory.get(INT, at + linksAt / 2) + memory.get(INT, at + linksAt);
+    }
+
+    // -- links ------------------------------------------------------------------------------------------------------
+
+    int degree(int node, int layer) {
+        return memory.get(INT, at(node) + layerAt(layer));
+    }
+
+    public int[] links(int node, int layer) {
+        int[] links = new int[degree(node, layer)];
+        int _ = links(node, layer, links);
+        return links;
+    }
+
+    /** Copies the links of a node, and returns their number. */
+    int links(int node, int layer, int[] into) {
+        long at = at(node) + layerAt(layer);
+        int count = memory.get(INT, at);
+        MemorySegment.copy(memory, INT, at + Integer.BYTES, into, 0, count);
+        return count;
+    }
+
+    void addLink(int node, int layer, int to) {
+        long at = atForWrite(node) + layerAt(layer);
+        int count = memory.get(INT, at) + 1;
+        memory.set(INT, at, count);
+        memory.set(INT, at + (long) count * Integer.BYTES, to);
+    }
+
+    boolean hasLink(int node, int layer, int to) {
+        return linkAt(at(node) + layerAt(layer), to) != 0;
+    }
+
+    void replaceLink(int node, int layer, int from, int to) {
+        memory.set(INT, linkAt(atForWrite(node) + layerAt(layer), from), to);
+    }
+
+    void removeLink(int node, int layer, int to) {
+        long at = atForWrite(node) + layerAt(layer);
+        int count = memory.get(INT, at);
+        memory.set(INT, linkAt(at, to), memory.get(INT, at + (long) count * Integer.BYTES));
+        memory.set(INT, at, count - 1);
+    }
+
+    private long linkAt(long layer, int to) {
+        for (long at = layer + (long) memory.get(INT, layer) * Integer.BYTES; at > layer; at -= Integer.BYTES) {
+            if (memory.get(INT, at) == to) {
+                return at;
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,91 @@
+package dev.balsa.node.type.vector;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteOrder;
+import jdk.incubator.vector.ByteVector;
+import jdk.incubator.vector.FloatVector;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.ShortVector;
+import jdk.incubator.vector.VectorOperators;
+import jdk.incubator.vector.VectorSpecies;
+
+/** The {@link Kernels} on the Vector API, with four or eight lanes. For the engine thread only. */
+final class SimdKernels implements Kernels {
+    private static final boolean WIDE = FloatVector.SPECIES_PREFERRED.length() >= PARTIAL_SUMS / 2;
+    private static final VectorSpecies<Float> FLOATS = WIDE ? FloatVector.SPECIES_256 : FloatVector.SPECIES_128;
+    private static final VectorSpecies<Byte> BYTES = WIDE ? ByteVector.SPECIES_128 : ByteVector.SPECIES_64;
+    private static final VectorSpecies<Short> SHORTS = WIDE ? ShortVector.SPECIES_256 : ShortVector.SPECIES_128;
+    private static final VectorSpecies<Integer> INTS = WIDE ? IntVector.SPECIES_256 : IntVector.SPECIES_128;
+    /**
+     * With a constant segment, the checks of each load are compiled away. Only the thread that closes the memory may
+     * use it.
+     */
+    private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+    private static final int STEP_BYTES = PARTIAL_SUMS * Float.BYTES;
+    private static final int HALF_BYTES = STEP_BYTES / 2;
+
+    // Each loop is written out, because a vector that passes through a call which is not inlined is boxed.
+
+    @Override
+    public float dot(MemorySegment memory, long a, long b, int dimensions) {
+        long base = memory.address();
+        int end = dimensions / PARTIAL_SUMS * STEP_BYTES;
+        float total = 0;
+        for (int first = 0; first < HALF_BYTES; first += FLOATS.vectorByteSize()) {
+            FloatVector low = FloatVector.zero(FLOATS);
+            FloatVector high = FloatVector.zero(FLOATS);
+            for (int at = first; at < end; at += STEP_BYTES) {
+                low = low.add(FloatVector.fromMemorySegment(FLOATS, ALL, base + a + at, ORDER)
+                        .mul(FloatVector.fromMemorySegment(FLOATS, ALL, base + b + at, ORDER)));
+                high = high.add(FloatVector.fromMemorySegment(FLOATS, ALL, base + a + at + HALF_BYTES, ORDER)
+                        .mul(FloatVector.fromMemorySegment(FLOATS, ALL, base + b + at + HALF_BYTES, ORDER)));
+            }
+            FloatVector sums = low.add(high);
+            total = total + sums.lane(0) + sums.lane(1) + sums.lane(2) + sums.lane(3);
+            total = WIDE ? total + sums.lane(4) + sums.lane(5) + sums.lane(6) + sums.lane(7) : total;
+        }
+        return ScalarKernels.addRest(total, memory, a, b, dimensions, false);
+    }
+
+    @Override
+    public float squaredDistance(MemorySegment memory, long a, long b, int dimensions) {
+        long base = memory.address();
+        int end = dimensions / PARTIAL_SUMS * STEP_BYTES;
+        float total = 0;
+        for (int first = 0; first < HALF_BYTES; first += FLOATS.vectorByteSize()) {
+            FloatVector low = FloatVector.zero(FLOATS);
+            FloatVector high = FloatVector.zero(FLOATS);
+            for (int at = first; at < end; at += STEP_BYTES) {
+                FloatVector x = FloatVector.fromMemorySegment(FLOATS, ALL, base + a + at, ORDER)
+                        .sub(FloatVector.fromMemorySegment(FLOATS, ALL, base + b + at, ORDER));
+                FloatVector y = FloatVector.fromMemorySegment(FLOATS, ALL, base + a + at + HALF_BYTES, ORDER)
+                        .sub(FloatVector.fromMemorySegment(FLOATS, ALL, base + b + at + HALF_BYTES, ORDER));
+                low = low.add(x.mul(x));
+                high = high.add(y.mul(y));
+            }
+            FloatVector sums = low.add(high);
+            total = total + sums.lane(0) + sums.lane(1) + sums.lane(2) + sums.lane(3);
+            total = WIDE ? total + sums.lane(4) + sums.lane(5) + sums.lane(6) + sums.lane(7) : total;
+        }
+        return ScalarKernels.addRest(total, memory, a, b, dimensions, true);
+    }
+
+    @Override
+    public int dotOfBytes(MemorySegment memory, long a, long b, int dimensions) {
+        long base = memory.address();
+        int end = BYTES.loopBound(dimensions);
+        IntVector sums = IntVector.zero(INTS);
+        for (int at = 0; at < end; at += BYTES.length()) {
+            // Each int lane holds two products of 16 bits.
+            IntVector pairs = ByteVector.fromMemorySegment(BYTES, ALL, base + a + at, ORDER)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0)
+                    .mul(ByteVector.fromMemorySegment(BYTES, ALL, base + b + at, ORDER)
+                            .convertShape(VectorOperators.B2S, SHORTS, 0))
+                    .reinterpretAsInts();
+            sums = sums.add(pairs.lanewise(VectorOperators.ASHR, Short.SIZE))
+                    .add(pairs.lanewise(VectorOperators.LSHL, Short.SIZE).lanewise(VectorOperators.ASHR, Short.SIZE));
+        }
+        return sums.reduceLanes(VectorOperators.ADD) + ScalarKernels.dotOfBytes(memory, a, b, end, dimensions);
+    }
+}

@@ -1,0 +1,5 @@
+/** Vectors: their distances, the HNSW graph, and the vector sets of Redis. */
+@NullMarked
+package dev.balsa.node.type.vector;
+
+import org.jspecify.annotations.NullMarked;
