@@ -8,7 +8,7 @@ import { fiveNodes } from './recorded.js';
 import { Store } from './store.js';
 
 const PICTURES = join(import.meta.dirname, '../../../target/console');
-const VIEWS = ['overview', 'groups', 'memory', 'keys', 'keys/orders', 'slow', 'clients', 'users', 'backups', 'command'];
+const VIEWS = ['overview', 'groups', 'memory', 'keys', 'keys/orders', 'indexes', 'slow', 'clients', 'users', 'backups', 'command'];
 const EVIL = '<img src=x onerror=alert(1)>';
 const ALL_BYTES = Uint8Array.from({ length: 256 }, (_, i) => i);
 
@@ -160,6 +160,22 @@ test('keys form a tree, JSON is formatted without loss, and a stream shows its c
   await page.getByRole('button', { name: 'Confirm' }).click();
   await page.getByText('No pending entries').waitFor();
   assert.equal((await store.call('XPENDING', 'orders', 'billing'))[0], 10);
+  await done();
+});
+
+test('an index is listed, and a query shows its documents or its error', async () => {
+  await store.call('FT.CREATE', 'teas', 'PREFIX', '1', 'tea:', 'SCHEMA', 'name', 'TEXT');
+  await store.call('HSET', 'tea:1', 'name', '<b>green</b>');
+  const { page, done } = await open();
+  await go(page, 'indexes');
+  assert.match((await rows(page, 'Indexes'))[1], /^teas HASH tea:\* name TEXT 1 /);
+  await page.getByRole('searchbox', { name: 'Query' }).fill('green');
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('row', { name: 'tea:1 name: <b>green</b>' }).waitFor();
+  await page.getByRole('searchbox', { name: 'Query' }).fill('(');
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByText('Syntax error at offset 1').waitFor();
+  await store.call('FT.DROPINDEX', 'teas', 'DD');
   await done();
 });
 

@@ -12,7 +12,7 @@ const READERS = new Set(['ping', 'echo', 'hello', 'auth', 'select', 'info', 'tim
   'client getname', 'client id', 'client info', 'client list', 'client setname', 'cluster countkeysinslot', 'cluster info',
   'cluster keyslot', 'cluster links', 'cluster myid', 'cluster nodes', 'cluster shards', 'cluster slots', 'command',
   'command count', 'command docs', 'command getkeys', 'command info', 'command list', 'config get', 'function list',
-  'function stats', 'latency doctor', 'latency histogram', 'latency history', 'latency latest', 'memory doctor',
+  'ft.cursor', 'ft.info', 'function stats', 'latency doctor', 'latency histogram', 'latency history', 'latency latest', 'memory doctor',
   'memory stats', 'pubsub channels', 'pubsub numpat', 'pubsub numsub', 'script exists', 'slowlog get', 'slowlog len',
   'multi', 'exec', 'discard', 'watch', 'unwatch']);
 

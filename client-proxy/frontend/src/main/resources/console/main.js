@@ -5,6 +5,7 @@ import { Backups } from './views/backups.js';
 import { Clients } from './views/clients.js';
 import { CommandLine } from './views/command.js';
 import { Groups } from './views/groups.js';
+import { Indexes } from './views/indexes.js';
 import { Keys } from './views/keys.js';
 import { Login } from './views/login.js';
 import { Memory } from './views/memory.js';
@@ -20,6 +21,7 @@ const VIEWS = {
   groups: { name: 'Groups', view: Groups },
   memory: { name: 'Memory', view: Memory },
   keys: { name: 'Keys', view: Keys },
+  indexes: { name: 'Indexes', view: Indexes },
   slow: { name: 'Slow log', view: Slow },
   clients: { name: 'Clients', view: Clients },
   users: { name: 'Users', view: Users },
