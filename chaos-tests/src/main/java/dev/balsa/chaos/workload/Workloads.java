@@ -29,6 +29,8 @@ public final class Workloads {
             new Row("pair-groups", "a cross-group MSET is atomic", _ -> new PairWorkload()),
             new Row("queue-groups", "each element moves to another group and is dequeued once, in order",
                     _ -> new MovedQueueWorkload()),
+            new Row("search", "a search sees every acknowledged write, and no document twice",
+            _ -> new SearchWorkload()),
             new Row("commands", "every command is answered in time; acknowledged writes are applied exactly once",
                     _ -> new CommandsWorkload()),
             new Row("scripts", "every script terminates with a reply; its earlier writes are applied exactly once",
