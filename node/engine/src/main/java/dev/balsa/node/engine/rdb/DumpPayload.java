@@ -38,6 +38,12 @@ public final class DumpPayload {
             return payload(code, most, out -> ValueFormat.write(entry, code, out));
         } catch (RdbOutput.TooLongException e) {
             return null;
+        } catch (UncheckedIOException e) {
+            // The visitor of a large collection wraps the exception.
+            if (e.getCause() instanceof RdbOutput.TooLongException) {
+                return null;
+            }
+            throw e;
         } catch (IOException e) {
             throw new UncheckedIOException("Memory cannot fail", e);
         }
