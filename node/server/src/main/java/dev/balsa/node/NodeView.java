@@ -96,7 +96,7 @@ final class NodeView implements NodeState {
 
     @Override
     public long lastTerm(int group) {
-        return hosted(group).raft().lastTerm();
+        return groups.find(group).map(here -> here.raft().lastTerm()).orElse(0L);
     }
 
     @Override
@@ -149,7 +149,7 @@ final class NodeView implements NodeState {
 
     @Override
     public List<String> members(int group) {
-        return hosted(group).raft().peers().stream().map(address -> {
+        return groups.find(group).stream().flatMap(here -> here.raft().peers().stream()).map(address -> {
             ClusterMap.Node node = leaders().nodeAt(address);
             return node == null ? address : node.id();
         }).toList();
@@ -305,7 +305,8 @@ final class NodeView implements NodeState {
         ClusterMap.Group group = leaders().groupOf(slot);
         boolean here = group != null && groups.find(group.id()).isPresent();
         if (group == null || !here || !hosted(group.id()).isLeader()) {
-            return CompletableFuture.failedFuture(new IllegalStateException("slot " + slot + " is not led by this node"));
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("slot " + slot + " is not led by this node"));
         }
         return CompletableFuture.completedFuture(hosted(group.id()));
     }
