@@ -40,6 +40,11 @@ public final class NodeStream {
         inbox.add(this);
     }
 
+    /** Asks for all messages of a node that has joined, because subscribers have been waiting for them. */
+    public void fromStart() {
+        position = 0;
+    }
+
     /** The node's last known run. */
     public Broker.Run run() {
         return last;

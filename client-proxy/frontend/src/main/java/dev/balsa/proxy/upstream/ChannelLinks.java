@@ -67,6 +67,8 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     private long trackedChanges;
     /** The addresses of the nodes that have confirmed the current subscription to changes. */
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
+    /** True once a subscription has been confirmed to its client. */
+    private boolean established;
     private boolean closed;
 
     /** @param nodes supplies the cluster addresses of the other nodes; polled periodically */
@@ -113,6 +115,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
                     ESTABLISH_MAX_MILLIS, TimeUnit.MILLISECONDS);
             Runnable done = () -> {
                 timeout.cancel(false);
+                established = true;
                 onTrackingStarted();
                 then.run();
             };
@@ -341,6 +344,9 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             if (!links.containsKey(address)) {
                 ChannelLink link = new ChannelLink(this, address, settings, loop);
                 link.missed(!trackedPrefixes.isEmpty());
+                if (established && hasSubscribers()) {
+                    link.stream().fromStart();
+                }
                 links.put(address, link);
                 link.tick(System.nanoTime());
             }
