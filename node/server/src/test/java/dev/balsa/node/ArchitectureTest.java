@@ -63,7 +63,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("dev.balsa..")
                     .and(not(resideInAnyPackage("..node.command..", "..node.state..", "..node.engine..", "..node.lua..",
-                            "..node.type..", "dev.balsa.proto.."))));
+                            "..node.type..", "..node.search..", "dev.balsa.proto.."))));
 
     @ArchTest
     static final ArchRule commands_know_no_network_and_no_replication = classes()
@@ -78,6 +78,7 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage("..node.engine..", "..node.type..", "..node.state..", "..node.command..",
                     "..node.lua..")
+            .and().doNotHaveSimpleName("Kernels") // It chooses between implementations with the same results.
             .should()
             .accessTargetWhere(target(owner(equivalentTo(System.class)))
                     .and(target(nameMatching("currentTimeMillis|nanoTime|identityHashCode|getenv|getProperty"))))
@@ -104,9 +105,18 @@ class ArchitectureTest {
     static final ArchRule module_types_know_the_engine_and_two_deterministic_libraries_only = classes()
             .that().resideInAPackage("..node.type..")
             .should().onlyDependOnClassesThat(resideInAnyPackage("java..", "org.jspecify.annotations", "..node.type..",
-                    "..node.engine..", "ch.randelshofer.fastdoubleparser", "com.google.re2j")
+                    "..node.engine..", "ch.randelshofer.fastdoubleparser", "com.google.re2j", "jdk.incubator.vector")
                     .and(not(resideInAPackage("java.util.regex"))))
             .because("the time and the stack of java.util.regex are unbounded");
+
+    @ArchTest
+    static final ArchRule search_has_no_clock_and_no_inexact_math = noClasses()
+            .that().resideInAPackage("..node.search..")
+            .should().accessTargetWhere(target(owner(equivalentTo(System.class)))
+                    .and(target(nameMatching("currentTimeMillis|nanoTime"))))
+            .orShould()
+            .accessTargetWhere(target(owner(equivalentTo(Math.class))).and(target(nameMatching(INEXACT_MATH))))
+            .because("a script can store the result of a search");
 
     @ArchTest
     static final ArchRule the_engine_has_no_streams = noClasses()

@@ -3,7 +3,6 @@ package dev.balsa.proto.command;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** The Redis modules whose commands are built in. Clients look for these names in HELLO, MODULE LIST and INFO. */
 public enum BuiltInModule {
@@ -35,8 +34,8 @@ public enum BuiltInModule {
 
     /** Returns the lines of INFO modules. */
     public static String info() {
-        return Arrays.stream(values()).map(module -> "module:name=" + module.shown + ",ver=" + VERSION
-                + ",api=1,filters=0,usedby=[],using=[],options=[]").collect(Collectors.joining("\n"));
+        return String.join("\n", Arrays.stream(values()).map(module -> "module:name=" + module.shown + ",ver=" + VERSION
+                + ",api=1,filters=0,usedby=[],using=[],options=[]").toList());
     }
 
     /** Returns the name of the module that has a command, or an empty string. */

@@ -2,14 +2,13 @@ package dev.balsa.proto.search;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -88,10 +87,11 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
                 : sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)]);
     }
 
-    /** The seed is fixed, because a script must get the same sample on every replica. */
+    /** Picks evenly spaced values (systematic sampling), because a script must get the same on every replica. */
     private static Value sample(List<Value> values, int size) {
-        Collections.shuffle(values, new Random(values.size()));
-        return new Value.Items(List.copyOf(values.subList(0, Math.min(size, values.size()))));
+        int picks = Math.min(size, values.size());
+        return new Value.Items(
+                IntStream.range(0, picks).mapToObj(i -> values.get((int) ((long) i * values.size() / picks))).toList());
     }
 
     /** Counts and sums numbers. Their squared deviations are merged by the formula of Chan, Golub and LeVeque. */

@@ -20,7 +20,6 @@ import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.route.Router;
-import dev.balsa.proxy.search.Cursors;
 import dev.balsa.proxy.tracking.Invalidations;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;

@@ -21,6 +21,7 @@ import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.crossgroup.RoutedClient;
 import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.frontend.Cursors;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.util.Arrays;

@@ -12,6 +12,7 @@ import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.engine.value.OrderedMap;
+import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.node.type.vector.Metric;
 import dev.balsa.node.type.vector.Nodes;
 import dev.balsa.node.type.vector.VectorSet;
@@ -25,7 +26,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -228,11 +228,11 @@ public final class VectorSetCommands {
             call.reply().array(picks);
         }
         // Floyd's algorithm picks distinct elements.
-        SplittableRandom random = new SplittableRandom(call.seed());
+        SplitMix64 random = new SplitMix64(call.seed());
         BitSet picked = new BitSet();
         for (int i = 0; set != null && i < picks; i++) {
             int last = count < 0 ? size - 1 : size - picks + i;
-            int node = (int) Long.remainderUnsigned(random.nextLong(), last + 1L);
+            int node = (int) random.below(last + 1L);
             node = count > 0 && picked.get(node) ? last : node;
             picked.set(node);
             call.reply().bulk(set.label(node).name());

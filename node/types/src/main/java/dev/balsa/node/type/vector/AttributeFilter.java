@@ -8,7 +8,6 @@ import dev.balsa.node.type.json.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +33,8 @@ public final class AttributeFilter {
     private interface Term {
         @Nullable Object of(JsonValue attributes);
     }
+
+    private record Step(String operator, Term operand) {}
 
     private AttributeFilter(Term root) {
         this.root = root;
@@ -162,15 +163,15 @@ public final class AttributeFilter {
                 return power();
             }
             Term first = binary(level + 1);
-            List<Map.Entry<String, Term>> rest = new ArrayList<>();
+            List<Step> rest = new ArrayList<>();
             for (String operator = operator(level); operator != null; operator = operator(level)) {
-                rest.add(Map.entry(operator, binary(level + 1)));
+                rest.add(new Step(operator, binary(level + 1)));
             }
             return rest.isEmpty() ? first : attributes -> {
                 Object value = first.of(attributes);
                 for (int i = 0; value != null && i < rest.size(); i++) {
-                    Object operand = rest.get(i).getValue().of(attributes);
-                    value = operand == null ? null : (Object) apply(rest.get(i).getKey(), value, operand);
+                    Object operand = rest.get(i).operand.of(attributes);
+                    value = operand == null ? null : (Object) apply(rest.get(i).operator, value, operand);
                 }
                 return value;
             };

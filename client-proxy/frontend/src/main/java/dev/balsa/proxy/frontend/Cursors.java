@@ -1,4 +1,4 @@
-package dev.balsa.proxy.search;
+package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.search.HeapBudget;
@@ -29,7 +29,7 @@ public final class Cursors {
     }
 
     /** Replies with the first rows of a result, and keeps the others. */
-    synchronized void open(SearchResult result, String user, RespWriter out) {
+    public synchronized void open(SearchResult result, String user, RespWriter out) {
         open.values().removeIf(Cursor::hasExpired);
         long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
         SearchException.require(bytes + open.values().stream().mapToLong(Cursor::bytes).sum() <= MAX_BYTES,
@@ -38,7 +38,7 @@ public final class Cursors {
     }
 
     /** Executes FT.CURSOR. */
-    synchronized void execute(List<String> command, String user, RespWriter out) {
+    public synchronized void execute(List<String> command, String user, RespWriter out) {
         open.values().removeIf(Cursor::hasExpired);
         Words words = new Words(command, 3);
         long id = words.integer("the cursor", 0, Long.MAX_VALUE);
