@@ -112,6 +112,8 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     @Override
     public void cut(String why) {
         end = why;
+        // A reader that is cut while it waits is never served.
+        putOff(why);
     }
 
     @Override

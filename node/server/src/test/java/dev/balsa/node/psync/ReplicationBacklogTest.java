@@ -1,6 +1,7 @@
 package dev.balsa.node.psync;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.resp.RespWriter;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The offset of a full synchronization, and the replicas that can resume or are disconnected. */
 class ReplicationBacklogTest {
@@ -46,6 +48,17 @@ class ReplicationBacklogTest {
         stream.restart("test");
         assertThat(stream.release(List.of(follower), generation)).isNegative();
         assertThat(stream.followers()).isEmpty();
+    }
+
+    @Test
+    @Timeout(10)
+    void a_backup_that_waits_for_its_copy_fails_if_the_stream_restarts() {
+        LocalReader reader = new LocalReader(stream, true, stream::remove);
+        stream.release(List.of(reader), stream.generation());
+
+        stream.restart("a snapshot was installed");
+
+        assertThatIOException().isThrownBy(reader::await).withMessageContaining("a snapshot was installed");
     }
 
     @Test
