@@ -69,6 +69,11 @@ class LevelTest {
             assertThat(client.call("CONFIG SET feed-max-bytes 0mb")).isEqualTo("+OK");
             assertThat(client.call("BALSA STATUS")).doesNotContain("change feed");
             assertThat(client.call("INCREX n")).contains("needs cluster version 3");
+            client.call("MULTI");
+            client.call("SET {n}half 1");
+            client.call("INCREX n");
+            assertThat(client.call("EXEC")).startsWith("-").contains("needs cluster version 3");
+            assertThat(client.call("EXISTS {n}half")).isEqualTo(":0");
             assertThat(client.call("BITOP ONE d n")).isEqualTo("-ERR syntax error");
             assertThat(client.call("XADD s ACKED * f v")).contains("Invalid stream ID");
             assertThat(client.call("EVAL redis.call('DELIFEQ',KEYS[1],1) 1 n")).contains("Unknown Redis command");

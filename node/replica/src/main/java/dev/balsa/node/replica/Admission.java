@@ -41,7 +41,7 @@ final class Admission {
         }
         housekeeping.changed();
         String refusal = request.spec().has(CommandFlag.BLOCKING) ? blocked.refusal(group.config.blockedClientsMax())
-                : features.refusal(request.spec(), group.raft);
+                : features.refusal(request.spec(), args, group.raft);
         if (!group.isOpen()) {
             request.notExecuted(new Request.Refusal.NotLeader(""), args);
         } else if (!refusal.isEmpty()) {

@@ -1,10 +1,14 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.resp.Args;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.util.Map;
@@ -139,7 +143,37 @@ final class FeatureGate {
     }
 
     /** Returns the error for a command that must not enter the log yet, or an empty string. */
-    String refusal(CommandSpec spec, @Nullable RaftGroup log) {
+    String refusal(CommandSpec spec, Args args, @Nullable RaftGroup log) {
+        String refusal = refusal(spec, log);
+        return refusal.isEmpty() && log != null && !allows(Feature.LEVEL_3, log) ? refusalOfParts(spec, args, log)
+                : refusal;
+    }
+
+    /** A transaction is refused as a whole, because a command that the log does not know yet would fail alone. */
+    private String refusalOfParts(CommandSpec spec, Args args, RaftGroup log) {
+        String refusal = "";
+        Transaction transaction = new Transaction();
+        if (CommitRequest.isOne(spec.name())) {
+            try {
+                refusal = refusalOfPart(CommitRequest.of(args, Integer.MAX_VALUE).command(), log);
+            } catch (IllegalArgumentException malformed) {
+                // The command itself reports this.
+            }
+        } else if (Transaction.isOne(spec) && transaction.open(args, Integer.MAX_VALUE)) {
+            for (Args part = new Args(); refusal.isEmpty() && transaction.next(part); ) {
+                refusal = refusalOfPart(part, log);
+            }
+        }
+        return refusal;
+    }
+
+    private String refusalOfPart(Args part, RaftGroup log) {
+        Command command = Commands.TABLE.find(part);
+        return command == null ? "" : command.requires() == Feature.LEVEL_3 ? refusal(command.spec(), log)
+                : refusalOfParts(command.spec(), part, log);
+    }
+
+    private String refusal(CommandSpec spec, @Nullable RaftGroup log) {
         Feature feature = REQUIRED.get(spec.name());
         if (log == null || feature == null || allows(feature, log)) {
             return "";
