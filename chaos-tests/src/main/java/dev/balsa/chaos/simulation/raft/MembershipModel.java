@@ -41,7 +41,13 @@ final class MembershipModel implements DesiredMembers.Group {
         if (!log.admitted && config.initialPeers().contains(self())) {
             cluster.tryBootstrap(name(), config.initialPeers());
         }
-        if (log.members().contains(self())) {
+        boolean listed = log.members().contains(self());
+        if (listed && !log.joinedLater) {
+            return;
+        }
+        // The list may come from a snapshot that predates the removal, so a replica without a leader asks again.
+        if (listed && replica.leadership().leader() != null) {
+            replica.schedule(() -> seekMembership(cluster), ANNOUNCE_NANOS);
             return;
         }
         boolean first = replica.random().nextLong(ANNOUNCE_NANOS) < BOOTSTRAP_NANOS;

@@ -20,6 +20,8 @@ final class RaftStorage {
     String vote = "";
     /** A replica without data neither votes nor replicates until it has bootstrapped or a leader has admitted it. */
     boolean admitted;
+    /** Whether a leader admitted this replica, which is thus no initial member. */
+    boolean joinedLater;
 
     /**
      * @param data null for an entry of Raft's own

@@ -182,6 +182,7 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     }
 
     boolean admit() {
+        log.joinedLater |= !log.admitted;
         log.admitted = true;
         return true;
     }
