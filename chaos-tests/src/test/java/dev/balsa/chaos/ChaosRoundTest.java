@@ -117,6 +117,13 @@ class ChaosRoundTest {
 
     @Nightly
     @Test
+    void searches_in_a_stale_index_are_caught() throws Exception {
+        Result result = run(List.of("search"), Faults.named(List.of("kill-leader")), BUG_SECONDS, "stale-index");
+        assertThat(result.caught()).as(result.plan().command()).isTrue();
+    }
+
+    @Nightly
+    @Test
     void gaps_that_subscribers_cannot_see_are_caught() throws Exception {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
         // Enough clients that some subscribe on a node: a partition does not affect the proxy.

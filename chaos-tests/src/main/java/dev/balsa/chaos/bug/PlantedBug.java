@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   hides-gaps     MessageLog, Inbox: a link resumes without the missed messages, and no subscriber is disconnected
  *   early-commit   Leases: a leader commits an entry before the holders of replica leases have it
  *   stale-lease    Lease: a lease that was valid once is not checked again when a read arrives
+ *   stale-index    Indexes: a search does not wait until the latest writes are indexed
  * </pre>
  */
 public final class PlantedBug {
@@ -48,7 +49,7 @@ public final class PlantedBug {
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
             "ignores-locks", "returns-early", "resumes-blind", "drops-changes", "hides-gaps", "early-commit",
-            "stale-lease", NO_FSYNC);
+            "stale-lease", "stale-index", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
     private static final ClassDesc DRIFTING = DriftingClock.class.describeConstable().orElseThrow();
@@ -150,6 +151,7 @@ public final class PlantedBug {
                     .invokestatic(WRONG, "nothing", MethodTypeDesc.of(RUNNABLE)).astore(6));
             case "stale-lease dev/balsa/raft/jraft/lease/Lease" ->
                     first("remainingNanos", code -> code.loadConstant(200_000_000L).lreturn());
+            case "stale-index dev/balsa/node/search/Indexes" -> always("complete", 1);
             case "drift dev/balsa/raft/jraft/JRaftLocalReads" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::drift);
             default -> null;

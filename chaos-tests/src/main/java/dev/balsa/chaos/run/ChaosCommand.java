@@ -55,6 +55,7 @@ import picocli.CommandLine.Spec;
             "  drops-changes  writes are missing from the change feed; needs --backup-points",
             "  early-commit   a commit does not wait for lease holders; needs --set 'read-consistency replica-lease'",
             "  stale-lease    a lease is not checked when a read arrives; needs a lease mode",
+            "  stale-index    a search does not wait until the latest writes are indexed",
             "  no-fsync       nodes acknowledge writes before they are on disk; needs the fault power-all",
             "",
             "Examples:",

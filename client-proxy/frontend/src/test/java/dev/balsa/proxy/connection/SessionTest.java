@@ -58,15 +58,19 @@ class SessionTest {
         says("HELLO 3 AUTH a", "-ERR Syntax error in HELLO option 'AUTH'");
         says("GET a", "$-1");
         says("HELLO 3 AUTH default any SETNAME me", "%7 $6 server $5 redis $7 version $5 7.4.0 $5 proto :3 $2 id :1"
-                + " $4 mode $10 standalone $4 role $6 master $7 modules *2"
+                + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
                 + " %4 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
-                + " %4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0");
+                + " %4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
+                + " %4 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
+                + " %4 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
         says("CLIENT GETNAME", "$2 me");
         says("GET a", "_");
         says("HELLO 2", "*14 $6 server $5 redis $7 version $5 7.4.0 $5 proto :2 $2 id :1"
-                + " $4 mode $10 standalone $4 role $6 master $7 modules *2"
+                + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
                 + " *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
-                + " *8 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0");
+                + " *8 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
+                + " *8 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
+                + " *8 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
     }
 
     @Test
