@@ -82,6 +82,10 @@ public final class Catalog {
         return indexes.values();
     }
 
+    public boolean has(String nameOrAlias) {
+        return indexes.containsKey(nameOrAlias) || aliases.containsKey(nameOrAlias);
+    }
+
     /** Returns the index with a name or an alias. */
     public IndexDefinition index(String name) {
         IndexDefinition index = indexes.get(aliases.getOrDefault(name, name));
@@ -92,8 +96,7 @@ public final class Catalog {
     }
 
     public Catalog create(IndexDefinition index) {
-        SearchException.require(!indexes.containsKey(index.name()) && !aliases.containsKey(index.name()),
-                "Index already exists");
+        SearchException.require(!has(index.name()), "Index already exists");
         return with(index);
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The reply of FT.INFO, whose layout some clients read by position. Stateless. */
 public final class IndexInfo {
@@ -22,7 +23,8 @@ public final class IndexInfo {
 
     private IndexInfo() {}
 
-    public static void reply(Partial.Counts counts, RespWriter out) {
+    /** @param cursors the number of open cursors in this process */
+    public static void reply(Partial.Counts counts, long cursors, RespWriter out) {
         IndexDefinition index = new IndexDefinition(counts.words());
         Map<String, Object> info = new LinkedHashMap<>();
         info.put("index_name", index.name());
@@ -44,6 +46,7 @@ public final class IndexInfo {
         info.put("indexing", counts.get(UNSCANNED_SLOTS) > 0 ? 1L : 0L);
         info.put("percent_indexed", Math.max(0, 1 - counts.get(UNSCANNED_SLOTS) / Slots.COUNT));
         info.put("unlinked_vectors", (long) counts.get(UNLINKED));
+        info.put("cursor_stats", new TreeMap<>(Map.of("global_idle", cursors, "global_total", cursors)));
         if (index.hasOwnStopWords()) {
             info.put("stopwords_list", List.copyOf(index.stopWords()));
         }

@@ -37,6 +37,11 @@ public final class Cursors {
         read(ids.nextLong(1, 1L << 53), new Cursor(result, user, 0, bytes, 0), result.request().cursorCount(), out);
     }
 
+    public synchronized int count() {
+        open.values().removeIf(Cursor::hasExpired);
+        return open.size();
+    }
+
     /** Executes FT.CURSOR. */
     public synchronized void execute(List<String> command, String user, RespWriter out) {
         open.values().removeIf(Cursor::hasExpired);
@@ -61,11 +66,13 @@ public final class Cursors {
     private void read(long id, Cursor cursor, long count, RespWriter out) {
         int size = cursor.result.rows().size();
         int end = (int) Math.min(size, cursor.position + count);
-        if (end < size) {
+        // As in Redis, only a page that is not full closes the cursor.
+        boolean full = end - cursor.position == count;
+        if (full) {
             open.put(id, new Cursor(cursor.result, cursor.user, end, cursor.bytes, System.nanoTime()));
         }
         out.array(2);
         cursor.result.page(cursor.position, end).reply(out);
-        out.integer(end < size ? id : 0);
+        out.integer(full ? id : 0);
     }
 }

@@ -54,7 +54,7 @@ public final class SearchCall {
         switch (whole.entry().name()) {
             case "ft.search", "ft.aggregate" -> search(new SearchRequest(words));
             case "ft.info" -> query(words, 0,
-                    parts -> reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), out)));
+                    parts -> reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
             case "ft.tagvals" -> query(words, 0, parts -> reply(out -> IndexInfo.replyTags(counts(parts), out)));
             case "ft.cursor" -> reply(out -> cursors.execute(words, user.name(), out));
             case "ft._list" -> send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));

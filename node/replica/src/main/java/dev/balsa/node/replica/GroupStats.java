@@ -17,6 +17,7 @@ import java.util.List;
  * @param freedLater objects that UNLINK and FLUSHALL ASYNC have queued for lazy freeing
  * @param hits key lookups by reads that found the key
  * @param failures commands that failed with an internal error
+ * @param indexes the number of search indexes that are defined
  * @param slotsVersion the number of changes to the group's slots
  * @param followsSource whether a migration from another server makes the group read-only
  */
@@ -37,6 +38,7 @@ public record GroupStats(
         long failures,
         long watchedKeys,
         Scripts scripts,
+        int indexes,
         int slotsVersion,
         boolean followsSource) {
     /**
@@ -109,6 +111,7 @@ public record GroupStats(
                 state.marks().size(),
                 new Scripts(state.scripts().size(), state.scripts().libraries().size(), runner.functions(),
                         state.scripts().bytes() + state.keyspace().libraries().bytes(), state.scripts().evicted()),
+                state.indexes().catalog().indexes().size(),
                 state.slots().version(),
                 state.source().isFollowed());
     }

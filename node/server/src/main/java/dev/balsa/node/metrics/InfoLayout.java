@@ -230,6 +230,7 @@ public final class InfoLayout {
             used_cpu_user_children:0.000000
             # Modules
             <modules>
+            # Search
             # Commandstats
             # Errorstats
             # Latencystats

@@ -218,6 +218,10 @@ public final class NodeTable {
             new InfoName<NodeSample>("CPU", "used_cpu_user").decimal(SECONDS, now -> now.process().userSeconds())
                     .counter("redis_cpu_user_seconds_total", "CPU time of the process in user mode, in seconds."),
 
+            new InfoName<NodeSample>("Search", "search_number_of_indexes")
+                    .number(now -> now.groups().stream().mapToInt(group -> group.data().indexes()).max().orElse(0))
+                    .gauge("redis_search_number_of_indexes", "Number of search indexes."),
+
             new InfoName<NodeSample>("Cluster", "cluster_enabled").flag(now -> now.node().clusterEnabled())
                     .gauge("redis_cluster_enabled", "1 if cluster-port is open for cluster-aware clients."),
             new InfoName<NodeSample>("Cluster", OneServer.PORT_CLUSTER_ENABLED).flag(NodeTable::isClusterOnPort),

@@ -99,6 +99,10 @@ class SearchInClusterTest {
         assertThat(((Reply.Elements) second.getFirst()).items()).hasSize(1 + 49);
         assertThat(second.getLast()).isEqualTo(new Reply.Whole(0));
         assertThat(call(client, read)).contains("Cursor not found");
+        call(client, "FT.AGGREGATE i * WITHCURSOR COUNT 199");
+        assertThat(call(client, "FT.INFO i")).as("a full page keeps its cursor")
+                .containsPattern("global_total\\s+4\\) \\(integer\\) 1\\b");
+        assertThat(call(client, "INFO search")).contains("search_number_of_indexes:1");
 
         call(client, "ACL SETUSER narrow on nopass ~d:1* +@all");
         call(client, "ACL SETUSER reader on nopass %R~d* +@all");
@@ -114,6 +118,7 @@ class SearchInClusterTest {
         call(client, "AUTH default any");
         assertThat(call(client, "FT.DROPINDEX i DD")).isEqualTo("OK");
         assertThat(client.call("DBSIZE")).isEqualTo(new Reply.Whole(0));
-        assertThat(call(client, "FT.SEARCH i *")).endsWith("Unknown index name");
+        assertThat(call(client, "FT.SEARCH i *")).endsWith("i: no such index");
+        assertThat(call(client, "INFO search")).contains("search_number_of_indexes:0");
     }
 }

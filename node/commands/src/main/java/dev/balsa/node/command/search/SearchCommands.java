@@ -64,7 +64,7 @@ public final class SearchCommands {
                     .syntax("index [DD]")
                     .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
             Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
-            .syntax("index")
+                    .syntax("index")
                     .doc("1.0.0", "O(1)", "Replies with the definition and the size of an index."),
             read("ft.search", -3, SearchCommands::inline)
                     .syntax("index query [NOCONTENT] [WITHSCORES] [WITHSORTKEYS] [INKEYS keys=(count:integer name...)]"
@@ -150,7 +150,7 @@ public final class SearchCommands {
                 "ERR a search in a transaction or a script needs a cluster with one group: send it by itself");
         List<String> words = Words.of(call.args(), 0);
         Indexes indexes = call.state().indexes();
-        Index index = indexes.index(words.get(1));
+        Index index = index(indexes, words);
         boolean _ = indexes.complete(index, true);
         if (call.args().is(0, "FT.TAGVALS")) {
             IndexInfo.replyTags(List.of(index.tags(words.get(2))), call.reply());
@@ -162,13 +162,22 @@ public final class SearchCommands {
         SearchResult.merge(request, List.of(new Search(index, request, true).run(null))).reply(call.reply());
     }
 
+    /** Returns the index of a query. Clients expect one error from searches, and another from FT.INFO. */
+    private static Index index(Indexes indexes, List<String> words) {
+        String name = words.size() > 1 ? words.get(1) : "";
+        if (!indexes.catalog().has(name) && !words.getFirst().equalsIgnoreCase("FT.INFO")) {
+            throw new SearchException(SearchException.shown(name) + ": no such index");
+        }
+        return indexes.index(name);
+    }
+
     private static void part(Call call) {
         Indexes indexes = call.state().indexes();
         List<String> prefixes = List.of();
         Partial.Outcome outcome;
         try {
             List<String> words = Words.of(call.args(), 3);
-            Index index = indexes.index(words.size() > 1 ? words.get(1) : "");
+            Index index = index(indexes, words);
             prefixes = index.definition().prefixes();
             outcome = answer(call, index, words);
         } catch (SearchException refusal) {
