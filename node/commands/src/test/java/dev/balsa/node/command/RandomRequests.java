@@ -147,7 +147,7 @@ public final class RandomRequests {
             case PATTERN -> words.add(one("*", "a*", "[a-", "?", "\\"));
             case STRING -> words.add(argument.name().matches(".*(id|start|end).*") && spec.name().startsWith("x")
                     ? IDS.get(random.nextInt(IDS.size()))
-                    : argument.name().matches("min|max|start|stop")
+                    : argument.name().matches("min|max|start|stop|end")
                     ? one("-", "+", "[a", "(c", "-inf", "+inf", "(2", "0", "-1")
                             : word(spec));
         }
