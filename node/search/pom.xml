@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.balsa</groupId><artifactId>balsa</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>balsa-search</artifactId>
-  <name>Balsa search</name>
+  <name>Balsa Search</name>
   <description>Search indexes over hashes and JSON documents, and their queries.</description>
 
   <properties><surefire.forks>1</surefire.forks></properties>
