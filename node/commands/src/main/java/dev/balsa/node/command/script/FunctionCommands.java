@@ -144,7 +144,7 @@ public final class FunctionCommands {
                 }
                 pattern = args.text(++i);
             } else {
-                call.reply().error("ERR Unknown argument " + args.text(i));
+                call.reply().error("ERR Unknown argument " + call.cText(i));
                 return;
             }
         }

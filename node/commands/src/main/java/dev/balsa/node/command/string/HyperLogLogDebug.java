@@ -45,7 +45,7 @@ public final class HyperLogLogDebug {
             }
             case "encoding" -> call.reply().simple(dense ? "dense" : "sparse");
             case "todense" -> makeDense(call, dense);
-            default -> call.reply().error("ERR Unknown PFDEBUG subcommand '" + call.args().text(1) + "'");
+            default -> call.reply().error("ERR Unknown PFDEBUG subcommand '" + call.cText(1) + "'");
         }
     }
 
