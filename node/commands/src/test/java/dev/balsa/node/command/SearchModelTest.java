@@ -7,6 +7,9 @@ import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares queries with a plain scan of the keys, after random commands. -Dbalsa.seed=... replays a run. */
 class SearchModelTest {
@@ -159,6 +164,36 @@ class SearchModelTest {
             server.state().indexes().step();
         }
         assertThat(server.state().usedBytes() - server.state().scripts().bytes()).as("seed %d", seed).isZero();
+    }
+
+    /** An HNSW field with few vectors compares them all, without approximations. */
+    @ParameterizedTest
+    @ValueSource(strings = {"L2", "IP", "COSINE"})
+    void approximations_never_change_an_exact_result(String metric) throws IOException {
+        for (String kind : List.of("FLAT", "HNSW")) {
+            call("FT.CREATE " + kind + " SCHEMA v VECTOR " + kind + " 6 TYPE FLOAT32 DIM 130 DISTANCE_METRIC " + metric);
+        }
+        float[] center = new float[130];
+        for (int i = 0; i < 400; i++) {
+            // The vectors of a cluster differ by less than their approximations do.
+            double spread = i % 100 == 0 ? 1 : Math.pow(10, -random.nextInt(5));
+            float scale = random.nextInt(20) > 0 ? 1 : (float) Math.pow(10, random.nextInt(-30, 16));
+            ByteBuffer vector = ByteBuffer.allocate(center.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            for (int j = 0; j < center.length; j++) {
+                float element = center[j] + (float) (spread * random.nextGaussian());
+                center[j] = i % 100 == 0 ? element : center[j];
+                vector.putFloat(element * scale);
+            }
+            String bytes = Letters.of(vector.array());
+            List<Reply> replies = new ArrayList<>();
+            for (String index : List.of("FLAT", "HNSW")) {
+                replies.add(server.call("FT.SEARCH", index, "*=>[KNN 3 @v $q AS d]", "PARAMS", "2", "q", bytes,
+                        "RETURN", "1", "d", "DIALECT", "2"));
+            }
+            assertThat(replies.getFirst()).as("seed %d", seed).isInstanceOf(Reply.Elements.class)
+                    .isEqualTo(replies.getLast());
+            server.call("HSET", "k" + random.nextInt(120), "v", bytes);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.balsa.node.search;
 import dev.balsa.node.engine.value.Murmur;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.node.type.vector.Approximations;
 import dev.balsa.node.type.vector.Graph;
 import dev.balsa.node.type.vector.Metric;
 import dev.balsa.node.type.vector.Nearest;
@@ -30,11 +31,14 @@ final class VectorField {
     /** A filter with fewer matches, or with a smaller share of the vectors, is answered exactly. */
     private static final int EXACT_MAX = 2_000;
     private static final int EXACT_SHARE = 10;
+    /** A shorter vector is read about as quickly as its approximation. */
+    private static final int APPROXIMATED_DIMENSIONS_MIN = 128;
 
     private final Field.Vectors settings;
     /** The payload of a node is its document, and its position among the vectors of that document. */
     private final Nodes nodes;
     private final Graph graph;
+    private final @Nullable Approximations approximations;
     /** Maps the payloads to the nodes that are not obsolete. */
     private final OrderedMap current;
     private final BitSet unlinked = new BitSet();
@@ -50,11 +54,14 @@ final class VectorField {
         };
         nodes = new Nodes(space, new Nodes.Shape(metric, settings.dimensions(), settings.hnsw() ? settings.m() : 0));
         graph = new Graph(nodes, node -> !unlinked.get(node));
+        approximations = settings.hnsw() || settings.dimensions() < APPROXIMATED_DIMENSIONS_MIN ? null
+                : new Approximations(space, metric, settings.dimensions());
         current = new OrderedMap(space);
     }
 
     long memoryBytes() {
-        return nodes.memoryBytes() + current.memoryBytes();
+        return nodes.memoryBytes() + current.memoryBytes()
+                + (approximations == null ? 0 : approximations.memoryBytes());
     }
 
     int unlinked() {
@@ -62,7 +69,7 @@ final class VectorField {
     }
 
     int free(int limit) {
-        return nodes.free(limit) + current.free(limit);
+        return nodes.free(limit) + current.free(limit) + (approximations == null ? 0 : approximations.free(limit));
     }
 
     // -- changes ----------------------------------------------------------------------------------------------------
@@ -95,6 +102,9 @@ final class VectorField {
                 int level = Graph.level(Murmur.hash64(payload, 0, payload.length, added++), nodes.shape().m());
                 int node = nodes.add(vector, level, payload);
                 unlinked.set(node);
+                if (approximations != null) {
+                    approximations.add(vectors.get(i));
+                }
                 current.put(payload, node);
             }
         }
@@ -102,6 +112,9 @@ final class VectorField {
 
     private void remove(int node) {
         graph.remove(node);
+        if (approximations != null) {
+            approximations.remove(node);
+        }
         int moved = nodes.size();
         for (BitSet marks : List.of(unlinked, obsolete)) {
             marks.set(node, marks.get(moved));
@@ -149,6 +162,16 @@ final class VectorField {
                         forEachNode(document, node -> closest.add(node, nodes.distance(vector, node))));
                 return closest.distances;
             }
+            if (approximations != null) {
+                return approximations.withBounds(query, bounds -> {
+                    for (int node = 0; node < nodes.size(); node++) {
+                        if (!closest.excludes(bounds.applyAsDouble(node)) && accepted.test(node)) {
+                            closest.add(node, nodes.distance(vector, node));
+                        }
+                    }
+                    return closest.distances;
+                });
+            }
             if (!exact) {
                 for (long match : graph.search(vector, effort, accepted, Long.MAX_VALUE).sorted()) {
                     closest.add(Nearest.node(match), Nearest.distance(match));
@@ -195,6 +218,10 @@ final class VectorField {
         Closest(int k) {
             this.k = k;
             this.sizeMax = 2L * k;
+        }
+
+        boolean excludes(double distance) {
+            return distance > bound;
         }
 
         void add(int node, float distance) {

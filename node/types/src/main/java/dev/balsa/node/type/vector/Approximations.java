@@ -1,0 +1,85 @@
+package dev.balsa.node.type.vector;
+
+import dev.balsa.node.engine.value.ValueSpace;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
+
+/*
+ * Filter and refine, as in the VA-file of Weber, Schek and Blott. An exact search is limited by the bandwidth of the
+ * memory, so it reads 8 bits of each element, and the floats only of those vectors that may be close enough.
+ *
+ * If two unit vectors are a and b away from their approximations, then their cosine differs from that of the
+ * approximations by at most a + b + a b (Cauchy-Schwarz).
+ */
+
+/** Gives lower bounds of the distances to vectors, which are numbered like {@link Nodes}. For the engine thread. */
+public final class Approximations {
+    private static final Metric BYTES = Metric.COSINE_OF_BYTES;
+    /** Outside these lengths, squares may underflow or overflow, and a vector gets no bound. */
+    private static final float LENGTH_MIN = 1e-10f;
+    private static final float LENGTH_MAX = 1e15f;
+
+    private final Metric metric;
+    /** The payload of a node is the error of its approximation. */
+    private final Nodes nodes;
+    /** Exceeds the relative rounding error of a sum over all dimensions. */
+    private final double rounding;
+
+    public Approximations(ValueSpace space, Metric metric, int dimensions) {
+        this.metric = metric;
+        this.nodes = new Nodes(space, new Nodes.Shape(BYTES, dimensions, 0));
+        this.rounding = (dimensions + 64) * 0x1p-21;
+    }
+
+    public long memoryBytes() {
+        return nodes.memoryBytes();
+    }
+
+    public void add(float[] vector) {
+        byte[] encoded = BYTES.encode(vector);
+        int _ = nodes.add(encoded, 0, ByteBuffer.allocate(Float.BYTES).order(ByteOrder.nativeOrder())
+                .putFloat(error(vector, encoded)).array());
+    }
+
+    /** Removes a vector. The last one takes its number. */
+    public void remove(int node) {
+        nodes.remove(node);
+    }
+
+    /** Frees at most {@code limit} vectors, and returns their number. */
+    public int free(int limit) {
+        return nodes.free(limit);
+    }
+
+    /** Returns the distance between a vector and its approximation, as a share of its length. */
+    private static float error(float[] vector, byte[] encoded) {
+        float length = Metric.length(vector);
+        float[] difference = BYTES.decode(encoded, vector.length);
+        for (int i = 0; i < vector.length; i++) {
+            difference[i] = (difference[i] - vector[i]) / length;
+        }
+        return length >= LENGTH_MIN && length <= LENGTH_MAX ? Metric.length(difference) : Float.NaN;
+    }
+
+    /** Calls a function with the lower bounds of the distances to a query. NaN stands for no bound. */
+    public <T> T withBounds(float[] query, Function<IntToDoubleFunction, T> function) {
+        byte[] encoded = BYTES.encode(query);
+        double error = error(query, encoded);
+        double length = Metric.length(query);
+        return nodes.withVector(encoded, vector -> function.apply(node -> {
+            double other = Float.intBitsToFloat(nodes.payloadInt(node));
+            double cosine = 1 - nodes.distance(vector, node) + error + other + error * other + rounding;
+            return bound(cosine, length, nodes.length(node));
+        }));
+    }
+
+    private double bound(double cosine, double a, double b) {
+        return switch (metric) {
+            case L2 -> (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine;
+            case INNER_PRODUCT -> 1 - rounding - a * b * cosine;
+            case COSINE, COSINE_OF_BYTES, COSINE_OF_BITS -> 1 - cosine;
+        };
+    }
+}
