@@ -102,8 +102,8 @@ class ChangeStreamTest {
     /**
      * Runs one random write per millisecond and returns the resulting stream.
      *
-     * @param forRedis whether Redis 8.8 replays the stream. It has no modules here, and SORT gets ALPHA, because it
-     *     rejects the empty string that Redis 7.2 and Balsa sort as 0
+     * @param forRedis whether Redis 8.8 replays the stream. It has no modules here, and builds other graphs for vector
+     *     sets. SORT gets ALPHA, because it rejects the empty string that Redis 7.2 and Balsa sort as 0
      */
     private byte[] run(EngineServer engine, int round, boolean forRedis) throws IOException {
         engine.limits(EncodingLimits.DEFAULT.with("hash-max-listpack-entries", round % 3 == 0 ? 2 : 128));
@@ -120,7 +120,7 @@ class ChangeStreamTest {
                         "stream" + i / 10 % 4, i % 70 == 0 ? "0" : ">");
             }
             List<String> request = new ArrayList<>(nextWrite());
-            if (forRedis && request.getFirst().contains(".")) {
+            if (forRedis && request.getFirst().matches("v.*|.*[.].*")) {
                 continue;
             }
             if (!forRedis && i % 5 == 0 && request.size() > 2) {
