@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;
@@ -119,9 +120,10 @@ class Redis8SessionDifferentialTest {
         return server;
     }
 
+    /** The commands of modules are compared in transcripts. */
     private static boolean isServed(String name) {
         Command command = Commands.TABLE.find(Args.of(name.split("[|]", -1)));
-        return command != null && command.refusal() == null;
+        return command != null && command.refusal() == null && BuiltInModule.of(command.spec()).isEmpty();
     }
 
     private static String name(List<String> request) {
