@@ -10,8 +10,36 @@
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId></dependency>
-    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
+    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><scope>provided</scope></dependency>
 
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>${project.build.directory}/stemmers</directory></resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stemmers</id>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.lucene</groupId>
+                  <artifactId>lucene-analysis-common</artifactId>
+                </artifactItem>
+              </artifactItems>
+              <includes>org/tartarus/**,META-INF/LICENSE.txt,META-INF/NOTICE.txt</includes>
+              <outputDirectory>${project.build.directory}/stemmers</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
