@@ -32,6 +32,7 @@ before(async () => {
   await store.call('XGROUP', 'CREATE', 'orders', 'billing', 0);
   await store.call('XREADGROUP', 'GROUP', 'billing', 'worker-1', 'COUNT', 11, 'STREAMS', 'orders', '>');
   await store.call('ZADD', 'board', '1.5', 'ada', '2', 'bob');
+  await store.call('FT.CREATE', 'teas', 'PREFIX', '1', 'tea:', 'SCHEMA', 'name', 'TEXT');
   await store.call('ACL', 'SETUSER', 'ada', 'on', '>secret', '~*', '&*', '+@all');
   await store.call('ACL', 'SETUSER', 'few', 'on', '>secret', '~app:*', '+get');
   await store.call('CONFIG', 'SET', 'backup-to', join(store.directory, 'backups'));
@@ -164,7 +165,6 @@ test('keys form a tree, JSON is formatted without loss, and a stream shows its c
 });
 
 test('an index is listed, and a query shows its documents or its error', async () => {
-  await store.call('FT.CREATE', 'teas', 'PREFIX', '1', 'tea:', 'SCHEMA', 'name', 'TEXT');
   await store.call('HSET', 'tea:1', 'name', '<b>green</b>');
   const { page, done } = await open();
   await go(page, 'indexes');
@@ -175,7 +175,7 @@ test('an index is listed, and a query shows its documents or its error', async (
   await page.getByRole('searchbox', { name: 'Query' }).fill('(');
   await page.getByRole('button', { name: 'Search' }).click();
   await page.getByText('Syntax error at offset 1').waitFor();
-  await store.call('FT.DROPINDEX', 'teas', 'DD');
+  await store.call('DEL', 'tea:1');
   await done();
 });
 

@@ -52,6 +52,7 @@ class ChaosRoundTest {
                 Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
     }
 
+    @Nightly
     @Test
     void wrong_clocks_harm_nothing_but_time() throws Exception {
         Prerequisites.require(Clocks.available(), "libfaketime");
