@@ -171,7 +171,8 @@ class SearchModelTest {
     @ValueSource(strings = {"L2", "IP", "COSINE"})
     void approximations_never_change_an_exact_result(String metric) throws IOException {
         for (String kind : List.of("FLAT", "HNSW")) {
-            call("FT.CREATE " + kind + " SCHEMA v VECTOR " + kind + " 6 TYPE FLOAT32 DIM 130 DISTANCE_METRIC " + metric);
+            call("FT.CREATE " + kind + " SCHEMA v VECTOR " + kind + " 6 TYPE FLOAT32 DIM 130 DISTANCE_METRIC "
+                    + metric);
         }
         float[] center = new float[130];
         for (int i = 0; i < 400; i++) {
