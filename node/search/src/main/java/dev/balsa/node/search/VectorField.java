@@ -163,14 +163,12 @@ final class VectorField {
                 return closest.distances;
             }
             if (approximations != null) {
-                return approximations.withBounds(query, bounds -> {
-                    for (int node = 0; node < nodes.size(); node++) {
-                        if (!closest.excludes(bounds.applyAsDouble(node)) && accepted.test(node)) {
-                            closest.add(node, nodes.distance(vector, node));
-                        }
+                approximations.scan(query, (node, bound) -> {
+                    if (!closest.excludes(bound) && accepted.test(node)) {
+                        closest.add(node, nodes.distance(vector, node));
                     }
-                    return closest.distances;
                 });
+                return closest.distances;
             }
             if (!exact) {
                 for (long match : graph.search(vector, effort, accepted, Long.MAX_VALUE).sorted()) {

@@ -3,8 +3,6 @@ package dev.balsa.node.type.vector;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.function.Function;
-import java.util.function.IntToDoubleFunction;
 
 /*
  * Filter and refine, as in the VA-file of Weber, Schek and Blott. An exact search is limited by the bandwidth of the
@@ -20,12 +18,20 @@ public final class Approximations {
     /** Outside these lengths, squares may underflow or overflow, and a vector gets no bound. */
     private static final float LENGTH_MIN = 1e-10f;
     private static final float LENGTH_MAX = 1e15f;
+    /** A scan reads this many ranges in turn, because one sequential stream does not saturate the memory. */
+    private static final int STREAMS = 16;
 
     private final Metric metric;
     /** The payload of a node is the error of its approximation. */
     private final Nodes nodes;
     /** Exceeds the relative rounding error of a sum over all dimensions. */
     private final double rounding;
+
+    /** Receives the nodes of a scan. */
+    public interface Visitor {
+        /** @param bound NaN if the node has none */
+        void accept(int node, double bound);
+    }
 
     public Approximations(ValueSpace space, Metric metric, int dimensions) {
         this.metric = metric;
@@ -63,16 +69,28 @@ public final class Approximations {
         return length >= LENGTH_MIN && length <= LENGTH_MAX ? Metric.length(difference) : Float.NaN;
     }
 
-    /** Calls a function with the lower bounds of the distances to a query. NaN stands for no bound. */
-    public <T> T withBounds(float[] query, Function<IntToDoubleFunction, T> function) {
+    /** Visits all nodes with the lower bounds of their distances to a query. */
+    public void scan(float[] query, Visitor visitor) {
         byte[] encoded = BYTES.encode(query);
         double error = error(query, encoded);
         double length = Metric.length(query);
-        return nodes.withVector(encoded, vector -> function.apply(node -> {
-            double other = Float.intBitsToFloat(nodes.payloadInt(node));
-            double cosine = 1 - nodes.distance(vector, node) + error + other + error * other + rounding;
-            return bound(cosine, length, nodes.length(node));
-        }));
+        Batch batch = new Batch(STREAMS);
+        int stride = Math.ceilDiv(nodes.size(), STREAMS);
+        var _ = nodes.withVector(encoded, vector -> {
+            for (int first = 0; first < stride; first++) {
+                int count = 0;
+                for (int node = first; node < nodes.size(); node += stride) {
+                    batch.nodes[count++] = node;
+                }
+                nodes.measure(vector, batch, count);
+                for (int i = 0; i < count; i++) {
+                    double other = Float.intBitsToFloat(nodes.payloadInt(batch.nodes[i]));
+                    double cosine = 1 - batch.distances[i] + error + other + error * other + rounding;
+                    visitor.accept(batch.nodes[i], bound(cosine, length, nodes.length(batch.nodes[i])));
+                }
+            }
+            return batch;
+        });
     }
 
     private double bound(double cosine, double a, double b) {

@@ -24,9 +24,7 @@ public final class Graph {
     private int entry = NONE;
     /** Tells the linked nodes from the others. */
     private final IntPredicate linked;
-    /** Keeps the reads of {@link Nodes#touch} from being optimized away. */
-    @SuppressWarnings("UnusedVariable")
-    private int touched;
+    private final NodeSet visited = new NodeSet();
 
     /** Creates a graph in which the nodes that {@code linked} accepts are linked already. */
     public Graph(Nodes nodes, IntPredicate linked) {
@@ -85,13 +83,16 @@ public final class Graph {
 
     /** Returns the match that a greedy search of the layers above {@code layer} ends with. */
     private long descend(long vector, int layer) {
+        Batch batch = new Batch(m);
         long best = Nearest.match(nodes.distance(vector, entry), entry);
         for (int above = topLevel(); above > layer; above--) {
             long before;
             do {
                 before = best;
-                for (int next : nodes.links(Nearest.node(before), above)) {
-                    best = Math.min(best, Nearest.match(nodes.distance(vector, next), next));
+                int count = nodes.links(Nearest.node(before), above, batch.nodes);
+                nodes.measure(vector, batch, count);
+                for (int i = 0; i < count; i++) {
+                    best = Math.min(best, batch.match(i));
                 }
             } while (best != before);
         }
@@ -101,42 +102,29 @@ public final class Graph {
     private Nearest search(long vector, long start, int layer, int ef, @Nullable IntPredicate filter, long visitsMax) {
         Nearest found = new Nearest();
         Nearest candidates = new Nearest(); // Complemented, so that the top is the closest.
-        NodeSet visited = new NodeSet(Math.min(nodes.size(), 16L * ef));
-        int[] links = new int[2 * m];
-        boolean _ = visited.add(Nearest.node(start));
+        Batch batch = new Batch(2 * m);
+        visited.clear(nodes.size());
+        int _ = visited.addAll(new int[] {Nearest.node(start)}, 1);
         candidates.add(~start);
         if (filter == null || filter.test(Nearest.node(start))) {
             found.add(start);
         }
         while (candidates.size() > 0 && visited.size() < visitsMax
                 && (found.size() < ef || ~candidates.top() <= found.top())) {
-            int count = unvisited(links, nodes.links(Nearest.node(~candidates.removeTop()), layer, links), visited);
+            int count = visited.addAll(batch.nodes,
+                    nodes.links(Nearest.node(~candidates.removeTop()), layer, batch.nodes));
+            nodes.measure(vector, batch, count);
             for (int i = 0; i < count; i++) {
-                long match = Nearest.match(nodes.distance(vector, links[i]), links[i]);
+                long match = batch.match(i);
                 if (found.size() < ef || match < found.top()) {
                     candidates.add(~match);
-                    if (filter == null || filter.test(links[i])) {
+                    if (filter == null || filter.test(Nearest.node(match))) {
                         found.offer(match, ef);
                     }
                 }
             }
         }
         return found;
-    }
-
-    /** Moves the links that have not been visited to the start, and returns their number. */
-    private int unvisited(int[] links, int count, NodeSet visited) {
-        int fresh = 0;
-        for (int i = 0; i < count; i++) {
-            links[fresh] = links[i];
-            fresh += visited.add(links[i]) ? 1 : 0;
-        }
-        int sum = 0;
-        for (int i = 0; i < fresh; i++) {
-            sum += nodes.touch(links[i]);
-        }
-        touched = sum;
-        return fresh;
     }
 
     // -- linking ----------------------------------------------------------------------------------------------------

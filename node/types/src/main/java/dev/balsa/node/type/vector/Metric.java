@@ -88,9 +88,9 @@ public enum Metric {
         long x = a + ELEMENTS_AT;
         long y = b + ELEMENTS_AT;
         if (this == COSINE_OF_BYTES) {
-            float scale = memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, a + RANGE_AT) / Byte.MAX_VALUE
-                    * (memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, b + RANGE_AT) / Byte.MAX_VALUE);
-            return clamp(1 - kernels.dotOfBytes(memory, x, y, dimensions) * scale);
+            return cosineOfBytes(kernels.dotOfBytes(memory, x, y, dimensions),
+                    memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, a + RANGE_AT),
+                    memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, b + RANGE_AT));
         }
         if (this == L2) {
             return kernels.squaredDistance(memory, x, y, dimensions);
@@ -100,6 +100,10 @@ public enum Metric {
         }
         float distance = 1 - kernels.dot(memory, x, y, dimensions);
         return this == COSINE ? clamp(distance) : distance;
+    }
+
+    static float cosineOfBytes(int dot, float rangeA, float rangeB) {
+        return clamp(1 - dot * (rangeA / Byte.MAX_VALUE * (rangeB / Byte.MAX_VALUE)));
     }
 
     private static float clamp(float distance) {

@@ -1,42 +1,49 @@
 package dev.balsa.node.type.vector;
 
-/** The nodes that a search has visited: a hash set with linear probing. Owned by one thread. */
-final class NodeSet {
-    private static final int GOLDEN_RATIO = 0x9e37_79b9;
+import java.util.Arrays;
 
-    /** Holds each node plus one. */
-    private int[] slots;
+/**
+ * The nodes that a search has visited, in order. A graph keeps one set for all its searches, because clearing the bits
+ * of one search is much cheaper than allocating a bit for each node. Owned by one thread.
+ */
+final class NodeSet {
+    /** A longer list is not kept for the next search. */
+    private static final int KEPT_MAX = 1 << 12;
+
+    private long[] bits = {};
+    private int[] list = {};
     private int size;
 
-    NodeSet(long expected) {
-        slots = new int[Integer.highestOneBit(Math.clamp(expected, 8, 1 << 14)) << 2];
+    /** Empties the set, and prepares it for the numbers below {@code nodes}. */
+    void clear(int nodes) {
+        for (int i = 0; i < size; i++) {
+            bits[list[i] >>> 6] = 0;
+        }
+        size = 0;
+        list = list.length > KEPT_MAX ? new int[KEPT_MAX] : list;
+        bits = nodes >>> 6 < bits.length ? bits : new long[1 + nodes / 32];
     }
 
     int size() {
         return size;
     }
 
-    /** Returns false if the set had the node already. */
-    boolean add(int node) {
-        int at = (node * GOLDEN_RATIO) >>> Integer.numberOfLeadingZeros(slots.length - 1);
-        for (; slots[at] != 0; at = (at + 1) & (slots.length - 1)) {
-            if (slots[at] == node + 1) {
-                return false;
-            }
+    /** Adds the first {@code count} nodes, moves the new ones among them to the start, and returns their number. */
+    int addAll(int[] nodes, int count) {
+        int fresh = 0;
+        for (int i = 0; i < count; i++) {
+            // A branch would be mispredicted for every other node.
+            int node = nodes[i];
+            long word = bits[node >>> 6];
+            bits[node >>> 6] = word | 1L << node;
+            nodes[fresh] = node;
+            fresh += (int) (~word >>> node) & 1;
         }
-        slots[at] = node + 1;
-        if (++size > slots.length / 2) {
-            grow();
+        if (size + fresh > list.length) {
+            list = Arrays.copyOf(list, 2 * (size + fresh));
         }
-        return true;
-    }
-
-    private void grow() {
-        int[] old = slots;
-        slots = new int[2 * old.length];
-        size = 0;
-        for (int slot : old) {
-            boolean _ = slot != 0 && add(slot - 1);
-        }
+        System.arraycopy(nodes, 0, list, size, fresh);
+        size += fresh;
+        return fresh;
     }
 }

@@ -264,10 +264,12 @@ public final class Nodes {
         return metric.distance(Kernels.SCALAR, memory, vectorAt(a), vectorAt(b), dimensions);
     }
 
-    /** Reads three words of a node, so that the cache misses of several nodes overlap. */
-    int touch(int node) {
-        long at = at(node);
-        return memory.get(INT, at) + memory.get(INT, at + linksAt / 2) + memory.get(INT, at + linksAt);
+    /** Computes the distances of the first {@code count} nodes of a batch. */
+    void measure(long vector, Batch batch, int count) {
+        for (int i = 0; i < count; i++) {
+            batch.vectors[i] = vectorAt(batch.nodes[i]);
+        }
+        Kernels.BEST.measure(memory, metric, dimensions, vector, batch, count);
     }
 
     // -- links ------------------------------------------------------------------------------------------------------

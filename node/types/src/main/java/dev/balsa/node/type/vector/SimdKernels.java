@@ -1,6 +1,7 @@
 package dev.balsa.node.type.vector;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.FloatVector;
@@ -24,6 +25,11 @@ final class SimdKernels implements Kernels {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int STEP_BYTES = PARTIAL_SUMS * Float.BYTES;
     private static final int HALF_BYTES = STEP_BYTES / 2;
+    private static final int CACHE_LINE_BYTES = 64;
+
+    /** Makes the sum of two products of bytes an unsigned 16-bit number. */
+    private static final short BIAS = 2 * 127 * 128;
+    private static final ShortVector BIASES = ShortVector.broadcast(SHORTS, BIAS);
 
     // Each loop is written out, because a vector that passes through a call which is not inlined is boxed.
 
@@ -74,18 +80,51 @@ final class SimdKernels implements Kernels {
     @Override
     public int dotOfBytes(MemorySegment memory, long a, long b, int dimensions) {
         long base = memory.address();
-        int end = BYTES.loopBound(dimensions);
-        IntVector sums = IntVector.zero(INTS);
-        for (int at = 0; at < end; at += BYTES.length()) {
-            // Each int lane holds two products of 16 bits.
+        int step = 2 * BYTES.length();
+        int end = dimensions & -step;
+        IntVector lanes = IntVector.zero(INTS);
+        IntVector highs = IntVector.zero(INTS);
+        for (int at = 0; at < end; at += step) {
+            // Each int lane holds two biased sums. The low halves are recovered from the totals at the end.
             IntVector pairs = ByteVector.fromMemorySegment(BYTES, ALL, base + a + at, ORDER)
                     .convertShape(VectorOperators.B2S, SHORTS, 0)
                     .mul(ByteVector.fromMemorySegment(BYTES, ALL, base + b + at, ORDER)
                             .convertShape(VectorOperators.B2S, SHORTS, 0))
-                    .reinterpretAsInts();
-            sums = sums.add(pairs.lanewise(VectorOperators.ASHR, Short.SIZE))
-                    .add(pairs.lanewise(VectorOperators.LSHL, Short.SIZE).lanewise(VectorOperators.ASHR, Short.SIZE));
+                    .add(ByteVector.fromMemorySegment(BYTES, ALL, base + a + at + step / 2, ORDER)
+                            .convertShape(VectorOperators.B2S, SHORTS, 0)
+                            .mul(ByteVector.fromMemorySegment(BYTES, ALL, base + b + at + step / 2, ORDER)
+                                    .convertShape(VectorOperators.B2S, SHORTS, 0)))
+                    .add(BIASES).reinterpretAsInts();
+            lanes = lanes.add(pairs);
+            highs = highs.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
         }
-        return sums.reduceLanes(VectorOperators.ADD) + ScalarKernels.dotOfBytes(memory, a, b, end, dimensions);
+        int total = lanes.sub(highs.lanewise(VectorOperators.LSHL, Short.SIZE)).add(highs)
+                .reduceLanes(VectorOperators.ADD) - end / 2 * BIAS;
+        return end == dimensions ? total : total + ScalarKernels.dotOfBytes(memory, a, b, end, dimensions);
+    }
+
+    @Override
+    public void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count) {
+        long base = memory.address();
+        long[] vectors = batch.vectors;
+        // Java has no prefetch instruction, but the processor overlaps the cache misses of independent reads.
+        int last = Math.min(2 * CACHE_LINE_BYTES, Metric.ELEMENTS_AT + metric.elementBytes(dimensions) - 1);
+        int sum = 0;
+        for (int i = 0; i < count; i++) {
+            long at = base + vectors[i];
+            sum += ALL.get(ValueLayout.JAVA_BYTE, at) + ALL.get(ValueLayout.JAVA_BYTE, at + last / 2)
+                    + ALL.get(ValueLayout.JAVA_BYTE, at + last);
+        }
+        batch.touched = sum;
+        if (metric != Metric.COSINE_OF_BYTES) {
+            Kernels.super.measure(memory, metric, dimensions, vector, batch, count);
+            return;
+        }
+        float range = ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, base + vector + Metric.RANGE_AT);
+        for (int i = 0; i < count; i++) {
+            batch.distances[i] = Metric.cosineOfBytes(
+                    dotOfBytes(memory, vector + Metric.ELEMENTS_AT, vectors[i] + Metric.ELEMENTS_AT, dimensions), range,
+                    ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, base + vectors[i] + Metric.RANGE_AT));
+        }
     }
 }
