@@ -25,7 +25,9 @@ public enum CommandFlag {
     NO_ASYNC_LOADING,
     NO_MULTI,
     MOVABLEKEYS,
-    ALLOW_BUSY;
+    ALLOW_BUSY,
+    /** Takes hundreds of times as long as a GET, so that few of them fit into a loop iteration. Not shown. */
+    COSTLY;
 
     /** This flag's bit in {@link CommandSpec#flagBits()}. */
     public long bit() {

@@ -66,9 +66,9 @@ public final class SpecReply {
     }
 
     private static void writeFlags(CommandSpec spec, RespWriter reply) {
-        reply.set(Long.bitCount(spec.flagBits()));
+        reply.set(Long.bitCount(spec.flagBits() & ~CommandFlag.COSTLY.bit()));
         for (CommandFlag flag : CommandFlag.values()) {
-            if (spec.has(flag)) {
+            if (spec.has(flag) && flag != CommandFlag.COSTLY) {
                 reply.simple(flag.shown());
             }
         }

@@ -3,12 +3,10 @@ package dev.balsa.proto.search;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -170,27 +168,42 @@ public final class Aggregation {
         return !(step instanceof Filter(Expression expression)) || expression.term().of(row::get).isTrue();
     }
 
-    /** Runs a group's part of the steps over its documents. */
-    public Partial.Rows runInGroup(Iterator<ResultRow> documents) {
-        int shared = firstShared();
-        Step step = shared == steps.size() ? null : steps.get(shared);
-        HeapBudget budget = new HeapBudget();
-        Grouping grouping = step instanceof GroupBy by ? new Grouping(by.keys, by.reducers, budget) : null;
-        TopRows top = step instanceof Arrange arrange
-                ? new TopRows(Objects.requireNonNullElse(arrange.order, BY_KEY), arrange.end(), budget)
-                : new TopRows(BY_KEY, Long.MAX_VALUE, budget);
-        long total = 0;
-        while (documents.hasNext()) {
-            ResultRow row = documents.next();
-            if (steps.subList(0, shared).stream().allMatch(each -> passes(each, row))) {
-                total++;
-                (grouping == null ? (Consumer<ResultRow>) top::add : (Consumer<ResultRow>) grouping::add).accept(row);
+    /** Runs a group's part of the steps over its documents. Used once. */
+    public final class InGroup {
+        private final List<Step> before = steps.subList(0, firstShared());
+        private final @Nullable Grouping grouping;
+        private final TopRows top;
+        private long total;
+
+        public InGroup() {
+            Step step = before.size() == steps.size() ? null : steps.get(before.size());
+            HeapBudget budget = new HeapBudget();
+            grouping = step instanceof GroupBy by ? new Grouping(by.keys, by.reducers, budget) : null;
+            top = step instanceof Arrange arrange
+                    ? new TopRows(Objects.requireNonNullElse(arrange.order, BY_KEY), arrange.end(), budget)
+                    : new TopRows(BY_KEY, Long.MAX_VALUE, budget);
+        }
+
+        public void add(ResultRow row) {
+            for (Step step : before) {
+                if (!passes(step, row)) {
+                    return;
+                }
+            }
+            total++;
+            if (grouping == null) {
+                top.add(row);
+            } else {
+                grouping.add(row);
             }
         }
-        return new Partial.Rows(total, Partial.Rows.ALL, grouping == null ? top.sorted() : grouping.states());
+
+        public Partial.Rows result() {
+            return new Partial.Rows(total, Partial.Rows.ALL, grouping == null ? top.rows() : grouping.states());
+        }
     }
 
-    /** Runs the remaining steps over the results of {@link #runInGroup}. */
+    /** Runs the remaining steps over the results of {@link InGroup}. */
     Result finish(List<ResultRow> parts, long total) {
         int shared = firstShared();
         if (shared < steps.size() && steps.get(shared) instanceof GroupBy by) {

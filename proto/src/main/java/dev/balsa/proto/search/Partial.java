@@ -28,8 +28,11 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
     /** The index is not complete yet. */
     public record Building() implements Outcome {}
 
+    /** The search continues in the background. */
+    public record Running() implements Outcome {}
+
     /**
-     * The documents, or the intermediate rows of an aggregation.
+     * The documents, or the intermediate rows of an aggregation, in any order.
      *
      * @param total the number of matches
      * @param nearest the K of a KNN query, whose rows are the group's nearest documents; otherwise {@link #ALL}
@@ -61,6 +64,7 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
         switch (outcome) {
             case Refused(String line) -> items.addAll(List.of(Value.of("refused"), Value.of(line)));
             case Building _ -> items.add(Value.of("building"));
+            case Running _ -> items.add(Value.of("running"));
             case Rows(long total, int nearest, List<ResultRow> rows) -> {
                 items.addAll(List.of(Value.of("rows"), Value.of((double) total), Value.of(nearest)));
                 rows.forEach(row -> items.add(row.toValue()));
@@ -85,6 +89,7 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
         Outcome outcome = switch (items.get(3).text()) {
             case "refused" -> new Refused(rest.getFirst().text());
             case "building" -> new Building();
+            case "running" -> new Running();
             case "rows" -> new Rows((long) rest.get(0).number(), (int) rest.get(1).number(),
                     rest.stream().skip(2).map(ResultRow::of).toList());
             default -> {

@@ -29,7 +29,8 @@ public final class TopRows {
         kept.add(row);
     }
 
-    public List<ResultRow> sorted() {
-        return kept.stream().sorted(order).toList();
+    /** Returns the rows in any order. */
+    public List<ResultRow> rows() {
+        return List.copyOf(kept);
     }
 }

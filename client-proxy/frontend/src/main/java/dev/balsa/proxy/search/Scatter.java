@@ -12,9 +12,9 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.crossgroup.RoutedClient;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.twophase.OwnedSlots;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -24,15 +24,18 @@ import java.util.stream.IntStream;
  * answers count only if
  *
  *     - all groups have used the definitions of the metadata group; a group that has not gets a copy
- *     - all indexes are complete
  *     - the groups have covered each slot exactly once, which may not be so while slots migrate
  *
- * Otherwise the round is repeated until the timeout. A ranked query first has a round that adds up the statistics.
+ * Otherwise the round is repeated until the timeout. Within a round, a group is asked again while its index is not
+ * complete, and, without a timeout, while it runs the search in the background.
+ *
+ * A ranked query first has a round that adds up the statistics.
  */
 
 /** Collects a complete set of answers to a query from all groups. Used once, on the client's event loop. */
 final class Scatter {
     private static final long PAUSE_MILLIS = 5;
+    private static final long POLL_MILLIS = 1;
 
     private final SearchCall call;
     private final Router router;
@@ -40,6 +43,7 @@ final class Scatter {
     private final Consumer<List<Partial>> then;
     private final long deadlineNanos;
     private byte[] statistics = {};
+    private boolean failed;
 
     /** @param timeoutMillis 0 for {@code route-timeout-millis} */
     Scatter(SearchCall call, List<String> command, long timeoutMillis, Consumer<List<Partial>> then) {
@@ -53,42 +57,49 @@ final class Scatter {
 
     void start() {
         int[] groups = call.groups();
-        Response[] responses = new Response[groups.length];
-        int[] unanswered = {groups.length};
-        List<byte[]> request = InternalCommand.SEARCH.words(statistics, SearchCall.bytes(command));
         SearchException.require(groups.length > 0, SlotMap.NOT_SERVED);
+        String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
+        List<byte[]> request = InternalCommand.SEARCH.words(id, statistics, SearchCall.bytes(command));
+        Partial[] parts = new Partial[groups.length];
+        int[] unanswered = {groups.length};
         for (int i = 0; i < groups.length; i++) {
             int at = i;
-            new RoutedClient(router, call.whole()).send(groups[i], request, response -> {
-                responses[at] = response;
+            guarded(() -> ask(groups[at], request, part -> {
+                parts[at] = part;
                 if (--unanswered[0] == 0) {
-                    call.guarded(() -> onResponses(groups, responses));
+                    onParts(groups, List.of(parts));
                 }
-            });
+            }));
         }
     }
 
-    private void onResponses(int[] groups, Response[] responses) {
-        List<Partial> parts = new ArrayList<>();
-        for (Response response : responses) {
+    private void ask(int group, List<byte[]> request, Consumer<Partial> answered) {
+        Runnable again = () -> ask(group, request, answered);
+        new RoutedClient(router, call.whole()).send(group, request, response -> guarded(() -> {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' ->
                         throw new SearchException(ReplyBytes.errorLine(reply));
-                case Response.Reply(byte[] reply) -> parts.add(Partial.of(ReplyBytes.bulk(reply, 0)));
-                case Response.Refused(Request.Refusal why, _) -> {
-                    retry(why.errorLine());
-                    return;
-                }
-                case Response.Unknown(String reason) -> {
-                    retry("TRYAGAIN a group has not answered: " + reason);
-                    return;
-                }
+                case Response.Reply(byte[] reply) -> onPart(Partial.of(ReplyBytes.bulk(reply, 0)), again, answered);
+                case Response.Refused(Request.Refusal why, _) -> retry(why.errorLine(), again);
+                case Response.Unknown(String reason) -> retry("TRYAGAIN a group has not answered: " + reason, again);
             }
+        }));
+    }
+
+    private void onPart(Partial part, Runnable again, Consumer<Partial> answered) {
+        switch (part.outcome()) {
+            case Partial.Running _ -> later(POLL_MILLIS, again);
+            case Partial.Building _ -> retry("TRYAGAIN the index is being built, or waits for a long search:"
+                    + " FT.INFO shows the progress", again);
+            default -> answered.accept(part);
         }
+    }
+
+    private void onParts(int[] groups, List<Partial> parts) {
         int[] behind = IntStream.range(0, groups.length)
                 .filter(i -> !parts.get(i).catalog().equals(parts.getFirst().catalog())).map(i -> groups[i]).toArray();
         if (behind.length > 0) {
-            call.copyCatalog(behind, () -> retry("TRYAGAIN the definitions of the indexes are changing"));
+            call.copyCatalog(behind, () -> retry("TRYAGAIN the definitions of the indexes are changing", this::start));
         } else {
             onAnswers(groups, parts);
         }
@@ -103,10 +114,8 @@ final class Scatter {
         }
         boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO")
                 && !command.getFirst().equalsIgnoreCase("FT.TAGVALS");
-        if (parts.stream().anyMatch(part -> part.outcome() instanceof Partial.Building)) {
-            retry("TRYAGAIN the index is being built: FT.INFO shows the progress");
-        } else if (!coverEachSlotOnce(groups, parts)) {
-            retry(OwnedSlots.MIGRATING);
+        if (!coverEachSlotOnce(groups, parts)) {
+            retry(OwnedSlots.MIGRATING, this::start);
         } else if (ranks && parts.stream().anyMatch(part -> part.outcome() instanceof Partial.Counts)) {
             rank(parts);
         } else {
@@ -139,8 +148,19 @@ final class Scatter {
         return count == Slots.COUNT && covered.cardinality() == Slots.COUNT;
     }
 
-    private void retry(String error) {
+    private void retry(String error, Runnable step) {
         SearchException.require(System.nanoTime() - deadlineNanos < 0, error);
-        var _ = call.whole().loop().schedule(() -> call.guarded(this::start), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        later(PAUSE_MILLIS, step);
+    }
+
+    private void later(long millis, Runnable step) {
+        var _ = call.whole().loop().schedule(() -> guarded(step), millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a step, unless one for another group has ended the call with an error. */
+    private void guarded(Runnable step) {
+        if (!failed && !call.guarded(step)) {
+            failed = true;
+        }
     }
 }

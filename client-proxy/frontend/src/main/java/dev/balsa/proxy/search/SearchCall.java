@@ -187,12 +187,14 @@ public final class SearchCall {
         });
     }
 
-    /** Runs a step, and replies with its refusal if there is one. */
-    void guarded(Runnable step) {
+    /** Runs a step. If the step refuses the command, replies with that error and returns false. */
+    boolean guarded(Runnable step) {
         try {
             step.run();
+            return true;
         } catch (SearchException refusal) {
             router.fail(whole, refusal.line());
+            return false;
         }
     }
 

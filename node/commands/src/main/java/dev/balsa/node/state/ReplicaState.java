@@ -167,6 +167,11 @@ public final class ReplicaState implements AutoCloseable {
         }
 
         @Override
+        public void overwriting(int database, byte[] key, int offset, int length) {
+            indexes.overwriting(database, key, offset, length);
+        }
+
+        @Override
         public void flushing(int database) {
             marks.changed(database, key -> exists(database, key));
             if (database == 0) {

@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.search.Indexes;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
@@ -18,8 +19,10 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -166,6 +169,77 @@ class SearchModelTest {
         assertThat(server.state().usedBytes() - server.state().scripts().bytes()).as("seed %d", seed).isZero();
     }
 
+    private Partial.Outcome part(String id, List<String> command) throws IOException {
+        Reply reply = server.call(Stream.concat(Stream.of("BALSA", "SEARCH", id, ""), command.stream()).toList());
+        return Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes())).outcome();
+    }
+
+    /**
+     * Pauses a search after every few steps, and runs changes in the pauses. Returns false if the search had no pause
+     * or must start again.
+     */
+    private boolean assertPausesChangeNothing(List<String> command, Executable change) throws Throwable {
+        Indexes indexes = server.state().indexes();
+        indexes.sliceBy(() -> 0, () -> {});
+        server.call(command);
+        Partial.Outcome expected = part("whole", command);
+        long[] nanos = {0};
+        indexes.sliceBy(() -> nanos[0] += 5_000_000, () -> {});
+        Partial.Outcome outcome = part("paused", command);
+        boolean paused = outcome instanceof Partial.Running;
+        for (; outcome instanceof Partial.Running; outcome = part("paused", command)) {
+            change.execute();
+            indexes.step();
+        }
+        if (!(outcome instanceof Partial.Building)) {
+            assertThat(outcome).as("seed %d: %s", seed, command).isEqualTo(expected);
+        }
+        return paused && !(outcome instanceof Partial.Building);
+    }
+
+    @Test
+    void a_search_that_pauses_answers_for_the_moment_at_which_it_began() throws Throwable {
+        int compared = 0;
+        for (int round = 0; round < 600; round++) {
+            call(CREATE);
+            for (int i = 0; i < 10; i++) {
+                change();
+            }
+            call(CREATE);
+            String query = query(random.nextInt(3)).text;
+            List<String> command = new ArrayList<>(List.of(List.of("FT.SEARCH", "i", query, "WITHSCORES"),
+                    List.of("FT.SEARCH", "i", "*", "SORTBY", "n", "LIMIT", "0", "30"),
+                    List.of("FT.SEARCH", "i", "(" + query + ")=>[KNN 9 @v $p]", "PARAMS", "2", "p", "ab"),
+                    List.of("FT.AGGREGATE", "i", query, "GROUPBY", "1", "@g", "REDUCE", "SUM", "1", "@n"))
+                    .get(round % 4));
+            command.addAll(List.of("DIALECT", "2"));
+            compared += assertPausesChangeNothing(command, () -> {
+                for (int i = 0; i < 5; i++) {
+                    change();
+                }
+                if (random.nextInt(50) == 0) {
+                    assertThat(call("FT.SEARCH i * LIMIT 0 0").shown()).doesNotContain("internal");
+                }
+            }) ? 1 : 0;
+        }
+        assertThat(compared).as("seed %d", seed).isGreaterThan(200);
+    }
+
+    /** A large document is changed in place before its command commits. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20_000})
+    void a_search_that_pauses_returns_json_as_it_was(int padding) throws Throwable {
+        call("FT.CREATE j ON JSON SCHEMA $.n AS n NUMERIC");
+        for (int i = 0; i < 40; i++) {
+            call("JSON.SET d:" + i + " $ {\"n\":" + i + ",\"padding\":\"" + "x".repeat(padding) + "\"}");
+        }
+        assertThat(assertPausesChangeNothing(List.of("FT.SEARCH", "j", "*", "SORTBY", "n", "LIMIT", "0", "40"), () -> {
+            for (int i = 0; i < 10; i++) {
+                call("JSON.NUMINCRBY d:" + random.nextInt(40) + " $.n 1");
+            }
+        })).isTrue();
+    }
+
     /** An HNSW field with few vectors compares them all, without approximations. */
     @ParameterizedTest
     @ValueSource(strings = {"L2", "IP", "COSINE"})
@@ -210,9 +284,8 @@ class SearchModelTest {
                 while (!server.state().indexes().complete(server.state().indexes().index("i"), false)) {
                     // Leaves the graph as it is.
                 }
-                Reply part = server.call("BALSA", "SEARCH", "", "FT.SEARCH", "i", "*=>[KNN 1 @v $p]", "PARAMS", "2",
-                        "p", vector);
-                Partial.Rows rows = (Partial.Rows) Partial.of(Letters.bytes(((Reply.Bulk) part).bytes())).outcome();
+                Partial.Rows rows = (Partial.Rows) part("",
+                        List.of("FT.SEARCH", "i", "*=>[KNN 1 @v $p]", "PARAMS", "2", "p", vector));
                 assertThat(rows.rows()).as("seed %d", seed).map(ResultRow::key).containsExactly("d:" + i % 2_500);
             }
         }

@@ -11,6 +11,12 @@ public interface KeyObserver {
 
     default void changed(int database, byte[] key, int offset, int length) {}
 
+    /**
+     * Called before a stored value is overwritten or removed without a change so far: for an expiry, or by a command
+     * that may still fail and restore it.
+     */
+    default void overwriting(int database, byte[] key, int offset, int length) {}
+
     /** Called before the database is emptied. */
     default void flushing(int database) {}
 

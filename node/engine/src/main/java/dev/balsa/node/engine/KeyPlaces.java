@@ -200,6 +200,7 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     /** Removes expired fields of the located hash (about {@code limit} if it is large); returns the work done. */
     private int removeExpiredFields(int ref, int limit) {
+        overwriting(key, keyOffset, keyLength);
         housekeeping = true;
         int live = ref;
         int work = 1;
@@ -224,6 +225,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     private void removeExpired(int ref) {
+        overwriting(key, keyOffset, keyLength);
         if (!keyspace.slots().hides(slot)) {
             long own = blobs.hasFieldExpiry(at(ref)) ? blobs.ownExpiry(at(ref)) : blobs.expireAt(at(ref));
             if (own == 0 || own > keyspace.logMillis()) {

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -187,12 +188,20 @@ public final class Keyspace implements AutoCloseable {
 
     /** Runs work that must see the keys as they are at the log time, also in the middle of a read. */
     public void atLogTime(Runnable work) {
+        var _ = atTime(logMillis, () -> {
+            work.run();
+            return true;
+        });
+    }
+
+    /** Runs a read that records no misses, and for which the keys that expire by {@code millis} are missing. */
+    public <T extends @Nullable Object> T atTime(long millis, Supplier<T> read) {
         long upTo = expiredUpToMillis;
         KeyChanges noted = changes;
-        expiredUpToMillis = logMillis;
+        expiredUpToMillis = millis;
         changes = null;
         try {
-            work.run();
+            return read.get();
         } finally {
             expiredUpToMillis = upTo;
             changes = noted;

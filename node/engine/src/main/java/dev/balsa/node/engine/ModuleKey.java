@@ -48,6 +48,11 @@ public final class ModuleKey {
         return (ModuleValue) database.largeForWrite(ref);
     }
 
+    /** Announces that the large value is about to be changed in place, by a command that may still undo that. */
+    public void overwriting() {
+        database.overwriting(array, offset, length);
+    }
+
     /** Resizes the packed value, makes it writable in place, and returns the offset of its bytes. */
     public long resize(int bytes) {
         ref = database.resizePacked(array, offset, length, 1 + bytes);

@@ -135,6 +135,13 @@ public abstract sealed class References permits KeyPlaces {
         }
     }
 
+    /** See {@link KeyObserver#overwriting}. */
+    void overwriting(byte[] key, int offset, int length) {
+        if (keyspace.observer().isActive()) {
+            keyspace.observer().overwriting(index, key, offset, length);
+        }
+    }
+
     /** Records a key miss and returns {@link Keyspace#MISSING}. */
     int missed(byte[] key, int offset, int length) {
         KeyChanges changes = keyspace.changes();

@@ -9,8 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +38,8 @@ final class ApplyQueue implements Executor {
 
     /** Longer than any task waits on a replica that keeps up. */
     private static final long BEHIND_NANOS = 250_000_000;
-    /** The interval at which a deferred task is checked. */
-    private static final int DEFERRAL_MILLIS = 5;
+    /** The interval at which a blocked task is tried. */
+    private static final int BLOCKED_MILLIS = 5;
 
     private final EventLoop loop;
     private final LongSupplier nanos;
@@ -58,8 +58,33 @@ final class ApplyQueue implements Executor {
     /** True if a task has run since the linger timer was set. Owned by the loop. */
     private boolean ran;
 
+    /** The task that has begun and is not done. Owned by the loop. */
+    private @Nullable Work unfinished;
+
+    /** The state of a task after a step. */
+    enum Progress {
+        DONE,
+        /** The next step may run at once, or in the loop's next iteration. */
+        MORE,
+        /** The next step is tried after a pause. */
+        BLOCKED
+    }
+
+    /** Work that takes several steps. Later tasks wait until it is done. */
+    @FunctionalInterface
+    interface Task {
+        Progress step();
+
+        static Task of(Runnable work) {
+            return () -> {
+                work.run();
+                return Progress.DONE;
+            };
+        }
+    }
+
     /** @param units the permits to release after the task has run */
-    private record Work(Runnable task, BooleanSupplier deferred, int units, long sinceNanos) {}
+    private record Work(Task task, int units, long sinceNanos) {}
 
     ApplyQueue(EventLoop loop, long maxBytes, LongSupplier nanos) {
         this.nanos = nanos;
@@ -70,12 +95,11 @@ final class ApplyQueue implements Executor {
 
     /** Runs {@code work} on the loop after all earlier tasks. Blocks until {@code bytes} fit in the queue. */
     void put(int bytes, Runnable work) {
-        put(bytes, () -> false, work);
+        putTask(bytes, Task.of(work));
     }
 
-    /** @param deferred called on the loop; the task and all later ones wait as long as it returns true */
-    void put(int bytes, BooleanSupplier deferred, Runnable work) {
-        add(bytes, deferred, work);
+    void putTask(int bytes, Task task) {
+        add(bytes, task);
         lazyBytes = 0;
         var _ = announce(true);
     }
@@ -98,7 +122,7 @@ final class ApplyQueue implements Executor {
      */
     @Override
     public void execute(Runnable work) {
-        works.add(new Work(work, () -> false, 0, nanos.getAsLong()));
+        works.add(new Work(Task.of(work), 0, nanos.getAsLong()));
         if (!announce(true)) {
             throw new RejectedExecutionException("the event loop has shut down");
         }
@@ -108,10 +132,10 @@ final class ApplyQueue implements Executor {
      * Like {@link #put}, for entries that no client is waiting for. Most calls do not wake the loop. The task runs in
      * the loop's next iteration, which a timer starts every {@value #LINGER_MILLIS} ms as long as such tasks arrive.
      */
-    void putLazily(int bytes, BooleanSupplier deferred, Runnable work) {
+    void putLazily(int bytes, Task task) {
         lazyBytes += bytes;
         boolean wake = !lingering || lazyBytes > LAZY_BYTES_MAX;
-        add(bytes, deferred, wake ? () -> linger(work) : work);
+        add(bytes, wake ? () -> linger(task) : task);
         if (wake) {
             lazyBytes = 0;
         }
@@ -122,13 +146,13 @@ final class ApplyQueue implements Executor {
         }
     }
 
-    private void add(int bytes, BooleanSupplier deferred, Runnable work) {
+    private void add(int bytes, Task task) {
         int wanted = Math.min(units, 1 + bytes / UNIT_BYTES);
         if (!room.tryAcquire(wanted)) {
             var _ = announce(true);
             room.acquireUninterruptibly(wanted);
         }
-        works.add(new Work(work, deferred, wanted, nanos.getAsLong()));
+        works.add(new Work(task, wanted, nanos.getAsLong()));
     }
 
     /** Schedules a drain, and wakes the loop if {@code wake} is set. Returns false if the loop has shut down. */
@@ -171,12 +195,7 @@ final class ApplyQueue implements Executor {
     private void drainSlice() {
         long began = nanos.getAsLong();
         while (true) {
-            Work work = works.peek();
-            if (work != null && work.deferred.getAsBoolean()) {
-                var _ = loop.schedule(drain, DEFERRAL_MILLIS, TimeUnit.MILLISECONDS);
-                return;
-            }
-            work = work == null ? null : works.poll();
+            Work work = unfinished == null ? works.poll() : unfinished;
             if (work == null) {
                 announced.set(false);
                 if (works.isEmpty() || !announced.compareAndSet(false, true)) {
@@ -184,7 +203,10 @@ final class ApplyQueue implements Executor {
                 }
                 continue;
             }
-            run(work);
+            if (step(work) == Progress.BLOCKED) {
+                var _ = loop.schedule(drain, BLOCKED_MILLIS, TimeUnit.MILLISECONDS);
+                return;
+            }
             if (nanos.getAsLong() - began > SLICE_NANOS) {
                 // A scheduled task runs in the loop's next iteration, after socket I/O.
                 var _ = loop.schedule(drain, 0, TimeUnit.NANOSECONDS);
@@ -193,25 +215,29 @@ final class ApplyQueue implements Executor {
         }
     }
 
-    private void run(Work work) {
+    private Progress step(Work work) {
+        Progress progress = Progress.DONE;
         try {
-            work.task.run();
+            progress = work.task.step();
         } catch (RuntimeException | Error failure) {
             // Later tasks must still run. A failing entry stops the replica before it gets here.
             LOG.error("a task in a group's apply queue failed", failure);
-        } finally {
+        }
+        unfinished = progress == Progress.DONE ? null : work;
+        if (unfinished == null) {
             room.release(work.units);
         }
+        return progress;
     }
 
-    private void linger(Runnable work) {
+    private Progress linger(Task task) {
         if (lingering) {
             ran = true;
         } else {
             lingering = true;
             setTimer();
         }
-        work.run();
+        return task.step();
     }
 
     private void setTimer() {

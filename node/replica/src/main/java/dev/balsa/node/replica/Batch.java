@@ -36,6 +36,7 @@ final class Batch {
 
     private int size;
     private int writeBytes;
+    private int costly;
     private boolean tick;
     private LongWrites.@Nullable Write longWrite;
     private int longAt;
@@ -75,8 +76,7 @@ final class Batch {
             entry.sequence(request.sessionId(), request.number());
         }
         writeBytes += args.end() - args.start();
-        readEnds[size] = -1;
-        requests[size++] = request;
+        append(request, -1);
     }
 
     /** Adds the final command of a long write whose parts are already in the log. A batch holds at most one. */
@@ -120,8 +120,18 @@ final class Batch {
     void addRead(Request request, Args args) {
         ensureCapacity();
         reads.raw(args.array(), args.start(), args.end() - args.start());
-        readEnds[size] = reads.length();
+        append(request, reads.length());
+    }
+
+    private void append(Request request, int readEnd) {
+        costly += request.spec().has(CommandFlag.COSTLY) ? 1 : 0;
+        readEnds[size] = readEnd;
         requests[size++] = request;
+    }
+
+    /** Returns the number of {@link CommandFlag#COSTLY} commands. */
+    int costly() {
+        return costly;
     }
 
     /** Forces an entry even if the batch has no write, so that the log time advances. */
@@ -178,6 +188,7 @@ final class Batch {
         Arrays.fill(requests, 0, size, null);
         size = 0;
         writeBytes = 0;
+        costly = 0;
         tick = false;
         longWrite = null;
         entry.reset();

@@ -59,6 +59,7 @@ public final class EntryRunner {
     /** Cached call for external arguments, which are nearly always the one object that the frontend decodes into. */
     private @Nullable Call guest;
     private Consumer<Request> onWaiting = request -> {};
+    private Runnable onSearchPaused = () -> {};
     private BooleanSupplier activeExpiry = () -> false;
     private long appliedIndex;
     private long reportedIndex;
@@ -98,6 +99,7 @@ public final class EntryRunner {
         this.observer = observer;
         this.nanos = nanos;
         keyspace.listener(removals);
+        state.indexes().sliceBy(nanos, () -> onSearchPaused.run());
         startNanos = nanos.getAsLong();
     }
 
@@ -199,6 +201,7 @@ public final class EntryRunner {
         appliedIndex = index;
         keyspace.time(time, time);
         keyspace.listener(removals);
+        restored.indexes().sliceBy(nanos, () -> onSearchPaused.run());
         reach.slots(restored.slots());
         restored.slots().publish();
         listeners.skipped(index);
@@ -245,7 +248,6 @@ public final class EntryRunner {
             keyspace.time(logMillis(), logMillis());
             keyspace.removeDue(Housekeeping.SLICE);
         }
-        state.indexes().entryApplied();
         listeners.entryEnds(state);
         appliedIndex = index;
         reportApplied(index);
@@ -269,6 +271,11 @@ public final class EntryRunner {
         reportedIndex = Math.max(reportedIndex, Math.max(index, appliedIndex));
         listeners.applied(reportedIndex, !hasEventsDue());
         return reportedIndex;
+    }
+
+    /** Sets the listener that continues a search in the background. */
+    void onSearchPaused(Runnable listener) {
+        onSearchPaused = listener;
     }
 
     /** Sets the source that tells whether expired keys are removed without being accessed. */

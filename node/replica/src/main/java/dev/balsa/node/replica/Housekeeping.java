@@ -31,6 +31,7 @@ final class Housekeeping {
         this.proposals = proposals;
         this.eviction = eviction;
         this.timer = new HousekeepingTimer(group.loop, () -> group.scripts.isRunning() ? 0 : onTimer());
+        runner.onSearchPaused(() -> schedule(false));
     }
 
     /** Sets a listener that runs on the loop, at most ten times a second, after the statistics may have changed. */

@@ -44,6 +44,8 @@ final class InFlightProposals {
         final long millis;
         /** Reads that arrived before the proposal. Its commit confirms those that no ReadIndex round has confirmed. */
         List<ReadRound> readsBefore;
+        /** True once the entry is the next one to be applied. */
+        boolean committed;
         private final RaftGroup log;
         private final long term;
         /** True if the entry may take effect without being delivered to this replica. */

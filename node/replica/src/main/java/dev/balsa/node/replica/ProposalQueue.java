@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * delay. The group's loop owns the queue.
  */
 final class ProposalQueue {
-    /** This command takes hundreds of times as long as others, and an entry is applied without a pause. */
-    private static final String GRAPH_INSERTION = "vadd";
-    private static final int INSERTIONS_PER_ENTRY = 8;
+    /** The estimated time of an entry's costly commands. An entry is applied without a pause. */
+    private static final long ENTRY_NANOS = 3_000_000;
+    private static final int COSTLY_PER_ENTRY_MAX = 32;
 
     private final GroupContext group;
     private final FeatureGate features;
@@ -30,9 +30,8 @@ final class ProposalQueue {
     private final Runnable flush = this::flush;
     private final Pacer pacer;
     private long waitingBytes;
-    private long insertions;
-    /** The last batch, if it has enough work for one iteration of the loop. */
-    private @Nullable Batch full;
+    /** A moving average of the time of a costly command. */
+    private long costlyNanos = ENTRY_NANOS / 4;
     private boolean flushScheduled;
     /** Set while proposals are paused; completes when no entry is in flight. */
     private @Nullable CompletableFuture<Void> paused;
@@ -71,11 +70,7 @@ final class ProposalQueue {
     void add(Request request, Args args) {
         int bytes = args.end() - args.start();
         waitingBytes += bytes;
-        Batch batch = openBatch(bytes);
-        batch.addWrite(request, args);
-        if (request.spec().name().equals(GRAPH_INSERTION) && ++insertions % INSERTIONS_PER_ENTRY == 0) {
-            full = batch;
-        }
+        openBatch(bytes).addWrite(request, args);
         scheduleFlush();
     }
 
@@ -106,13 +101,16 @@ final class ProposalQueue {
 
     private Batch openBatch(int bytes) {
         Batch last = waiting.peekLast();
-        if (last == null || last == full || last.size() >= group.config.entryMaxCommands()
+        if (last == null || isFullOfWork(last) || last.size() >= group.config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > group.config.entryMaxBytes()) {
             last = group.batches.take().under(group.runner.state().slots().version());
             waiting.add(last);
-            full = null;
         }
         return last;
+    }
+
+    private boolean isFullOfWork(Batch batch) {
+        return batch.costly() >= COSTLY_PER_ENTRY_MAX || batch.costly() * costlyNanos >= ENTRY_NANOS;
     }
 
     void scheduleFlushIfNeeded() {
@@ -169,7 +167,7 @@ final class ProposalQueue {
         Batch again = group.batches.take();
         again.addRead(request, args);
         InFlightProposals.Entry next = inFlight.first();
-        if (next == null || !request.followsWrite() && next.millis < group.clock.nowMillis()) {
+        if (next == null || !request.followsWrite() && !next.committed && next.millis < group.clock.nowMillis()) {
             again.tick();
             waiting.addFirst(again);
             scheduleFlush();
@@ -178,13 +176,33 @@ final class ProposalQueue {
         }
     }
 
+    /**
+     * Answers the reads that a committed entry confirms, up to the first costly one. Returns false if no costly read is
+     * left, so that the entry can be applied.
+     */
+    boolean tryAnswerCostlyRead(@Nullable Proposal committed) {
+        if (!(committed instanceof InFlightProposals.Entry entry)) {
+            return false;
+        }
+        entry.committed = true;
+        int answered = reads.answerUntilCostly(entry.readsBefore);
+        if (answered > 0) {
+            entry.readsBefore = entry.readsBefore.subList(answered, entry.readsBefore.size());
+        }
+        return answered > 0;
+    }
+
     /** Applies a committed entry, and answers its requests if this replica has proposed it. */
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
         InFlightProposals.Entry own = inFlight.take(data, proposal);
         if (own != null) {
             group.runner.beginEntry(term, data);
             reads.answer(own.readsBefore);
+            long began = own.batch.costly() == 0 ? 0 : group.runner.nanos();
             group.runner.apply(index, own.batch);
+            if (own.batch.costly() > 0) {
+                costlyNanos += ((group.runner.nanos() - began) / own.batch.costly() - costlyNanos) / 8;
+            }
             onAnswered(own.batch);
         } else {
             group.runner.apply(index, term, data);

@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.LeasePolicy;
@@ -18,7 +19,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             proposals.addRead(request, args);
         } else if (leads && group.log().leadsAlone()) {
             // In a group of one, every acknowledged write has been applied.
-            runNow(request, args);
+            acceptAt(group.runner.appliedIndex(), request, args);
         } else if (!leads && !request.followerMayServe()) {
             group.refuseNotLeader(request, args);
         } else if (proposals.reads().waitingBytes() > group.config.waitingMaxBytes()) {
@@ -34,7 +35,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             reads.add(request, args);
             proposals.scheduleFlush();
         } else if (index > group.runner.appliedIndex() || request.followsRead() && reads.hasIndexed()
-                || ScriptReach.mayTakeLong(request.spec())) {
+                || request.spec().has(CommandFlag.COSTLY) || ScriptReach.mayTakeLong(request.spec())) {
             reads.add(request, args, index);
         } else {
             runNow(request, args);

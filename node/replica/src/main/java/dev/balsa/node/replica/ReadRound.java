@@ -16,6 +16,8 @@ final class ReadRound {
     long number;
     /** The read index, if a lease or a forwarding follower has provided it without a round. */
     long index = NO_INDEX;
+    /** True if the last read is costly. It then ends a task, so that the loop can serve its sockets. */
+    boolean costly;
     boolean answered;
 
     ReadRound(Batch reads, boolean leftToEntry) {

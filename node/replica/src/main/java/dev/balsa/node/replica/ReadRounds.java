@@ -1,5 +1,6 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftFailure;
@@ -52,6 +53,10 @@ final class ReadRounds {
 
     void add(Request request, Args args) {
         waiting.addRead(request, args);
+        if (request.spec().has(CommandFlag.COSTLY)) {
+            seal();
+            pending.getLast().costly = true;
+        }
     }
 
     /** Takes a batch of reads whose preceding writes have all been answered. */
@@ -60,11 +65,14 @@ final class ReadRounds {
         int at = 0;
         for (int i = 0; i < batch.size(); i++) {
             at = batch.readFrom(at, i, args);
-            if (group.log().leadsAlone()) {
-                reader.begin();
-                reader.answer(batch.request(i), args, true);
+            Request request = batch.request(i);
+            if (!group.log().leadsAlone()) {
+                add(request, args);
+            } else if (hasIndexed() || request.spec().has(CommandFlag.COSTLY)) {
+                add(request, args, group.runner.appliedIndex());
             } else {
-                add(batch.request(i), args);
+                reader.begin();
+                reader.answer(request, args, true);
             }
         }
         group.batches.giveBack(batch);
@@ -93,12 +101,13 @@ final class ReadRounds {
     void add(Request request, Args args, long index) {
         ReadRound last = pending.peekLast();
         long effective = hasIndexed() ? Math.max(index, lastIndex) : index;
-        if (last == null || last.index != effective || last.number <= covered) {
+        if (last == null || last.costly || last.index != effective || last.number <= covered) {
             last = append(group.batches.take());
             setIndex(last, effective);
         }
         indexedBytes -= last.reads.bytes();
         last.reads.addRead(request, args);
+        last.costly = request.spec().has(CommandFlag.COSTLY);
         indexedBytes += last.reads.bytes();
         onApplied();
     }
@@ -150,7 +159,12 @@ final class ReadRounds {
         reader.begin();
         for (ReadRound part = firstIndexed(); part != null && isApplied(part); part = firstIndexed()) {
             answer(part, group.leads());
+            if (part.costly) {
+                break;
+            }
         }
+        onApplied();
+        onRoundWanted.run();
     }
 
     private void setTimer() {
@@ -218,6 +232,10 @@ final class ReadRounds {
             if (failure == null) {
                 // If this replica has stepped down, reads that require the leader are redirected.
                 answer(part, group.leads());
+                if (part.costly) {
+                    group.applied.execute(() -> roundEnded(until, null));
+                    return;
+                }
             } else {
                 refuse(part, failure);
             }
@@ -239,6 +257,18 @@ final class ReadRounds {
         for (ReadRound part : parts) {
             answer(part, true);
         }
+    }
+
+    /** Executes reads up to the first costly one, and returns their number; 0 if none is costly. */
+    int answerUntilCostly(List<ReadRound> parts) {
+        for (int i = 0; i < parts.size(); i++) {
+            if (parts.get(i).costly && !parts.get(i).answered) {
+                reader.begin();
+                answer(parts.subList(0, i + 1));
+                return i + 1;
+            }
+        }
+        return 0;
     }
 
     private void answer(ReadRound part, boolean all) {

@@ -169,6 +169,11 @@ public final class SlotGroup implements Backend {
         proposals.scheduleFlushIfNeeded();
     }
 
+    /** See {@link ProposalQueue#tryAnswerCostlyRead}. */
+    boolean tryAnswerCostlyRead(@Nullable Proposal committed) {
+        return proposals.tryAnswerCostlyRead(committed);
+    }
+
     void leaderStart() {
         group.become(GroupContext.Role.LEADER);
         runner.answers(true);

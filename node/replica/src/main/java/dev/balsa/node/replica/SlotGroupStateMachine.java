@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.Lookahead;
+import dev.balsa.node.replica.ApplyQueue.Progress;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.raft.Proposal;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -100,28 +100,62 @@ public final class SlotGroupStateMachine implements StateMachine {
             return;
         }
         group.scripts().verdicts().committed(data);
-        int bytes = data.remaining();
-        GroupTimes times = group.runner().times;
-        GroupTimes.Way way = proposal == null ? null : times.committedWay();
-        Runnable work = () -> {
+        EntryTask task = new EntryTask(index, term, data, proposal);
+        if (proposal == null) {
+            // Follower path. A local read or a leader start goes through the same queue, so it runs after this entry.
+            queue.putLazily(task.bytes, task);
+        } else {
+            queue.putTask(task.bytes, task);
+        }
+    }
+
+    /** Answers the costly reads that precede an entry, applies the entry, and indexes the keys that it has changed. */
+    private final class EntryTask implements ApplyQueue.Task {
+        private final long index;
+        private final long entryTerm;
+        private final ByteBuffer data;
+        private final @Nullable Proposal proposal;
+        private final int bytes;
+        private final GroupTimes.@Nullable Way way;
+        private boolean applied;
+
+        EntryTask(long index, long entryTerm, ByteBuffer data, @Nullable Proposal proposal) {
+            this.index = index;
+            this.entryTerm = entryTerm;
+            this.data = data;
+            this.proposal = proposal;
+            bytes = data.remaining();
+            way = proposal == null ? null : group.runner().times.committedWay();
+        }
+
+        @Override
+        public Progress step() {
             if (closed || released) {
-                return;
+                return Progress.DONE;
             }
+            if (applied) {
+                guarded(group.state().indexes()::catchUp);
+            } else if (group.scripts().nesting().defers(data)) {
+                return Progress.BLOCKED;
+            } else if (group.tryAnswerCostlyRead(proposal)) {
+                return Progress.MORE;
+            } else {
+                apply();
+            }
+            return group.state().indexes().holdsBackWrites() ? Progress.MORE : Progress.DONE;
+        }
+
+        private void apply() {
+            applied = true;
             long began = System.nanoTime();
+            GroupTimes times = group.runner().times;
             times.applies(way);
             guarded(() -> {
                 lookahead.entry(group.keyspace(), data);
-                group.apply(index, term, data, proposal);
+                group.apply(index, entryTerm, data, proposal);
             });
             times.applies(null);
             trigger.applied(bytes, System.nanoTime() - began, group.state().usedBytes());
-        };
-        BooleanSupplier deferred = () -> group.scripts().nesting().defers(data);
-        if (proposal == null) {
-            // Follower path. A local read or a leader start goes through the same queue, so it runs after this entry.
-            queue.putLazily(bytes, deferred, work);
-        } else {
-            queue.put(bytes, deferred, work);
         }
     }
 

@@ -37,10 +37,10 @@ class ApplyQueueTest {
         CountDownLatch allThere = new CountDownLatch(1);
         loop.execute(() -> await(allThere));
         for (int i = 0; i < ENTRIES; i++) {
-            queue.putLazily(100, () -> false, () -> {
+            queue.putLazily(100, ApplyQueue.Task.of(() -> {
                 spin();
                 applied.incrementAndGet();
-            });
+            }));
         }
         // A scheduled task runs in a separate event loop iteration, as socket input does.
         CompletableFuture<Integer> turn = new CompletableFuture<>();
@@ -72,7 +72,7 @@ class ApplyQueueTest {
             if (i % 3 == 0) {
                 queue.put(700, () -> order.add(number));
             } else if (i % 3 == 1) {
-                queue.putLazily(700, () -> false, () -> order.add(number));
+                queue.putLazily(700, ApplyQueue.Task.of(() -> order.add(number)));
             } else {
                 queue.execute(() -> order.add(number));
             }

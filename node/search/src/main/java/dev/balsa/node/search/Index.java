@@ -6,7 +6,6 @@ import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
 import dev.balsa.proto.search.Field;
-import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Letters;
@@ -23,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     swept       all documents, after the group has lost slots
  *     unscanned   the slots of a new index, and those that the group has received
  *
- * Each step reads a key again and replaces its document, so the order of the steps does not matter.
+ * Each step reads a key again and replaces its document, so the order of the steps does not matter. No step runs while
+ * the index is pinned for searches that have paused.
  */
 
 /**
@@ -65,6 +64,7 @@ public final class Index {
     /** No document expires before this time. */
     private long expiryMillis = Long.MAX_VALUE;
     private long failures;
+    private @Nullable Pin pin;
 
     Index(IndexDefinition definition, Keyspace keyspace, ValueSpace space, Analyzer analyzer) {
         this.definition = definition;
@@ -105,8 +105,21 @@ public final class Index {
         return entries.get(Term.prefix(Term.KEY, key));
     }
 
+    /** Opens a key as it is now, or as it was when the index was pinned. */
     @Nullable Source open(String key, Source.Paths parsed) {
-        return Source.open(keyspace.database(0), Letters.bytes(key), definition.isOfJson(), parsed);
+        Source copy = pin == null ? null : pin.copyOf(key);
+        return copy != null ? copy
+                : Source.open(keyspace.database(0), Letters.bytes(key), definition.isOfJson(), parsed);
+    }
+
+    /** Returns null unless searches have paused. */
+    @Nullable Pin pin() {
+        return pin;
+    }
+
+    /** Freezes the complete index until the pin is set to null. */
+    void pin(@Nullable Pin changedPin) {
+        pin = changedPin;
     }
 
     /** Returns the figures of FT.INFO. */
@@ -121,20 +134,6 @@ public final class Index {
                 IndexInfo.FAILURES, (double) failures), definition.words());
     }
 
-    /** Returns the distinct values of a tag field. */
-    public Partial.Counts tags(String name) {
-        Field field = definition.field(name);
-        SearchException.require(field != null, "No such field");
-        SearchException.require(Objects.requireNonNull(field).type() == Field.Type.TAG, "Not a tag field");
-        byte[] prefix = Term.prefix(definition.numberOf(name), "");
-        Set<String> tags = new LinkedHashSet<>();
-        HeapBudget budget = new HeapBudget();
-        for (OrderedMap.Cursor entry = entries.from(prefix); entry.next() && entry.startsWith(prefix); ) {
-            budget.spend(tags.add(Term.text(entry)) ? 100L + entry.length() : 0);
-        }
-        return new Partial.Counts(Map.of(), List.copyOf(tags));
-    }
-
     // -- causes of work ---------------------------------------------------------------------------------------------
 
     private boolean hasPrefix(byte[] key, int offset, int length) {
@@ -147,9 +146,20 @@ public final class Index {
         return false;
     }
 
-    void changed(byte[] key, int offset, int length) {
-        if (hasPrefix(key, offset, length)) {
-            changed.add(new String(key, offset, length, StandardCharsets.ISO_8859_1));
+    /** Queues a key that is about to change. Returns false if it was queued already or does not belong here. */
+    boolean changed(byte[] key, int offset, int length) {
+        overwriting(key, offset, length);
+        return hasPrefix(key, offset, length)
+                && changed.add(new String(key, offset, length, StandardCharsets.ISO_8859_1));
+    }
+
+    /** Preserves a key for the searches that have paused. */
+    void overwriting(byte[] key, int offset, int length) {
+        if (pin != null && hasPrefix(key, offset, length)) {
+            String name = new String(key, offset, length, StandardCharsets.ISO_8859_1);
+            if (find(name) != OrderedMap.ABSENT) {
+                pin.preserve(name, parsed -> open(name, parsed));
+            }
         }
     }
 
@@ -234,7 +244,7 @@ public final class Index {
                 byte[] key = new byte[database.keyLength(ref)];
                 MemorySegment.copy(database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0,
                         key.length);
-                changed(key, 0, key.length);
+                boolean _ = changed(key, 0, key.length);
             });
             scannedSlot = slot;
             unscanned.set(slot, scanPosition >= 0);

@@ -9,20 +9,23 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * The search indexes of one replica, over database 0. The catalog is replicated state. The contents are derived from it
  * and from the keys, and exist only after the first search or background step. Owned by the engine thread.
  */
 public final class Indexes {
-    /** The changed keys that may wait at the end of an entry, and that a search therefore takes itself. */
-    private static final int BACKLOG_KEYS = 64;
+    /** The changed keys that may wait when the next entry is applied, and that a search therefore takes itself. */
+    private static final int BACKLOG_KEYS = 8;
     /** The steps that a search spends on an incomplete index before it reports that. */
-    private static final int SEARCH_STEPS = 4 * BACKLOG_KEYS;
+    private static final int SEARCH_STEPS = 256;
+    private static final long SEARCH_STEPS_NANOS = 2_000_000;
     private static final int FREE_STEP = 64;
     /** Background work stops below this much free address space, so that the log can still be applied. */
     private static final long FREE_MIN_BYTES = 64 << 20;
@@ -34,6 +37,10 @@ public final class Indexes {
     private final Analyzer analyzer = new Analyzer();
     private final Map<String, Index> contents = new TreeMap<>();
     private final ArrayDeque<Index> dropped = new ArrayDeque<>();
+    private final LongSearches searches;
+    private LongSupplier nanos = () -> 0;
+    /** The steps that may still hold back the next entry: two for each key that the last one has queued. */
+    private long owedSteps;
     /** The parsed form of the keyspace's definitions, which a loader may replace. */
     private Catalog catalog = Catalog.EMPTY;
     /** Whether {@link #contents} has an index for each definition. */
@@ -57,6 +64,22 @@ public final class Indexes {
         this.keyspace = keyspace;
         this.ownership = ownership;
         this.space = new ValueSpace(keyspace.slabs(), keyspace.slabs()::free);
+        this.searches = new LongSearches(keyspace, () -> nanos.getAsLong());
+    }
+
+    /**
+     * Lets searches pause. Without this call they always run to their ends.
+     *
+     * @param monotonicNanos the clock that ends slices of work
+     * @param onPause called when a search needs calls of {@link #step}
+     */
+    public void sliceBy(LongSupplier monotonicNanos, Runnable onPause) {
+        nanos = monotonicNanos;
+        searches.onPause(onPause);
+    }
+
+    public LongSearches searches() {
+        return searches;
     }
 
     /** Refuses a definition whose JSON paths are malformed. */
@@ -78,8 +101,14 @@ public final class Indexes {
         catalog = changed;
         keyspace.indexDefinitions(changed.toBytes());
         Set<IndexDefinition> kept = new HashSet<>(changed.indexes());
-        contents.values().removeIf(index -> !kept.contains(index.definition()) && dropped.add(index));
+        contents.values().stream().filter(index -> !kept.contains(index.definition())).toList().forEach(this::drop);
         started = contents.size() == kept.size();
+    }
+
+    private void drop(Index index) {
+        searches.cancel(index);
+        contents.remove(index.definition().name());
+        dropped.add(index);
     }
 
     /** Returns the memory on the heap. That outside the heap is part of the keyspace's. */
@@ -97,15 +126,21 @@ public final class Indexes {
     public void changed(int database, byte[] key, int offset, int length) {
         if (database == 0) {
             for (Index index : contents.values()) {
-                index.changed(key, offset, length);
+                owedSteps += index.changed(key, offset, length) ? 2 : 0;
             }
+        }
+    }
+
+    /** See {@link dev.balsa.node.engine.KeyObserver#overwriting}. */
+    public void overwriting(int database, byte[] key, int offset, int length) {
+        if (database == 0 && searches.hasWork()) {
+            contents.values().forEach(index -> index.overwriting(key, offset, length));
         }
     }
 
     /** Called when database 0 gets other keys. */
     public void replaced() {
-        dropped.addAll(contents.values());
-        contents.clear();
+        List.copyOf(contents.values()).forEach(this::drop);
         started = catalog().indexes().isEmpty();
     }
 
@@ -117,6 +152,7 @@ public final class Indexes {
         if (!contents.isEmpty() && slotsVersion != ownership.version()) {
             BitSet moved = new BitSet();
             BitSet held = readSlots(moved);
+            contents.values().forEach(searches::cancel);
             contents.values().forEach(index -> index.slotsChanged(held, moved));
         }
         if (!started) {
@@ -150,7 +186,11 @@ public final class Indexes {
             return !dropped.isEmpty();
         }
         follow();
-        return !dropped.isEmpty() || hasRoom() && contents.values().stream().anyMatch(Index::hasWork);
+        return !dropped.isEmpty() || searches.hasWork() || contents.values().stream().anyMatch(this::mayStep);
+    }
+
+    private boolean mayStep(Index index) {
+        return index.pin() == null && index.hasWork() && hasRoom();
     }
 
     private boolean hasRoom() {
@@ -163,24 +203,27 @@ public final class Indexes {
             dropped.removeFirst();
         }
         follow();
-        keyspace.atLogTime(() -> contents.values().stream().filter(index -> hasRoom() && index.hasWork())
-                .forEach(Index::step));
+        searches.step();
+        keyspace.atLogTime(() -> contents.values().stream().filter(this::mayStep).forEach(Index::step));
     }
 
-    /**
-     * Indexes the keys that an entry has changed, apart from a small backlog. This slows writers to the indexes' pace.
-     */
-    public void entryApplied() {
-        for (Index index : contents.values()) {
-            if (index.changedKeys() > BACKLOG_KEYS && hasRoom()) {
-                follow();
-                keyspace.atLogTime(() -> {
-                    while (index.changedKeys() > BACKLOG_KEYS) {
-                        index.step();
-                    }
-                });
-            }
+    /** Returns whether the next entry must wait for {@link #catchUp}, which slows writers to the indexes' pace. */
+    public boolean holdsBackWrites() {
+        if (owedSteps > 0 && contents.values().stream().noneMatch(this::isBehind)) {
+            owedSteps = 0;
         }
+        return owedSteps > 0;
+    }
+
+    private boolean isBehind(Index index) {
+        return index.changedKeys() > BACKLOG_KEYS && mayStep(index);
+    }
+
+    /** Indexes a key that an entry has changed. */
+    public void catchUp() {
+        owedSteps--;
+        follow();
+        keyspace.atLogTime(() -> contents.values().stream().filter(this::isBehind).findFirst().ifPresent(Index::step));
     }
 
     /** Returns the contents of an index, which may be incomplete. */
@@ -190,14 +233,24 @@ public final class Indexes {
     }
 
     /**
-     * Tries to complete an index for a search, and returns whether it is complete. Like any read, this reports a
+     * Tries to complete an index for a search, and returns whether the search can begin. Like any read, this reports a
      * document that has expired by the clock but not by the log time.
      *
      * @param always true to complete it however long that takes
      */
     public boolean complete(Index index, boolean always) {
+        if (always) {
+            searches.finish(index);
+        }
+        if (index.pin() != null) {
+            // Overlapping searches must not keep the index pinned while it has work, be it only for its graph.
+            keyspace.dependsOnExpiry(index.expiryMillis());
+            return !index.hasWork();
+        }
+        long began = nanos.getAsLong();
         keyspace.atLogTime(() -> {
-            for (long steps = 0; !index.isComplete() && (always || steps < SEARCH_STEPS && hasRoom()); steps++) {
+            for (int steps = 0; !index.isComplete() && (always || steps < SEARCH_STEPS && hasRoom()
+                    && nanos.getAsLong() - began < SEARCH_STEPS_NANOS); steps++) {
                 index.step();
             }
             if (index.isComplete() && index.expiryMillis() != Long.MAX_VALUE) {

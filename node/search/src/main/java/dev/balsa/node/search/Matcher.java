@@ -6,6 +6,7 @@ import dev.balsa.proto.search.GeoPoint;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.SearchException;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Finds the documents that satisfy a condition, one term at a time. Used for one query. */
+/**
+ * Finds the documents that satisfy a condition, one term at a time. The methods only schedule the work, so a set that
+ * one of them returns is complete for the steps that are scheduled afterwards. Used for one query.
+ */
 final class Matcher {
     /** The limit of the entries that a query reads: about a second. It is the same on every replica. */
     private static final long STEPS_MAX = 100_000_000;
+    private static final int ENTRIES_PER_STEP = 64;
 
     private final Index index;
+    private final Agenda agenda;
     private final String language;
     private final HeapBudget budget = new HeapBudget();
     /** The matches of the conditions that scores and phrases need again. */
@@ -34,8 +41,9 @@ final class Matcher {
         void accept(int field, int document, int occurrences);
     }
 
-    Matcher(Index index, String language) {
+    Matcher(Index index, Agenda agenda, String language) {
         this.index = index;
+        this.agenda = agenda;
         this.language = language;
     }
 
@@ -58,33 +66,40 @@ final class Matcher {
         if (known != null) {
             return known;
         }
-        BitSet found = new BitSet();
-        add(condition, found);
         // The cost is derived from the count of documents, because their numbers differ between replicas.
         budget.spend(index.documents().count() / Byte.SIZE);
+        BitSet found = new BitSet();
+        if (condition instanceof Condition.And and) {
+            intersect(and, found);
+        } else {
+            add(condition, found);
+        }
         matches.put(condition, found);
         return found;
     }
 
     private void add(Condition condition, BitSet to) {
         switch (condition) {
-            case Condition.All _ -> to.or(all());
+            case Condition.All _ -> agenda.then(() -> to.or(all()));
             case Condition.Optional(Condition wanted) -> {
                 BitSet _ = match(wanted);
-                to.or(all());
+                add(Condition.ALL, to);
             }
             case Condition.Weighted weighted -> add(weighted.inner(), to);
             case Condition.Or(List<Condition> parts) -> parts.forEach(part -> add(part, to));
-            case Condition.And and -> to.or(intersection(and));
-            case Condition.Not(Condition negated) -> to.or(complement(match(negated)));
+            case Condition.And and -> {
+                BitSet found = match(and);
+                agenda.then(() -> to.or(found));
+            }
+            case Condition.Not(Condition negated) -> addComplement(match(negated), to);
             case Condition.Missing(int field) -> {
                 BitSet present = new BitSet();
                 postings(List.of(Term.PRESENT + field), "", (_, document, _) -> present.set(document));
-                to.or(complement(present));
+                addComplement(present, to);
             }
-            case Condition.Word word -> expand(word).forEach(
+            case Condition.Word word -> agenda.each(expand(word),
                     term -> postings(word.fields(), term, (_, document, _) -> to.set(document)));
-            case Condition.Tag tag -> expand(List.of(tag.field()), tag.pattern(), false).forEach(
+            case Condition.Tag tag -> agenda.each(expand(List.of(tag.field()), tag.pattern(), false),
                     term -> postings(List.of(tag.field()), term, (_, document, _) -> to.set(document)));
             case Condition.Range range -> between(range.field(), range.least(), range.most(),
                     entry -> to.set(Term.document(entry)));
@@ -99,22 +114,23 @@ final class Matcher {
         return index.documents().all();
     }
 
-    private BitSet complement(BitSet documents) {
-        BitSet others = (BitSet) all().clone();
-        others.andNot(documents);
-        return others;
+    private void addComplement(BitSet documents, BitSet to) {
+        agenda.then(() -> {
+            BitSet others = (BitSet) all().clone();
+            others.andNot(documents);
+            to.or(others);
+        });
     }
 
-    private BitSet intersection(Condition.And and) {
-        BitSet found = (BitSet) match(and.parts().getFirst()).clone();
-        and.parts().forEach(part -> found.and(match(part)));
+    private void intersect(Condition.And and, BitSet found) {
+        List<BitSet> parts = and.parts().stream().map(this::match).toList();
+        agenda.then(() -> found.or(parts.getFirst()));
+        agenda.each(parts, found::and);
         if (and.slop() >= 0 || and.inOrder()) {
-            for (int document = found.nextSetBit(0); document >= 0; document = found.nextSetBit(document + 1)) {
-                List<Term> terms = index.documents().get(document).terms();
-                found.set(document, Proximity.holds(positionsOfParts(and, document, terms), and.slop(), and.inOrder()));
-            }
+            agenda.each(found, document -> found.set(document, Proximity.holds(
+                    positionsOfParts(and, document, index.documents().get(document).terms()), and.slop(),
+                    and.inOrder())));
         }
-        return found;
     }
 
     /** Returns the positions of the words of each part that has some in a document. */
@@ -152,35 +168,53 @@ final class Matcher {
 
     private void addBall(Condition.Ball ball, BitSet to) {
         spend((long) index.documents().count() * Math.ceilDiv(ball.center().length, 128));
-        Map<Integer, Float> within = index.vectors(ball.field()).within(ball.center(), ball.radius());
-        within.keySet().forEach(to::set);
+        Map<Integer, Float> within = new HashMap<>();
+        index.vectors(ball.field()).within(ball.center(), ball.radius(), agenda, (document, distance) -> {
+            to.set(document);
+            if (!ball.alias().isEmpty()) {
+                budget.spend(within.containsKey(document) ? 0 : 64);
+                within.merge(document, distance, Math::min);
+            }
+        });
         if (!ball.alias().isEmpty()) {
-            budget.spend(64L * within.size());
             distances.put(ball.alias(), within);
         }
     }
 
     // -- entries ----------------------------------------------------------------------------------------------------
 
+    /** Visits the entries from a key on, as long as they satisfy a condition. */
+    private void scan(byte[] from, Predicate<OrderedMap.Cursor> within, Consumer<OrderedMap.Cursor> visitor) {
+        agenda.then(() -> {
+            OrderedMap.Cursor entry = index.entries().from(from);
+            agenda.repeat(() -> {
+                for (int i = 0; i < ENTRIES_PER_STEP; i++) {
+                    if (!entry.next() || !within.test(entry)) {
+                        return false;
+                    }
+                    spend(1);
+                    visitor.accept(entry);
+                }
+                return true;
+            });
+        });
+    }
+
     private void between(int field, double least, double most, Consumer<OrderedMap.Cursor> visitor) {
         byte[] prefix = Term.prefix(field, "");
-        for (OrderedMap.Cursor entry = index.entries().from(Term.prefix(field, Term.ofNumber(least)));
-                entry.next() && entry.startsWith(prefix) && Term.number(entry.key(), Term.FIELD_BYTES) <= most; ) {
-            spend(1);
-            visitor.accept(entry);
-        }
+        scan(Term.prefix(field, Term.ofNumber(least)),
+                entry -> entry.startsWith(prefix) && Term.number(entry.key(), Term.FIELD_BYTES) <= most, visitor);
     }
 
     void postings(List<Integer> fields, String term, Postings visitor) {
         for (int field : fields) {
             spend(100);
             byte[] prefix = Term.prefix(field, term + '\0');
-            for (OrderedMap.Cursor entry = index.entries().from(prefix); entry.next() && entry.startsWith(prefix); ) {
-                spend(1);
+            scan(prefix, entry -> entry.startsWith(prefix), entry -> {
                 if (Term.textLength(entry) == term.length()) {
                     visitor.accept(field, Term.document(entry), entry.value());
                 }
-            }
+            });
         }
     }
 
@@ -203,21 +237,25 @@ final class Matcher {
             terms.add(pattern.text());
             return terms;
         }
-        for (int field : fields) {
-            byte[] prefix = Term.prefix(field, pattern.prefix());
-            byte[] previous = null;
-            for (OrderedMap.Cursor entry = index.entries().from(prefix); entry.next() && entry.startsWith(prefix); ) {
-                spend(1);
-                if (previous == null || !entry.startsWith(previous) || Term.textLength(entry) != previous.length - 3) {
-                    String term = Term.text(entry);
-                    previous = Term.prefix(field, term + '\0');
-                    spend(10L + term.length());
-                    if (!(areWords && term.startsWith(Term.STEM)) && pattern.matches(term) && terms.add(term)) {
-                        budget.spend(100L + term.length());
-                    }
-                }
+        agenda.each(fields, field -> distinctTerms(field, pattern.prefix(), term -> {
+            spend(10L + term.length());
+            if (!(areWords && term.startsWith(Term.STEM)) && pattern.matches(term) && terms.add(term)) {
+                budget.spend(100L + term.length());
             }
-        }
+        }));
         return terms;
+    }
+
+    /** Visits each term of a field that begins with a text. */
+    void distinctTerms(int field, String beginning, Consumer<String> visitor) {
+        byte[] prefix = Term.prefix(field, beginning);
+        byte[][] previous = {{}};
+        scan(prefix, entry -> entry.startsWith(prefix), entry -> {
+            if (Term.textLength(entry) != previous[0].length - 3 || !entry.startsWith(previous[0])) {
+                String term = Term.text(entry);
+                previous[0] = Term.prefix(field, term + '\0');
+                visitor.accept(term);
+            }
+        });
     }
 }

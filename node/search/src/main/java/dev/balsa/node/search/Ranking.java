@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Computes the scores of a query's matches from its words: by Okapi BM25, by TF-IDF, or by their frequencies. The
- * statistics are those of all groups, so a score does not depend on the number of groups. Used for one query.
+ * statistics are those of all groups, so a score does not depend on the number of groups. Like {@link Matcher}, the
+ * methods only schedule the work. Used for one query.
  */
 final class Ranking {
     private static final String DOCUMENTS = "documents";
@@ -26,13 +27,15 @@ final class Ranking {
     private static final double TANH_FACTOR = 4;
 
     private final Index index;
+    private final Agenda agenda;
     private final Matcher matcher;
     private final SearchRequest.Scorer scorer;
     private final Condition query;
     private final List<Integer> textFields;
 
-    Ranking(Index index, Matcher matcher, SearchRequest.Scorer scorer, Condition query) {
+    Ranking(Index index, Agenda agenda, Matcher matcher, SearchRequest.Scorer scorer, Condition query) {
         this.index = index;
+        this.agenda = agenda;
         this.matcher = matcher;
         this.scorer = scorer;
         this.query = query;
@@ -66,11 +69,13 @@ final class Ranking {
         Map<String, Double> counts = new TreeMap<>();
         counts.put(DOCUMENTS, (double) index.documents().count());
         counts.put(LENGTH, (double) index.documents().totalLength());
-        words(query).flatMap(word -> matcher.expand(word).stream()).distinct().forEach(term -> {
-            BitSet having = new BitSet();
-            matcher.postings(textFields, term, (_, document, _) -> having.set(document));
-            counts.put(TERM + term, (double) having.cardinality());
-        });
+        words(query).forEach(word -> agenda.each(matcher.expand(word), term -> {
+            if (!counts.containsKey(TERM + term)) {
+                BitSet having = new BitSet();
+                matcher.postings(textFields, term, (_, document, _) -> having.set(document));
+                agenda.then(() -> counts.put(TERM + term, (double) having.cardinality()));
+            }
+        }));
         return new Partial.Counts(counts, List.of());
     }
 
@@ -79,53 +84,70 @@ final class Ranking {
         if (scorer == SearchRequest.Scorer.DOCSCORE || words(query).findAny().isEmpty()) {
             return index.documents()::score;
         }
-        double[] sums = new double[documents.length()];
-        add(query, documents, 1, statistics, sums);
-        return document -> finish(document, sums[document]);
+        Scores scores = new Scores(statistics);
+        scores.add(query, documents, 1);
+        return document -> finish(document, scores.sums.get(document));
     }
 
-    private void add(Condition condition, BitSet candidates, double weight, Partial.Counts statistics, double[] sums) {
-        if (condition instanceof Condition.Word word) {
-            for (String term : matcher.expand(word)) {
-                addTerm(word, term, candidates, weight, statistics, sums);
-            }
-            return;
-        }
-        BitSet matching = candidates;
-        if (condition instanceof Condition.And) {
-            matching = (BitSet) candidates.clone();
-            matching.and(matcher.match(condition));
-        }
-        double factor = condition instanceof Condition.Weighted weighted ? weighted.weight() : 1;
-        for (Condition part : scoredParts(condition)) {
-            add(part, matching, weight * factor, statistics, sums);
-        }
-    }
+    /** Adds up the scores of the terms. */
+    private final class Scores {
+        final Sums sums = new Sums(index.documents().all().length());
+        /** The weighted frequencies of the current term. */
+        private final Sums frequencies = new Sums(index.documents().all().length());
+        private final Partial.Counts statistics;
 
-    private void addTerm(Condition.Word word, String term, BitSet candidates, double weight, Partial.Counts statistics,
-            double[] sums) {
-        Map<Integer, Double> frequencies = new HashMap<>();
-        matcher.postings(word.fields(), term, (field, document, occurrences) -> {
-            if (candidates.get(document)) {
-                frequencies.merge(document, occurrences * index.definition().fields().get(field).weight(), Double::sum);
-            }
-        });
-        // A word that matches both itself and its stem counts once.
-        if (term.startsWith(Term.STEM)) {
-            matcher.postings(word.fields(), word.pattern().text(), (_, document, _) -> frequencies.remove(document));
+        Scores(Partial.Counts statistics) {
+            this.statistics = statistics;
         }
-        double all = Math.max(1, statistics.get(DOCUMENTS));
-        double having = Math.clamp(statistics.get(TERM + term), 1, all);
-        double meanLength = Math.max(Double.MIN_NORMAL, statistics.get(LENGTH) / all);
-        double roundedIdf = Math.getExponent(1 + all / having);
-        double idf = StrictMath.log(1 + (all - having + 0.5) / (having + 0.5));
-        frequencies.forEach((document, f) -> sums[document] += weight * switch (scorer) {
-            case BM25STD, BM25STD_TANH ->
-                idf * f * (K1 + 1) / (f + K1 * (1 - B + B * index.documents().length(document) / meanLength));
-            case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
-            case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
-            case DISMAX, DOCSCORE -> f;
-        });
+
+        void add(Condition condition, BitSet candidates, double weight) {
+            if (condition instanceof Condition.Word word) {
+                agenda.each(matcher.expand(word), term -> addTerm(word, term, candidates, weight));
+                return;
+            }
+            agenda.then(() -> {
+                BitSet matching = condition instanceof Condition.And ? (BitSet) candidates.clone() : candidates;
+                if (condition instanceof Condition.And) {
+                    matching.and(matcher.match(condition));
+                }
+                double factor = condition instanceof Condition.Weighted weighted ? weighted.weight() : 1;
+                agenda.each(scoredParts(condition), part -> add(part, matching, weight * factor));
+            });
+        }
+
+        private void addTerm(Condition.Word word, String term, BitSet candidates, double weight) {
+            BitSet having = new BitSet();
+            matcher.postings(word.fields(), term, (field, document, occurrences) -> {
+                if (candidates.get(document)) {
+                    having.set(document);
+                    frequencies.add(document, occurrences * index.definition().fields().get(field).weight());
+                }
+            });
+            // A word that matches both itself and its stem counts once.
+            if (term.startsWith(Term.STEM)) {
+                matcher.postings(word.fields(), word.pattern().text(), (_, document, _) -> {
+                    if (having.get(document)) {
+                        having.clear(document);
+                        double _ = frequencies.take(document);
+                    }
+                });
+            }
+            double all = Math.max(1, statistics.get(DOCUMENTS));
+            double count = Math.clamp(statistics.get(TERM + term), 1, all);
+            double meanLength = Math.max(Double.MIN_NORMAL, statistics.get(LENGTH) / all);
+            double roundedIdf = Math.getExponent(1 + all / count);
+            double idf = StrictMath.log(1 + (all - count + 0.5) / (count + 0.5));
+            agenda.each(having, document -> {
+                double f = frequencies.take(document);
+                sums.add(document, weight * switch (scorer) {
+                    case BM25STD, BM25STD_TANH ->
+                        idf * f * (K1 + 1) / (f + K1 * (1 - B + B * index.documents().length(document) / meanLength));
+                    case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
+                    case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
+                    case DISMAX, DOCSCORE -> f;
+                });
+            });
+        }
     }
 
     private double finish(int document, double sum) {

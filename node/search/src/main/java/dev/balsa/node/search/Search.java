@@ -1,121 +1,91 @@
 package dev.balsa.node.search;
 
-import dev.balsa.proto.search.Aggregation;
+import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
-import dev.balsa.proto.search.ResultRow;
+import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
-import dev.balsa.proto.search.TopRows;
-import java.util.BitSet;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntToDoubleFunction;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One group's part of FT.SEARCH or FT.AGGREGATE, over a complete index. Used once. */
+/**
+ * One group's part of FT.SEARCH, FT.AGGREGATE or FT.TAGVALS, over a complete index. A search runs in steps, between
+ * which the index must be {@link Index#pin}ned. Used once.
+ */
 public final class Search {
     private final Index index;
-    private final SearchRequest request;
-    private final boolean reproducible;
-    private final Condition query;
-    private final Condition filter;
-    private final Matcher matcher;
-    private final Ranking ranking;
+    private final Agenda agenda = new Agenda();
+    private Partial.@Nullable Outcome outcome;
 
-    /** @param reproducible whether every replica must compute the same result, so that the HNSW graph is not used */
-    public Search(Index index, SearchRequest request, boolean reproducible) {
+    private Search(Index index) {
         this.index = index;
-        this.request = request;
-        this.reproducible = reproducible;
-        query = QueryParser.parse(index.definition(), request);
-        filter = query instanceof Condition.Neighbors neighbors ? neighbors.filter() : query;
-        matcher = new Matcher(index, Objects.requireNonNullElse(request.language(), index.definition().language()));
-        ranking = new Ranking(index, matcher, request.scorer(), filter);
     }
 
-    /** Returns whether the result depends on the {@link #statistics} of all groups. */
-    public boolean needsStatistics() {
-        return usesScores() && ranking.needsStatistics();
+    /** Plans a query whose result every replica computes alike, so that the HNSW graph is not used. */
+    public static Search reproducible(Index index, SearchRequest request) {
+        Search search = new Search(index);
+        new Plan(index, request, search.agenda, true).rows(null, search::end);
+        return search;
     }
 
-    private boolean usesScores() {
-        return request.needsScores() && (!(query instanceof Condition.Neighbors) || request.aggregation() != null
-                || request.has(SearchRequest.Flag.WITHSCORES));
-    }
-
-    public Partial.Counts statistics() {
-        return ranking.statistics();
-    }
-
-    /** @param statistics the sum over all groups; null if this is the only one */
-    public Partial.Rows run(Partial.@Nullable Counts statistics) {
-        BitSet matches = matches();
-        IntToDoubleFunction scores = !usesScores() ? _ -> 0 : ranking.scores(matches,
-                statistics != null ? statistics : needsStatistics() ? statistics()
-                : new Partial.Counts(Map.of(), List.of()));
-        if (query instanceof Condition.Neighbors neighbors) {
-            return nearest(neighbors, matches, scores);
+    /**
+     * Plans a query. If its scores need statistics that it lacks, its outcome is this group's statistics.
+     *
+     * @param statistics the sum over all groups, or null
+     * @param isOnlyGroup whether this group's statistics are those of all
+     */
+    public static Search of(Index index, SearchRequest request, Partial.@Nullable Counts statistics,
+            boolean isOnlyGroup) {
+        Search search = new Search(index);
+        Plan plan = new Plan(index, request, search.agenda, false);
+        if (statistics == null && !isOnlyGroup && plan.needsStatistics()) {
+            Partial.Counts own = plan.statistics();
+            search.agenda.then(() -> search.end(own));
+        } else {
+            plan.rows(statistics, search::end);
         }
-        RowLoader loader = new RowLoader(index, request, matcher.distances());
-        Aggregation aggregation = request.aggregation();
-        if (aggregation != null) {
-            // A sum of doubles depends on their order, and the numbers of documents differ between replicas.
-            Stream<Integer> documents = reproducible
-                    ? matches.stream().boxed().sorted(Comparator.comparing(index.documents()::key))
-                    : matches.stream().boxed();
-            return aggregation.runInGroup(documents.map(document -> {
-                ResultRow row = row(document, scores, 0, loader);
-                loader.fill(document, row);
-                return row;
-            }).iterator());
-        }
-        TopRows top = new TopRows(request.order(), (long) request.offset() + request.count(), new HeapBudget());
-        if (request.count() > 0) {
-            matches.stream().forEach(document -> top.add(row(document, scores, 0, loader)));
-        }
-        return new Partial.Rows(matches.cardinality(), Partial.Rows.ALL, fill(top.sorted(), loader));
+        return search;
     }
 
-    private BitSet matches() {
-        BitSet matches = matcher.match(filter);
-        List<String> keys = request.inKeys();
-        if (keys == null) {
-            return matches;
-        }
-        BitSet named = new BitSet();
-        keys.stream().mapToInt(index::find).filter(document -> document >= 0 && matches.get(document))
-                .forEach(named::set);
-        return named;
-    }
-
-    private Partial.Rows nearest(Condition.Neighbors clause, BitSet matches, IntToDoubleFunction scores) {
-        boolean all = matches.cardinality() == index.documents().count();
-        Map<Integer, Float> distances = index.vectors(clause.field())
-                .nearest(clause.center(), clause.k(), all ? null : matches, reproducible ? -1 : clause.ef());
-        matcher.distances().put(clause.alias(), distances);
-        RowLoader loader = new RowLoader(index, request, matcher.distances());
-        TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), new HeapBudget());
-        distances.forEach((document, distance) -> top.add(row(document, scores, distance, loader)));
-        List<ResultRow> rows = fill(top.sorted(), loader);
-        return new Partial.Rows(rows.size(), clause.k(), rows);
-    }
-
-    private ResultRow row(int document, IntToDoubleFunction scores, double distance, RowLoader loader) {
-        String key = index.documents().key(document);
-        return new ResultRow(key, scores.applyAsDouble(document), distance, loader.sortKey(document, key),
-                new LinkedHashMap<>());
-    }
-
-    private List<ResultRow> fill(List<ResultRow> rows, RowLoader loader) {
+    /** Plans the listing of the distinct values of a tag field. */
+    public static Search ofTags(Index index, String name) {
+        Field field = index.definition().field(name);
+        SearchException.require(field != null, "No such field");
+        SearchException.require(Objects.requireNonNull(field).type() == Field.Type.TAG, "Not a tag field");
+        Search search = new Search(index);
+        Set<String> tags = new LinkedHashSet<>();
         HeapBudget budget = new HeapBudget();
-        for (ResultRow row : rows) {
-            loader.fill(index.find(row.key()), row);
-            budget.spend(row.heapBytes());
+        new Matcher(index, search.agenda, index.definition().language()).distinctTerms(
+                index.definition().numberOf(name), "", tag -> budget.spend(tags.add(tag) ? 100L + tag.length() : 0));
+        search.agenda.then(() -> search.end(new Partial.Counts(Map.of(), List.copyOf(tags))));
+        return search;
+    }
+
+    private void end(Partial.Outcome result) {
+        outcome = result;
+    }
+
+    Index index() {
+        return index;
+    }
+
+    /** Runs steps until the search ends or must pause. Returns null in the latter case. */
+    Partial.@Nullable Outcome run(BooleanSupplier mustPause) {
+        while (agenda.step()) {
+            if (mustPause.getAsBoolean()) {
+                break;
+            }
         }
-        return rows;
+        return outcome;
+    }
+
+    /** Runs all steps. */
+    public Partial.Outcome finish() {
+        return Objects.requireNonNull(run(() -> false));
     }
 }

@@ -7,6 +7,7 @@ import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.type.json.JsonDocument;
+import dev.balsa.node.type.json.JsonParser;
 import dev.balsa.node.type.json.JsonPrinter;
 import dev.balsa.node.type.json.JsonType;
 import dev.balsa.node.type.json.JsonValue;
@@ -14,11 +15,14 @@ import dev.balsa.node.type.json.Node;
 import dev.balsa.node.type.jsonpath.Budget;
 import dev.balsa.node.type.jsonpath.JsonPath;
 import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +53,9 @@ sealed interface Source {
     /** Adds the whole content to the fields of a reply. */
     void loadAll(Map<String, Value> into, boolean all);
 
+    /** Returns a copy that stays valid, and reports its size on the heap. */
+    Source copy(LongConsumer heapBytes);
+
     /** The JSON paths that have been parsed. */
     final class Paths {
         private final Map<String, JsonPath> parsed = new HashMap<>();
@@ -69,6 +76,32 @@ sealed interface Source {
         public void loadAll(Map<String, Value> into, boolean all) {
             hashes.forEach(ref, (field, value) ->
                     into.putIfAbsent(Letters.of(field.copy()), Value.of(Letters.of(value.copy()))));
+        }
+
+        @Override
+        public Source copy(LongConsumer heapBytes) {
+            Map<String, Value> fields = new LinkedHashMap<>();
+            loadAll(fields, false);
+            heapBytes.accept(ResultRow.of(fields).heapBytes());
+            return new Fields(fields);
+        }
+    }
+
+    /** The copy of a hash. */
+    record Fields(Map<String, Value> fields) implements Source {
+        @Override
+        public Value load(String identifier, boolean all) {
+            return fields.getOrDefault(identifier, Value.NIL);
+        }
+
+        @Override
+        public void loadAll(Map<String, Value> into, boolean all) {
+            fields.forEach(into::putIfAbsent);
+        }
+
+        @Override
+        public Source copy(LongConsumer heapBytes) {
+            return this;
         }
     }
 
@@ -99,6 +132,13 @@ sealed interface Source {
         @Override
         public void loadAll(Map<String, Value> into, boolean all) {
             into.put("$", Value.of(all ? "[" + text(root) + "]" : text(root)));
+        }
+
+        @Override
+        public Source copy(LongConsumer heapBytes) {
+            byte[] text = Letters.bytes(text(root));
+            heapBytes.accept(200L + text.length);
+            return new Json(JsonParser.parse(text, 0, text.length), paths);
         }
 
         private static String text(JsonValue value) {

@@ -13,11 +13,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.IntConsumer;
+import java.util.PrimitiveIterator;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class VectorField {
     /** The least effort of a graph search. With the default of Redis, 10, many neighbors are missed. */
     private static final int EF_MIN = 100;
+    /** A graph search cannot pause, so a query with a greater effort is answered exactly. */
+    private static final int EF_MAX = 2_000;
     /** A filter with fewer matches, or with a smaller share of the vectors, is answered exactly. */
     private static final int EXACT_MAX = 2_000;
     private static final int EXACT_SHARE = 10;
     /** A shorter vector is read about as quickly as its approximation. */
     private static final int APPROXIMATED_DIMENSIONS_MIN = 128;
+    private static final int NODES_PER_STEP = 64;
 
     private final Field.Vectors settings;
     /** The payload of a node is its document, and its position among the vectors of that document. */
@@ -142,95 +144,79 @@ final class VectorField {
 
     // -- queries ----------------------------------------------------------------------------------------------------
 
+    /** Receives the distances of a document, which has one for each of its vectors. */
+    interface Distances {
+        void accept(int document, float distance);
+    }
+
     /**
-     * Returns the distances of the {@code k} nearest documents, and of some others. Among them are all that tie with
-     * the last one, unless the graph is used.
+     * Schedules the search for the nearest documents.
      *
      * @param filter null for all documents
      * @param ef the effort of a graph search; negative for an exact search, and 0 for the default
      */
-    Map<Integer, Float> nearest(float[] query, int k, @Nullable BitSet filter, int ef) {
+    void nearest(float[] query, Closest closest, @Nullable BitSet filter, int ef, Agenda agenda) {
         int matches = filter == null ? nodes.size() : filter.cardinality();
-        int effort = Math.max(k, ef > 0 ? ef : Math.max(EF_MIN, settings.efRuntime()));
-        boolean exact = ef < 0 || !settings.hnsw() || matches <= Math.max(effort, EXACT_MAX)
-                || matches < nodes.size() / EXACT_SHARE;
+        int effort = Math.max(closest.k(), ef > 0 ? ef : Math.max(EF_MIN, settings.efRuntime()));
         IntPredicate accepted = node -> !obsolete.get(node) && (filter == null || filter.get(nodes.payloadInt(node)));
-        return nodes.withVector(nodes.shape().metric().encode(query), vector -> {
-            Closest closest = new Closest(k);
-            if (exact && filter != null && matches < nodes.size() / EXACT_SHARE) {
-                filter.stream().forEach(document ->
-                        forEachNode(document, node -> closest.add(node, nodes.distance(vector, node))));
-                return closest.distances;
+        byte[] encoded = nodes.shape().metric().encode(query);
+        Visitor compare = (vector, node) -> {
+            if (accepted.test(node)) {
+                closest.add(nodes.payloadInt(node), nodes.distance(vector, node));
             }
-            if (approximations != null) {
-                approximations.scan(query, (node, bound) -> {
-                    if (!closest.excludes(bound) && accepted.test(node)) {
-                        closest.add(node, nodes.distance(vector, node));
-                    }
-                });
-                return closest.distances;
-            }
-            if (!exact) {
-                for (long match : graph.search(vector, effort, accepted, Long.MAX_VALUE).sorted()) {
-                    closest.add(Nearest.node(match), Nearest.distance(match));
+        };
+        if (filter != null && matches < nodes.size() / EXACT_SHARE) {
+            scan(encoded, filter.stream().flatMap(this::nodesOf).iterator(), compare, agenda);
+        } else if (approximations != null) {
+            Approximations.Scan scan = approximations.scan(query);
+            agenda.repeat(() -> nodes.withVector(encoded, vector -> scan.step((node, bound) -> {
+                if (!closest.excludes(bound)) {
+                    compare.visit(vector, node);
                 }
+            })));
+        } else if (ef < 0 || !settings.hnsw() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX)) {
+            scan(encoded, IntStream.range(0, nodes.size()).iterator(), compare, agenda);
+        } else {
+            for (long match : nodes.withVector(encoded, at -> graph.search(at, effort, accepted, Long.MAX_VALUE))
+                    .sorted()) {
+                closest.add(nodes.payloadInt(Nearest.node(match)), Nearest.distance(match));
             }
-            for (int node = exact ? 0 : unlinked.nextSetBit(0); node >= 0 && node < nodes.size();
-                    node = exact ? node + 1 : unlinked.nextSetBit(node + 1)) {
-                if (accepted.test(node)) {
-                    closest.add(node, nodes.distance(vector, node));
-                }
-            }
+            scan(encoded, unlinked.stream().iterator(), compare, agenda);
             // Several vectors of a document, or a part of the graph that is not reachable, can leave too few.
-            return !exact && closest.distances.size() < k ? nearest(query, k, filter, -1) : closest.distances;
-        });
-    }
-
-    private void forEachNode(int document, IntConsumer visitor) {
-        for (int i = 0, node; (node = current.get(payload(document, i))) != OrderedMap.ABSENT; i++) {
-            visitor.accept(node);
-        }
-    }
-
-    /** Returns the distances of all documents within a radius. */
-    Map<Integer, Float> within(float[] query, double radius) {
-        return nodes.withVector(nodes.shape().metric().encode(query), vector -> {
-            Map<Integer, Float> distances = new HashMap<>();
-            for (int node = 0; node < nodes.size(); node++) {
-                float distance = nodes.distance(vector, node);
-                if (distance <= (float) radius && !obsolete.get(node)) {
-                    distances.merge(nodes.payloadInt(node), distance, Math::min);
+            agenda.then(() -> {
+                if (!closest.hasEnough()) {
+                    nearest(query, closest, filter, -1, agenda);
                 }
-            }
-            return distances;
-        });
+            });
+        }
     }
 
-    /** Collects documents, and discards the farther ones whenever their number has doubled. */
-    private final class Closest {
-        final Map<Integer, Float> distances = new HashMap<>();
-        private final int k;
-        private float bound = Float.POSITIVE_INFINITY;
-        private long sizeMax;
-
-        Closest(int k) {
-            this.k = k;
-            this.sizeMax = 2L * k;
-        }
-
-        boolean excludes(double distance) {
-            return distance > bound;
-        }
-
-        void add(int node, float distance) {
-            if (k > 0 && distance <= bound) {
-                distances.merge(nodes.payloadInt(node), distance, Math::min);
-                if (distances.size() > sizeMax) {
-                    bound = distances.values().stream().sorted().skip(k - 1L).findFirst().orElseThrow();
-                    distances.values().removeIf(other -> other > bound);
-                    sizeMax = 2L * distances.size();
-                }
+    /** Schedules the search for the documents within a radius. */
+    void within(float[] query, double radius, Agenda agenda, Distances found) {
+        scan(nodes.shape().metric().encode(query), IntStream.range(0, nodes.size()).iterator(), (vector, node) -> {
+            float distance = nodes.distance(vector, node);
+            if (distance <= (float) radius && !obsolete.get(node)) {
+                found.accept(nodes.payloadInt(node), distance);
             }
-        }
+        }, agenda);
+    }
+
+    private IntStream nodesOf(int document) {
+        return IntStream.iterate(0, i -> i + 1).map(i -> current.get(payload(document, i)))
+                .takeWhile(node -> node != OrderedMap.ABSENT);
+    }
+
+    private interface Visitor {
+        /** @param vector the address of the query */
+        void visit(long vector, int node);
+    }
+
+    private void scan(byte[] query, PrimitiveIterator.OfInt left, Visitor visitor, Agenda agenda) {
+        agenda.repeat(() -> nodes.withVector(query, vector -> {
+            for (int i = 0; i < NODES_PER_STEP && left.hasNext(); i++) {
+                visitor.visit(vector, left.nextInt());
+            }
+            return left.hasNext();
+        }));
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.command.search;
 
+import static dev.balsa.proto.command.CommandFlag.COSTLY;
 import static dev.balsa.proto.command.CommandFlag.DENYOOM;
 import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
@@ -25,10 +26,13 @@ import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
 import dev.balsa.proto.search.Words;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The FT commands. A frontend sends the changes of definitions to the metadata group, and queries to all groups as
@@ -75,8 +79,8 @@ public final class SearchCommands {
             read("ft.tagvals", 3, SearchCommands::inline).syntax("index field")
                     .doc("1.0.0", "O(N), N = documents", "Replies with the distinct values of a tag field."));
 
-    /** BALSA SEARCH statistics command...: the group's {@link Partial} answer to a query. */
-    public static final Row PART = internal(Row.read("search", -4, SearchCommands::part, NOSCRIPT, NO_MULTI))
+    /** BALSA SEARCH id statistics command...: the group's {@link Partial} answer to a query. */
+    public static final Row PART = internal(Row.read("search", -5, SearchCommands::part, NOSCRIPT, NO_MULTI, COSTLY))
             .doc("7.4.0", "O(N), N = matches", "Returns one group's part of a search.");
     public static final Row GET_CATALOG = internal(Row.read("getindexes", 2,
             call -> call.reply().bulk(call.state().indexes().catalog().toBytes()), NOSCRIPT, NO_MULTI))
@@ -153,13 +157,14 @@ public final class SearchCommands {
         Index index = index(indexes, words);
         boolean _ = indexes.complete(index, true);
         if (call.args().is(0, "FT.TAGVALS")) {
-            IndexInfo.replyTags(List.of(index.tags(words.get(2))), call.reply());
+            IndexInfo.replyTags(List.of((Partial.Counts) Search.ofTags(index, words.get(2)).finish()), call.reply());
             return;
         }
         SearchRequest request = new SearchRequest(words);
         SearchException.require(!request.has(SearchRequest.Flag.WITHCURSOR),
                 "ERR a transaction or a script cannot open a cursor");
-        SearchResult.merge(request, List.of(new Search(index, request, true).run(null))).reply(call.reply());
+        Partial.Rows rows = (Partial.Rows) Search.reproducible(index, request).finish();
+        SearchResult.merge(request, List.of(rows)).reply(call.reply());
     }
 
     /** Returns the index of a query. Clients expect one error from searches, and another from FT.INFO. */
@@ -172,42 +177,45 @@ public final class SearchCommands {
     }
 
     private static void part(Call call) {
-        Indexes indexes = call.state().indexes();
-        List<String> prefixes = List.of();
-        Partial.Outcome outcome;
-        try {
-            List<String> words = Words.of(call.args(), 3);
-            Index index = index(indexes, words);
-            prefixes = index.definition().prefixes();
-            outcome = answer(call, index, words);
-        } catch (SearchException refusal) {
-            outcome = new Partial.Refused(refusal.line());
-        } catch (ModuleException refusal) {
-            outcome = new Partial.Refused(refusal.line());
-        }
-        SlotStates slots = call.state().slots();
-        call.reply().bulk(new Partial(indexes.catalog().checksum(), slots.version() == 0 ? null
-                : slots.held(), prefixes,
-                outcome).toBytes());
+        Partial known = call.state().indexes().searches().poll(call.args().text(2));
+        call.reply().bulk((known == null ? begin(call) : known).toBytes());
     }
 
-    /** The statistics are empty in the first round. A group that has only some slots then answers with its own. */
-    private static Partial.Outcome answer(Call call, Index index, List<String> words) {
-        boolean complete = call.state().indexes().complete(index, false);
-        if (call.args().is(3, "FT.INFO")) {
-            return index.counts();
+    private static Partial begin(Call call) {
+        Function<Partial.Outcome, Partial> answer = answer(call, List.of());
+        try {
+            List<String> words = Words.of(call.args(), 4);
+            Indexes indexes = call.state().indexes();
+            Index index = index(indexes, words);
+            answer = answer(call, index.definition().prefixes());
+            boolean complete = indexes.complete(index, false);
+            if (call.args().is(4, "FT.INFO")) {
+                return answer.apply(index.counts());
+            }
+            Search search = call.args().is(4, "FT.TAGVALS") ? Search.ofTags(index, words.getLast())
+                    : Search.of(index, new SearchRequest(words), statistics(call), call.context().ownsAll());
+            // A read that has met an expired document is repeated at a later log time.
+            boolean isRepeated = call.state().keyspace().sawDue() && !call.state().source().isFollowed();
+            return complete && !isRepeated ? indexes.searches().start(call.args().text(2), search, answer)
+                    : answer.apply(new Partial.Building());
+        } catch (SearchException refusal) {
+            return answer.apply(new Partial.Refused(refusal.line()));
+        } catch (ModuleException refusal) {
+            return answer.apply(new Partial.Refused(refusal.line()));
         }
-        if (call.args().is(3, "FT.TAGVALS")) {
-            return complete ? index.tags(words.getLast()) : new Partial.Building();
-        }
-        Search search = new Search(index, new SearchRequest(words), false);
-        if (!complete) {
-            return new Partial.Building();
-        }
-        if (call.args().length(2) > 0 && Partial.of(call.args().copy(2)).outcome() instanceof Partial.Counts sums) {
-            return search.run(sums);
-        }
-        return search.needsStatistics() && !call.context().ownsAll() ? search.statistics()
-                : search.run(null);
+    }
+
+    /** Describes the current definitions and slots, which may have changed when a long search ends. */
+    private static Function<Partial.Outcome, Partial> answer(Call call, List<String> prefixes) {
+        String catalog = call.state().indexes().catalog().checksum();
+        SlotStates slots = call.state().slots();
+        BitSet held = slots.version() == 0 ? null : (BitSet) slots.held().clone();
+        return outcome -> new Partial(catalog, held, prefixes, outcome);
+    }
+
+    /** Returns null in the first round. */
+    private static Partial.@Nullable Counts statistics(Call call) {
+        return call.args().length(3) > 0 && Partial.of(call.args().copy(3)).outcome() instanceof Partial.Counts sums
+                ? sums : null;
     }
 }

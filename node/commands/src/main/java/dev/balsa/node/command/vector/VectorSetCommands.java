@@ -1,6 +1,7 @@
 package dev.balsa.node.command.vector;
 
 import static dev.balsa.node.command.call.ModuleRows.require;
+import static dev.balsa.proto.command.CommandFlag.COSTLY;
 import static dev.balsa.proto.command.CommandFlag.DENYOOM;
 import static dev.balsa.proto.command.CommandFlag.FAST;
 
@@ -34,7 +35,7 @@ public final class VectorSetCommands {
     private static final String VECTOR = "FP32 blob | VALUES values=(count:integer value:double...)";
 
     public static final List<Command> TABLE = Row.table(
-            write("vadd", -5, VectorAdd::run, DENYOOM)
+            write("vadd", -5, VectorAdd::run, DENYOOM, COSTLY)
                     .syntax("key [REDUCE dimensions:integer] vector=(" + VECTOR + ") element [CAS]"
                             + " [quantization=(NOQUANT | Q8 | BIN)] [EF effort:integer] [SETATTR attributes]"
                             + " [M links:integer]")
@@ -57,11 +58,11 @@ public final class VectorSetCommands {
                     .doc("8.0.0", "O(M), M = count", "Replies with random elements of a vector set."),
             read("vrange", -4, VectorSetCommands::range).syntax("key start end [count:integer]")
                     .doc("8.4.0", "O(log N + M), M = count", "Replies with the elements in a lexicographical range."),
-            write("vrem", 3, VectorSetCommands::remove).syntax("key element")
+            write("vrem", 3, VectorSetCommands::remove, COSTLY).syntax("key element")
                     .doc("8.0.0", "O(log N)", "Removes an element from a vector set."),
             write("vsetattr", 4, VectorSetCommands::setAttributes, DENYOOM, FAST).syntax("key element attributes")
                     .doc("8.0.0", "O(log N)", "Sets or removes the attributes of an element."),
-            read("vsim", -4, VectorSearch::run)
+            read("vsim", -4, VectorSearch::run, COSTLY)
                     .syntax("key query=(ELE element | " + VECTOR + ") [WITHSCORES] [WITHATTRIBS] [COUNT count:integer]"
                             + " [EPSILON distance:double] [EF effort:integer] [FILTER expression]"
                             + " [FILTER-EF visits:integer] [TRUTH] [NOTHREAD]")

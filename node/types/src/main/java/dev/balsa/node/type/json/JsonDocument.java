@@ -72,6 +72,7 @@ public final class JsonDocument implements AutoCloseable {
         } else if (!value.isRope() || change.replacement() != null) {
             replace(ChangeWriter.packed(value, change));
         } else {
+            key.overwriting();
             ChangeWriter writer = new ChangeWriter(ropes(), value.memory());
             Packer rope = new Packer(0);
             writer.write(value, change, rope);

@@ -20,6 +20,7 @@ public final class Approximations {
     private static final float LENGTH_MAX = 1e15f;
     /** A scan reads this many ranges in turn, because one sequential stream does not saturate the memory. */
     private static final int STREAMS = 16;
+    private static final int BATCHES_PER_STEP = 16;
 
     private final Metric metric;
     /** The payload of a node is the error of its approximation. */
@@ -69,28 +70,47 @@ public final class Approximations {
         return length >= LENGTH_MIN && length <= LENGTH_MAX ? Metric.length(difference) : Float.NaN;
     }
 
-    /** Visits all nodes with the lower bounds of their distances to a query. */
-    public void scan(float[] query, Visitor visitor) {
-        byte[] encoded = BYTES.encode(query);
-        double error = error(query, encoded);
-        double length = Metric.length(query);
-        Batch batch = new Batch(STREAMS);
-        int stride = Math.ceilDiv(nodes.size(), STREAMS);
-        var _ = nodes.withVector(encoded, vector -> {
-            for (int first = 0; first < stride; first++) {
-                int count = 0;
-                for (int node = first; node < nodes.size(); node += stride) {
-                    batch.nodes[count++] = node;
+    public Scan scan(float[] query) {
+        return new Scan(query);
+    }
+
+    /** Visits all nodes with the lower bounds of their distances to a query. No node may change meanwhile. */
+    public final class Scan {
+        private final byte[] encoded;
+        private final double error;
+        private final double length;
+        private final Batch batch = new Batch(STREAMS);
+        private final int stride = Math.ceilDiv(nodes.size(), STREAMS);
+        private int first;
+
+        private Scan(float[] query) {
+            encoded = BYTES.encode(query);
+            error = error(query, encoded);
+            length = Metric.length(query);
+        }
+
+        /** Visits some nodes. Returns false if they were the last. */
+        public boolean step(Visitor visitor) {
+            return nodes.withVector(encoded, vector -> {
+                for (int end = Math.min(stride, first + BATCHES_PER_STEP); first < end; first++) {
+                    visitBatch(vector, visitor);
                 }
-                nodes.measure(vector, batch, count);
-                for (int i = 0; i < count; i++) {
-                    double other = Float.intBitsToFloat(nodes.payloadInt(batch.nodes[i]));
-                    double cosine = 1 - batch.distances[i] + error + other + error * other + rounding;
-                    visitor.accept(batch.nodes[i], bound(cosine, length, nodes.length(batch.nodes[i])));
-                }
+                return first < stride;
+            });
+        }
+
+        private void visitBatch(long vector, Visitor visitor) {
+            int count = 0;
+            for (int node = first; node < nodes.size(); node += stride) {
+                batch.nodes[count++] = node;
             }
-            return batch;
-        });
+            nodes.measure(vector, batch, count);
+            for (int i = 0; i < count; i++) {
+                double other = Float.intBitsToFloat(nodes.payloadInt(batch.nodes[i]));
+                double cosine = 1 - batch.distances[i] + error + other + error * other + rounding;
+                visitor.accept(batch.nodes[i], bound(cosine, length, nodes.length(batch.nodes[i])));
+            }
+        }
     }
 
     private double bound(double cosine, double a, double b) {

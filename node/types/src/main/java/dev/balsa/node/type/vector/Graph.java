@@ -1,5 +1,6 @@
 package dev.balsa.node.type.vector;
 
+import java.util.BitSet;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ public final class Graph {
     private int entry = NONE;
     /** Tells the linked nodes from the others. */
     private final IntPredicate linked;
+    /** The linked nodes above layer 0, among which the next entry is found. */
+    private final BitSet upper;
     private final NodeSet visited = new NodeSet();
 
     /** Creates a graph in which the nodes that {@code linked} accepts are linked already. */
@@ -31,15 +34,17 @@ public final class Graph {
         this.nodes = nodes;
         this.m = nodes.shape().m();
         this.linked = linked;
-        findEntry(NONE);
+        this.upper = new BitSet();
+        IntStream.range(0, nodes.size()).filter(linked).forEach(this::offerEntry);
     }
 
-    /** Creates the graph of a copy or a fork of the other graph's nodes. */
+    /** Creates the graph of a fork of the other graph's nodes. The other graph is not used afterwards. */
     Graph(Nodes nodes, Graph other) {
         this.nodes = nodes;
         this.m = other.m;
         this.linked = other.linked;
         this.entry = other.entry;
+        this.upper = other.upper;
     }
 
     /** Returns the level for a hash: each level is {@code m} times as rare as the one below it. */
@@ -57,14 +62,14 @@ public final class Graph {
 
     private void findEntry(int except) {
         entry = NONE;
-        for (int node = 0; node < nodes.size(); node++) {
-            if (node != except && linked.test(node)) {
-                offerEntry(node);
-            }
+        upper.stream().filter(node -> node != except).forEach(this::offerEntry);
+        for (int node = 0; entry == NONE && node < nodes.size(); node++) {
+            entry = node != except && linked.test(node) ? node : NONE;
         }
     }
 
     private void offerEntry(int node) {
+        upper.set(node, nodes.level(node) > 0);
         if (entry == NONE || nodes.level(node) > topLevel() || nodes.level(node) == topLevel() && node < entry) {
             entry = node;
         }
@@ -288,6 +293,8 @@ public final class Graph {
             }
         }
         nodes.remove(node);
+        upper.clear(node);
+        upper.clear(last);
         if (renumbered) {
             entry = entry == last ? node : entry;
             offerEntry(node);

@@ -1,0 +1,157 @@
+package dev.balsa.node.search;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.module.ModuleException;
+import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.SearchException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The searches of a replica that did not end within their request. They continue in the background, one after the
+ * other, and their frontends repeat the requests until they get the answers. Owned by the engine thread.
+ */
+public final class LongSearches {
+    private static final long FIRST_SLICE_NANOS = 4_000_000;
+    private static final long SLICE_NANOS = 1_000_000;
+    /** A search or an answer is dropped if its frontend has not asked for it within this time. */
+    private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Reading the clock costs as much as a short step. */
+    private static final int STEPS_PER_READING = 8;
+
+    private final Keyspace keyspace;
+    private final LongSupplier nanos;
+    private final Map<String, Job> jobs = new HashMap<>();
+    private final ArrayDeque<Job> running = new ArrayDeque<>();
+    private Runnable onPause = () -> {};
+
+    private static final class Job {
+        final Index index;
+        final Function<Partial.Outcome, Partial> answer;
+        @Nullable Search search;
+        Partial.Outcome outcome = new Partial.Running();
+        long askedNanos;
+
+        Job(Search search, Function<Partial.Outcome, Partial> answer) {
+            this.index = search.index();
+            this.search = search;
+            this.answer = answer;
+        }
+    }
+
+    LongSearches(Keyspace keyspace, LongSupplier nanos) {
+        this.keyspace = keyspace;
+        this.nanos = nanos;
+    }
+
+    void onPause(Runnable listener) {
+        onPause = listener;
+    }
+
+    /**
+     * Runs the first slice of a search, and returns its answer so far.
+     *
+     * @param id the frontend's name for the search
+     * @param answer describes the state that the search begins with
+     */
+    public Partial start(String id, Search search, Function<Partial.Outcome, Partial> answer) {
+        Partial.Outcome outcome = search.run(after(FIRST_SLICE_NANOS));
+        if (outcome != null) {
+            return answer.apply(outcome);
+        }
+        Job job = new Job(search, answer);
+        job.askedNanos = nanos.getAsLong();
+        jobs.put(id, job);
+        running.add(job);
+        job.index.pin(Objects.requireNonNullElseGet(job.index.pin(), () -> new Pin(keyspace)));
+        onPause.run();
+        return answer.apply(job.outcome);
+    }
+
+    /** Returns the answer of a search so far, or null if this replica does not have the search. */
+    public @Nullable Partial poll(String id) {
+        long now = nanos.getAsLong();
+        jobs.values().removeIf(job -> job.search == null && now - job.askedNanos > ABANDONED_NANOS);
+        Job job = jobs.get(id);
+        if (job == null) {
+            return null;
+        }
+        job.askedNanos = now;
+        if (job.search == null) {
+            jobs.remove(id);
+        }
+        return job.answer.apply(job.outcome);
+    }
+
+    private BooleanSupplier after(long sliceNanos) {
+        long began = nanos.getAsLong();
+        int[] steps = {0};
+        return () -> ++steps[0] % STEPS_PER_READING == 0 && nanos.getAsLong() - began > sliceNanos;
+    }
+
+    boolean hasWork() {
+        return !running.isEmpty();
+    }
+
+    /** Runs a slice of the oldest search. */
+    void step() {
+        running.stream().map(job -> job.index).filter(index -> Objects.requireNonNull(index.pin()).isFull())
+                .distinct().toList().forEach(this::finish);
+        Job job = running.peek();
+        if (job != null && nanos.getAsLong() - job.askedNanos > ABANDONED_NANOS) {
+            end(job, new Partial.Building());
+        } else if (job != null) {
+            run(job, after(SLICE_NANOS));
+        }
+    }
+
+    /** Runs the searches of an index to their ends, which unpins it. */
+    void finish(Index index) {
+        of(index).forEach(job -> run(job, () -> false));
+    }
+
+    /** Ends the searches of an index whose keys have been replaced. Their frontends start them again. */
+    void cancel(Index index) {
+        of(index).forEach(job -> end(job, new Partial.Building()));
+    }
+
+    private List<Job> of(Index index) {
+        return running.stream().filter(job -> job.index.equals(index)).toList();
+    }
+
+    /** Never throws, because a command of the log may have to finish a search, which other replicas do not have. */
+    private void run(Job job, BooleanSupplier mustPause) {
+        Search search = Objects.requireNonNull(job.search);
+        try {
+            Partial.Outcome outcome = keyspace.<Partial.@Nullable Outcome>atTime(
+                    Objects.requireNonNull(job.index.pin()).millis(), () -> search.run(mustPause));
+            if (outcome != null) {
+                end(job, outcome);
+            }
+        } catch (SearchException refusal) {
+            end(job, new Partial.Refused(refusal.line()));
+        } catch (ModuleException refusal) {
+            end(job, new Partial.Refused(refusal.line()));
+        } catch (RuntimeException bug) {
+            keyspace.listener().failed("search", bug);
+            end(job, new Partial.Refused("ERR internal error in the search: see the server's log"));
+        }
+    }
+
+    private void end(Job job, Partial.Outcome outcome) {
+        job.search = null;
+        job.outcome = outcome;
+        running.remove(job);
+        if (of(job.index).isEmpty()) {
+            job.index.pin(null);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package dev.balsa.node.search;
+
+import dev.balsa.proto.search.Aggregation;
+import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.ResultRow;
+import dev.balsa.proto.search.SearchRequest;
+import dev.balsa.proto.search.TopRows;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Schedules the steps of FT.SEARCH or FT.AGGREGATE: matching, scoring, selecting rows and loading them. Used once. */
+final class Plan {
+    private final Index index;
+    private final SearchRequest request;
+    private final Agenda agenda;
+    private final boolean reproducible;
+    private final Condition query;
+    private final Condition filter;
+    private final Matcher matcher;
+    private final Ranking ranking;
+    private IntToDoubleFunction scores = _ -> 0;
+
+    Plan(Index index, SearchRequest request, Agenda agenda, boolean reproducible) {
+        this.index = index;
+        this.request = request;
+        this.agenda = agenda;
+        this.reproducible = reproducible;
+        query = QueryParser.parse(index.definition(), request);
+        filter = query instanceof Condition.Neighbors neighbors ? neighbors.filter() : query;
+        matcher = new Matcher(index, agenda,
+                Objects.requireNonNullElse(request.language(), index.definition().language()));
+        ranking = new Ranking(index, agenda, matcher, request.scorer(), filter);
+    }
+
+    /** Returns whether the result depends on the {@link #statistics} of all groups. */
+    boolean needsStatistics() {
+        return usesScores() && ranking.needsStatistics();
+    }
+
+    private boolean usesScores() {
+        return request.needsScores() && (!(query instanceof Condition.Neighbors) || request.aggregation() != null
+                || request.has(SearchRequest.Flag.WITHSCORES));
+    }
+
+    Partial.Counts statistics() {
+        return ranking.statistics();
+    }
+
+    /** @param statistics the sum over all groups; null if this is the only one */
+    void rows(Partial.@Nullable Counts statistics, Consumer<Partial.Rows> result) {
+        BitSet matches = matches();
+        if (usesScores()) {
+            scores = ranking.scores(matches, statistics != null ? statistics : needsStatistics() ? statistics()
+                    : new Partial.Counts(Map.of(), List.of()));
+        }
+        Map<Integer, Float> distances = new HashMap<>();
+        if (query instanceof Condition.Neighbors neighbors) {
+            matcher.distances().put(neighbors.alias(), distances);
+        }
+        RowLoader loader = new RowLoader(index, request, matcher.distances());
+        Aggregation aggregation = request.aggregation();
+        agenda.then(() -> {
+            if (query instanceof Condition.Neighbors neighbors) {
+                nearest(neighbors, matches, distances, loader, result);
+            } else if (aggregation != null) {
+                aggregate(aggregation.new InGroup(), matches, loader, result);
+            } else {
+                select(matches, loader, result);
+            }
+        });
+    }
+
+    private BitSet matches() {
+        BitSet matches = matcher.match(filter);
+        List<String> keys = request.inKeys();
+        if (keys == null) {
+            return matches;
+        }
+        BitSet named = new BitSet();
+        agenda.each(keys, key -> {
+            int document = index.find(key);
+            if (document >= 0 && matches.get(document)) {
+                named.set(document);
+            }
+        });
+        return named;
+    }
+
+    private void select(BitSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
+        TopRows top = new TopRows(request.order(), (long) request.offset() + request.count(), new HeapBudget());
+        if (request.count() > 0) {
+            agenda.each(matches, document -> top.add(row(document, 0, loader)));
+        }
+        fill(top, loader, rows -> result.accept(new Partial.Rows(matches.cardinality(), Partial.Rows.ALL, rows)));
+    }
+
+    private void aggregate(Aggregation.InGroup steps, BitSet matches, RowLoader loader,
+            Consumer<Partial.Rows> result) {
+        IntConsumer add = document -> {
+            ResultRow row = row(document, 0, loader);
+            loader.fill(document, row);
+            steps.add(row);
+        };
+        if (reproducible) {
+            // A sum of doubles depends on their order, and the numbers of documents differ between replicas.
+            matches.stream().boxed().sorted(Comparator.comparing(index.documents()::key)).forEachOrdered(add::accept);
+        } else {
+            agenda.each(matches, add);
+        }
+        agenda.then(() -> result.accept(steps.result()));
+    }
+
+    private void nearest(Condition.Neighbors clause, BitSet matches, Map<Integer, Float> distances, RowLoader loader,
+            Consumer<Partial.Rows> result) {
+        boolean all = matches.cardinality() == index.documents().count();
+        index.vectors(clause.field()).nearest(clause.center(), new Closest(clause.k(), distances),
+                all ? null : matches, reproducible ? -1 : clause.ef(), agenda);
+        TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), new HeapBudget());
+        agenda.each(distances.entrySet(), near -> top.add(row(near.getKey(), near.getValue(), loader)));
+        fill(top, loader, rows -> result.accept(new Partial.Rows(rows.size(), clause.k(), rows)));
+    }
+
+    private ResultRow row(int document, double distance, RowLoader loader) {
+        String key = index.documents().key(document);
+        return new ResultRow(key, scores.applyAsDouble(document), distance, loader.sortKey(document, key),
+                new LinkedHashMap<>());
+    }
+
+    private void fill(TopRows top, RowLoader loader, Consumer<List<ResultRow>> result) {
+        agenda.then(() -> {
+            HeapBudget budget = new HeapBudget();
+            List<ResultRow> rows = top.rows();
+            agenda.each(rows, row -> {
+                loader.fill(index.find(row.key()), row);
+                budget.spend(row.heapBytes());
+            });
+            agenda.then(() -> result.accept(rows));
+        });
+    }
+}
