@@ -225,6 +225,20 @@ class SearchModelTest {
         assertThat(compared).as("seed %d", seed).isGreaterThan(200);
     }
 
+    @Test
+    void a_search_that_pauses_returns_the_fields_that_expire_meanwhile() throws Throwable {
+        call(CREATE);
+        for (int i = 0; i < 40; i++) {
+            call("HSET d:" + i + " n " + i + " g red t " + "long".repeat(i));
+            call("HPEXPIRE d:" + i + " 100 FIELDS 1 g");
+        }
+        assertThat(assertPausesChangeNothing(List.of("FT.SEARCH", "i", "*", "LIMIT", "0", "40"), () -> {
+            server.pass(50);
+            call("SET other 1");
+            server.keyspace().removeDue(100);
+        })).isTrue();
+    }
+
     /** A large document is changed in place before its command commits. */
     @ParameterizedTest
     @ValueSource(ints = {10, 20_000})

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 
 /**
  * The remaining steps of a query, so that it can pause after any of them (a trampoline). Steps run in the order of
@@ -52,6 +53,18 @@ final class Agenda {
                 step.accept(number[0]);
             }
             return number[0] >= 0;
+        });
+    }
+
+    /** Schedules a step for each number from 0 to an end, which is excluded and which earlier steps may change. */
+    void count(IntSupplier end, IntConsumer step) {
+        int[] next = {0};
+        repeat(() -> {
+            boolean any = next[0] < end.getAsInt();
+            if (any) {
+                step.accept(next[0]++);
+            }
+            return any;
         });
     }
 

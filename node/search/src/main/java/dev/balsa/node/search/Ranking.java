@@ -32,6 +32,8 @@ final class Ranking {
     private final SearchRequest.Scorer scorer;
     private final Condition query;
     private final List<Integer> textFields;
+    /** The documents of the current term. */
+    private final Frequencies having;
 
     Ranking(Index index, Agenda agenda, Matcher matcher, SearchRequest.Scorer scorer, Condition query) {
         this.index = index;
@@ -39,6 +41,7 @@ final class Ranking {
         this.matcher = matcher;
         this.scorer = scorer;
         this.query = query;
+        having = new Frequencies(index.documents().all().length());
         List<Field> fields = index.definition().fields();
         textFields = IntStream.range(0, fields.size()).boxed().filter(i -> fields.get(i).type() == Field.Type.TEXT)
                 .toList();
@@ -71,9 +74,9 @@ final class Ranking {
         counts.put(LENGTH, (double) index.documents().totalLength());
         words(query).forEach(word -> agenda.each(matcher.expand(word), term -> {
             if (!counts.containsKey(TERM + term)) {
-                BitSet having = new BitSet();
-                matcher.postings(textFields, term, (_, document, _) -> having.set(document));
-                agenda.then(() -> counts.put(TERM + term, (double) having.cardinality()));
+                having.clear();
+                matcher.postings(textFields, term, (_, document, _) -> having.add(document, 1));
+                agenda.then(() -> counts.put(TERM + term, (double) having.size()));
             }
         }));
         return new Partial.Counts(counts, List.of());
@@ -92,8 +95,6 @@ final class Ranking {
     /** Adds up the scores of the terms. */
     private final class Scores {
         final Sums sums = new Sums(index.documents().all().length());
-        /** The weighted frequencies of the current term. */
-        private final Sums frequencies = new Sums(index.documents().all().length());
         private final Partial.Counts statistics;
 
         Scores(Partial.Counts statistics) {
@@ -116,29 +117,24 @@ final class Ranking {
         }
 
         private void addTerm(Condition.Word word, String term, BitSet candidates, double weight) {
-            BitSet having = new BitSet();
+            having.clear();
             matcher.postings(word.fields(), term, (field, document, occurrences) -> {
                 if (candidates.get(document)) {
-                    having.set(document);
-                    frequencies.add(document, occurrences * index.definition().fields().get(field).weight());
+                    having.add(document, occurrences * index.definition().fields().get(field).weight());
                 }
             });
             // A word that matches both itself and its stem counts once.
             if (term.startsWith(Term.STEM)) {
-                matcher.postings(word.fields(), word.pattern().text(), (_, document, _) -> {
-                    if (having.get(document)) {
-                        having.clear(document);
-                        double _ = frequencies.take(document);
-                    }
-                });
+                matcher.postings(word.fields(), word.pattern().text(), (_, document, _) -> having.remove(document));
             }
             double all = Math.max(1, statistics.get(DOCUMENTS));
             double count = Math.clamp(statistics.get(TERM + term), 1, all);
             double meanLength = Math.max(Double.MIN_NORMAL, statistics.get(LENGTH) / all);
             double roundedIdf = Math.getExponent(1 + all / count);
             double idf = StrictMath.log(1 + (all - count + 0.5) / (count + 0.5));
-            agenda.each(having, document -> {
-                double f = frequencies.take(document);
+            agenda.count(having::size, position -> {
+                int document = having.document(position);
+                double f = having.frequency(position);
                 sums.add(document, weight * switch (scorer) {
                     case BM25STD, BM25STD_TANH ->
                         idf * f * (K1 + 1) / (f + K1 * (1 - B + B * index.documents().length(document) / meanLength));

@@ -18,16 +18,13 @@ final class Sums {
     }
 
     void add(int document, double amount) {
+        set(document, get(document) + amount);
+    }
+
+    void set(int document, double sum) {
         if (pages[document >>> PAGE_SHIFT] == null) {
             pages[document >>> PAGE_SHIFT] = new double[PAGE_MASK + 1];
         }
-        pages[document >>> PAGE_SHIFT][document & PAGE_MASK] += amount;
-    }
-
-    /** Returns a sum, and resets it to 0. */
-    double take(int document) {
-        double sum = get(document);
-        pages[document >>> PAGE_SHIFT][document & PAGE_MASK] = 0;
-        return sum;
+        pages[document >>> PAGE_SHIFT][document & PAGE_MASK] = sum;
     }
 }
