@@ -18,6 +18,7 @@ import dev.balsa.proxy.tls.Tls;
 import java.time.Instant;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Collects the {@link NodeFacts} of this node without waiting for an event loop. Thread-safe. */
 record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry groups, NodeView.Services services,
@@ -43,12 +44,18 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
                 settings.value("backup-to").isEmpty() ? 0 : Times.of(settings.value("backup-every")).toMillis(),
                 age(now, backups.newestMillis()),
                 age(now, backups.logMillis()),
-                String.join("\n", controllers.failingFor(STUCK_MILLIS)),
+                stuck(),
                 age(now, BackgroundFailures.lastMillis()),
                 certificate == null ? 0 : certificate.toEpochMilli() - now,
                 settings.table().all().stream().filter(Scope::isClusterWide).map(Directive::name)
                         .filter(name -> !settings.value(name).equals(config.value(name)))
                         .collect(Collectors.joining(" ")));
+    }
+
+    private String stuck() {
+        Stream<String> indexing = groups.stream().filter(group -> group.stats().indexingPaused())
+                .map(group -> "indexing in group " + group.id() + " has paused: arena-max-bytes is nearly used up");
+        return Stream.concat(controllers.failingFor(STUCK_MILLIS).stream(), indexing).collect(Collectors.joining("\n"));
     }
 
     private static long age(long nowMillis, long thenMillis) {

@@ -151,7 +151,7 @@ final class RequestDispatcher implements Requests {
         return switch (entry.kind()) {
             case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> byGroup(entry, args);
             case SESSION, USERS, PUBSUB -> here(entry, args);
-            case SEARCH -> search(entry, args);
+            case SEARCH -> runAlone(entry, pending -> SearchCall.run(client, pending, args));
             case ADMIN, TRANSACTION -> administration(entry, args);
         };
     }
@@ -173,7 +173,7 @@ final class RequestDispatcher implements Requests {
         long from = loop.commandBegins();
         boolean done = switch (entry.kind()) {
             case PUBSUB -> subscriptions.execute(entry, args);
-            case USERS -> users(entry, args);
+            case USERS -> runAlone(entry, pending -> UserChanges.run(client, pending, args));
             default -> sessionCommand(entry, args);
         };
         if (done) {
@@ -380,25 +380,15 @@ final class RequestDispatcher implements Requests {
         return true;
     }
 
-    private boolean users(CommandEntry entry, Args args) {
+    /** Starts a command after the connection's earlier ones have been answered, and holds back the later ones. */
+    private boolean runAlone(CommandEntry entry, Consumer<Pending> start) {
         if (answers.unanswered() > 0) {
             return false;
         }
         Pending pending = take(entry);
         answers.awaitAlone(pending);
         session.commandDone();
-        UserChanges.run(client, pending, args);
-        return true;
-    }
-
-    private boolean search(CommandEntry entry, Args args) {
-        if (answers.unanswered() > 0) {
-            return false;
-        }
-        Pending pending = take(entry);
-        answers.awaitAlone(pending);
-        session.commandDone();
-        SearchCall.run(client, pending, args);
+        start.accept(pending);
         return true;
     }
 

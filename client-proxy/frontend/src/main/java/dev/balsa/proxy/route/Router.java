@@ -126,10 +126,15 @@ public final class Router {
         return switch (entry.kind()) {
             case KEYED, SPLIT, TRANSACTION ->
                 slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP, SEARCH ->
-                slots.single() != SlotMap.NONE && (isAlone(slots, entry) || !spansGroups()) ? slots.single() : KEYLESS;
+            // Only the metadata group may change the definitions of indexes, and other groups would lack the change.
+            case SEARCH -> entry.spec().isWrite() && view.map().groups().size() > 1 ? KEYLESS : onlyGroup(slots, entry);
+            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP -> onlyGroup(slots, entry);
             case SESSION, USERS, ADMIN, PUBSUB -> KEYLESS;
         };
+    }
+
+    private int onlyGroup(SlotMap slots, CommandEntry entry) {
+        return slots.single() != SlotMap.NONE && (isAlone(slots, entry) || !spansGroups()) ? slots.single() : KEYLESS;
     }
 
     /**

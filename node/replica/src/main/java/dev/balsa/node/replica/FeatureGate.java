@@ -152,15 +152,16 @@ final class FeatureGate {
     /** A transaction is refused as a whole, because a command that the log does not know yet would fail alone. */
     private String refusalOfParts(CommandSpec spec, Args args, RaftGroup log) {
         String refusal = "";
-        Transaction transaction = new Transaction();
         if (CommitRequest.isOne(spec.name())) {
             try {
                 refusal = refusalOfPart(CommitRequest.of(args, Integer.MAX_VALUE).command(), log);
             } catch (IllegalArgumentException malformed) {
                 // The command itself reports this.
             }
-        } else if (Transaction.isOne(spec) && transaction.open(args, Integer.MAX_VALUE)) {
-            for (Args part = new Args(); refusal.isEmpty() && transaction.next(part); ) {
+        } else if (Transaction.isOne(spec)) {
+            Transaction transaction = new Transaction();
+            boolean valid = transaction.open(args, Integer.MAX_VALUE);
+            for (Args part = new Args(); valid && refusal.isEmpty() && transaction.next(part); ) {
                 refusal = refusalOfPart(part, log);
             }
         }

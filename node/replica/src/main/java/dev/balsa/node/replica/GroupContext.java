@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupContext {
     enum Role { FOLLOWER, LEADER, CLOSED }
 
+    final String name;
     final SlotGroupConfig config;
     final EventLoop loop;
     final GroupEnvironment environment;
@@ -29,6 +30,7 @@ final class GroupContext {
 
     GroupContext(String name, SlotGroupConfig config, EventLoop loop, GroupEnvironment environment, EntryRunner runner,
             long seed) {
+        this.name = name;
         this.config = config;
         this.loop = loop;
         this.environment = environment;

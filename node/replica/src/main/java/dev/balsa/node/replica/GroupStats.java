@@ -18,6 +18,7 @@ import java.util.List;
  * @param hits key lookups by reads that found the key
  * @param failures commands that failed with an internal error
  * @param indexes the number of search indexes that are defined
+ * @param indexingPaused whether the indexes lack the memory to follow the keys
  * @param slotsVersion the number of changes to the group's slots
  * @param followsSource whether a migration from another server makes the group read-only
  */
@@ -39,6 +40,7 @@ public record GroupStats(
         long watchedKeys,
         Scripts scripts,
         int indexes,
+        boolean indexingPaused,
         int slotsVersion,
         boolean followsSource) {
     /**
@@ -112,6 +114,7 @@ public record GroupStats(
                 new Scripts(state.scripts().size(), state.scripts().libraries().size(), runner.functions(),
                         state.scripts().bytes() + state.keyspace().libraries().bytes(), state.scripts().evicted()),
                 state.indexes().catalog().indexes().size(),
+                state.indexes().lacksMemory(),
                 state.slots().version(),
                 state.source().isFollowed());
     }

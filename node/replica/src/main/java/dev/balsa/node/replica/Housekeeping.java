@@ -3,12 +3,16 @@ package dev.balsa.node.replica;
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.search.Indexes;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Expires keys, reclaims memory and builds indexes, in slices between iterations of the group's loop, which owns the
  * instance.
  */
 final class Housekeeping {
+    private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
+
     /** Keys and blobs freed in one slice: well under a millisecond. */
     static final int SLICE = 512;
     private static final long INDEXING_NANOS = 2_000_000;
@@ -23,6 +27,7 @@ final class Housekeeping {
     private boolean scheduled;
     private Expiry expiry = Expiry.AT_ONCE;
     private boolean met;
+    private boolean indexingPaused;
     private boolean closed;
 
     Housekeeping(GroupContext group, ProposalQueue proposals, Eviction eviction) {
@@ -48,8 +53,17 @@ final class Housekeeping {
         tickIfDue();
         eviction.evictMore();
         onChange.run();
+        logIndexingPause();
         long next = group.leads() && isActive() ? runner.keyspace().nextExpiryMillis() : HousekeepingTimer.NEVER;
         return next == HousekeepingTimer.NEVER ? next : Math.max(0, next - group.clock.nowMillis());
+    }
+
+    private void logIndexingPause() {
+        boolean paused = runner.state().indexes().lacksMemory();
+        if (paused && !indexingPaused) {
+            LOG.warn("group {}: indexing has paused, because arena-max-bytes is nearly used up", group.name);
+        }
+        indexingPaused = paused;
     }
 
     /** Advances the log time if a key has expired by the clock. */

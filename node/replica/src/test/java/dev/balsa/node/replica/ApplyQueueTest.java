@@ -83,6 +83,20 @@ class ApplyQueueTest {
     }
 
     @Test
+    void a_task_with_many_steps_holds_back_later_tasks_but_not_the_sockets() throws Exception {
+        ApplyQueue queue = new ApplyQueue(loop, 4096, System::nanoTime);
+        AtomicInteger steps = new AtomicInteger();
+        CompletableFuture<Integer> turn = new CompletableFuture<>();
+        queue.putTask(1, () -> {
+            var _ = loop.schedule(() -> turn.complete(steps.get()), 0, TimeUnit.NANOSECONDS);
+            spin();
+            return steps.incrementAndGet() < ENTRIES ? ApplyQueue.Progress.MORE : ApplyQueue.Progress.DONE;
+        });
+        assertThat(CompletableFuture.supplyAsync(steps::get, queue).get(30, TimeUnit.SECONDS)).isEqualTo(ENTRIES);
+        assertThat(turn.get(30, TimeUnit.SECONDS)).isLessThan(ENTRIES / 2);
+    }
+
+    @Test
     void one_that_fails_does_not_hold_up_the_others() throws Exception {
         ApplyQueue queue = new ApplyQueue(loop, 4096, System::nanoTime);
         CountDownLatch done = new CountDownLatch(1);

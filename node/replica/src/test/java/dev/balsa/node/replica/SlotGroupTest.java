@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
@@ -90,6 +91,53 @@ class SlotGroupTest extends LoopSteps {
         assertThat(raft.rounds).isEmpty();
         commit();
         assertThat(answers).containsExactly("+OK", "$1 1", "+OK");
+    }
+
+    @Test
+    void an_entry_has_few_costly_commands() {
+        state.features().add(Feature.LEVEL_3);
+        onLoop(() -> {
+            for (int i = 0; i < 20; i++) {
+                write("VADD", "v", "VALUES", "1", "1", "e" + i);
+            }
+        });
+        commit();
+        assertThat(answers).hasSize(4).containsOnly(":1");
+    }
+
+    @Test
+    void each_costly_read_of_a_round_is_a_task_of_its_own() {
+        state.features().add(Feature.LEVEL_3);
+        onLoop(() -> {
+            read(false, "VSIM", "v", "ELE", "a");
+            read(false, "VSIM", "v", "ELE", "b");
+            read(false, "EXISTS", "v");
+        });
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        onLoop(() -> {
+            raft.rounds.remove().ready(index);
+            group.applied().execute(() -> answers.add("other"));
+        });
+        awaitOnLoop(() -> answers.size() == 4);
+        assertThat(answers).containsExactly("*0", "other", "*0", ":0");
+    }
+
+    @Test
+    void a_committed_write_waits_while_the_costly_reads_before_it_are_answered_one_by_one() {
+        state.features().add(Feature.LEVEL_3);
+        onLoop(() -> {
+            read(false, "VSIM", "v", "ELE", "a");
+            read(false, "VSIM", "v", "ELE", "a");
+            write("VADD", "v", "VALUES", "1", "1", "a");
+        });
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        onLoop(() -> {
+            while (group.tryAnswerCostlyRead(raft.proposed.element().proposal())) {
+                answers.add("pause");
+            }
+        });
+        commit();
+        assertThat(answers).containsExactly("*0", "pause", "*0", "pause", ":1");
     }
 
     @Test

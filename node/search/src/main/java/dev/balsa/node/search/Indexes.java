@@ -193,6 +193,11 @@ public final class Indexes {
         return index.pin() == null && index.hasWork() && hasRoom();
     }
 
+    /** Returns whether an index has work that waits for free memory. */
+    public boolean lacksMemory() {
+        return !contents.isEmpty() && !hasRoom() && contents.values().stream().anyMatch(Index::hasWork);
+    }
+
     private boolean hasRoom() {
         return keyspace.freeBytes() > Math.min(FREE_MIN_BYTES, keyspace.slabs().memory().byteSize() / 8);
     }
@@ -249,8 +254,7 @@ public final class Indexes {
         }
         long began = nanos.getAsLong();
         keyspace.atLogTime(() -> {
-            for (int steps = 0; !index.isComplete() && (always || steps < SEARCH_STEPS && hasRoom()
-                    && nanos.getAsLong() - began < SEARCH_STEPS_NANOS); steps++) {
+            for (int steps = 0; !index.isComplete() && (always || mayStepForSearch(steps, began)); steps++) {
                 index.step();
             }
             if (index.isComplete() && index.expiryMillis() != Long.MAX_VALUE) {
@@ -259,5 +263,10 @@ public final class Indexes {
         });
         keyspace.dependsOnExpiry(index.expiryMillis());
         return index.isComplete();
+    }
+
+    private boolean mayStepForSearch(int steps, long beganNanos) {
+        return hasRoom() && steps < SEARCH_STEPS
+                && (steps < BACKLOG_KEYS || nanos.getAsLong() - beganNanos < SEARCH_STEPS_NANOS);
     }
 }

@@ -258,7 +258,7 @@ final class RedisDirectives {
             none("stream-idmp-duration", new Text(), "100", IDMP),
             none("stream-idmp-maxsize", new Text(), "100", IDMP),
             none("vset-force-single-threaded-execution", new Text(), "no",
-            "vector commands always run on their group's thread"),
+                    "vector commands always run on their group's thread"),
             none("active-defrag-cycle-us", new Text(), "500", FRAGMENTS),
             none("cluster-announce-client-port", new Text(), "0", MEMBERS),
             none("cluster-announce-client-tls-port", new Text(), "0", MEMBERS),

@@ -87,6 +87,12 @@ class SearchInClusterTest {
                     "127.0.0.1:" + target.port()))
                     .contains("being built");
             assertSame(one, client);
+            for (String request : List.of("MULTI", "FT.CREATE j PREFIX 1 e: SCHEMA t TEXT", "HSET e:1 t tea",
+                    "FT.SEARCH j tea NOCONTENT", "FT.DROPINDEX j DD")) {
+                assertThat(call(client, request)).as("with one group: " + request).isIn("OK", "QUEUED");
+            }
+            assertThat(call(client, "EXEC")).contains("e:1", "DD is not supported");
+            assertThat(call(client, "FT.SEARCH j tea")).contains("e:1");
         }
         target.stop();
     }
@@ -104,6 +110,9 @@ class SearchInClusterTest {
                 .containsPattern("global_total\\s+4\\) \\(integer\\) 1\\b");
         assertThat(call(client, "INFO search")).contains("search_number_of_indexes:1");
 
+        call(client, "MULTI");
+        assertThat(call(client, "FT.CREATE j SCHEMA t TEXT")).contains("not supported inside a transaction");
+        call(client, "DISCARD");
         call(client, "ACL SETUSER narrow on nopass ~d:1* +@all");
         call(client, "ACL SETUSER reader on nopass %R~d* +@all");
         call(client, "AUTH narrow any");

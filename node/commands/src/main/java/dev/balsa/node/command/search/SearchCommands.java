@@ -64,7 +64,7 @@ public final class SearchCommands {
             Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
                     .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
                     .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
-            change("ft.dropindex", -2, (catalog, args) -> catalog.drop(args.text(1))).acl("dangerous")
+            change("ft.dropindex", -2, SearchCommands::drop).acl("dangerous")
                     .syntax("index [DD]")
                     .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
             Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
@@ -100,7 +100,7 @@ public final class SearchCommands {
     }
 
     private static Row change(String name, int arity, BiFunction<Catalog, Args, Catalog> change, CommandFlag... more) {
-        CommandFlag[] flags = Stream.concat(Stream.of(NOSCRIPT, NO_MULTI), Stream.of(more)).toArray(CommandFlag[]::new);
+        CommandFlag[] flags = Stream.concat(Stream.of(NOSCRIPT), Stream.of(more)).toArray(CommandFlag[]::new);
         return ModuleRows.write("search", name, arity, changing(change), flags).silent();
     }
 
@@ -138,6 +138,13 @@ public final class SearchCommands {
                 "ERR the name of the index must be followed by SCHEMA ADD");
         words.addAll(Words.of(args, 4));
         return catalog.with(definition(words));
+    }
+
+    /** A frontend deletes the keys for DD itself, so an option arrives here only in a transaction. */
+    private static Catalog drop(Catalog catalog, Args args) {
+        SearchException.require(args.count() == 2 || args.count() == 3 && args.length(2) == 0,
+                "ERR FT.DROPINDEX with DD is not supported inside a transaction");
+        return catalog.drop(args.text(1));
     }
 
     private static void list(Call call) {
