@@ -1,8 +1,7 @@
 package dev.balsa.node.type.vector;
 
 import dev.balsa.node.engine.value.ValueSpace;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /*
  * Filter and refine, as in the VA-file of Weber, Schek and Blott. An exact search is limited by the bandwidth of the
@@ -19,12 +18,14 @@ public final class Approximations {
     private static final float LENGTH_MIN = 1e-10f;
     private static final float LENGTH_MAX = 1e15f;
     /** A scan reads this many ranges in turn, because one sequential stream does not saturate the memory. */
-    private static final int STREAMS = 16;
-    private static final int BATCHES_PER_STEP = 16;
+    private static final int STREAMS = 5;
+    private static final int NODES_PER_STEP = 64 * STREAMS;
 
     private final Metric metric;
-    /** The payload of a node is the error of its approximation. */
+    private final ValueSpace space;
     private final Nodes nodes;
+    /** For each node, the error of its approximation and the length of its vector. */
+    private float[] figures = {};
     /** Exceeds the relative rounding error of a sum over all dimensions. */
     private final double rounding;
 
@@ -36,27 +37,39 @@ public final class Approximations {
 
     public Approximations(ValueSpace space, Metric metric, int dimensions) {
         this.metric = metric;
+        this.space = space;
         this.nodes = new Nodes(space, new Nodes.Shape(BYTES, dimensions, 0));
         this.rounding = (dimensions + 64) * 0x1p-21;
     }
 
     public long memoryBytes() {
-        return nodes.memoryBytes();
+        return nodes.memoryBytes() + (long) figures.length * Float.BYTES;
     }
 
     public void add(float[] vector) {
         byte[] encoded = BYTES.encode(vector);
-        int _ = nodes.add(encoded, 0, ByteBuffer.allocate(Float.BYTES).order(ByteOrder.nativeOrder())
-                .putFloat(error(vector, encoded)).array());
+        int node = nodes.add(encoded, 0, new byte[0]);
+        if (2 * node == figures.length) {
+            resizeFigures(2 * (node + node / 2 + 8));
+        }
+        figures[2 * node] = error(vector, encoded);
+        figures[2 * node + 1] = Metric.length(vector);
+    }
+
+    private void resizeFigures(int length) {
+        space.heapChanged(((long) length - figures.length) * Float.BYTES);
+        figures = Arrays.copyOf(figures, length);
     }
 
     /** Removes a vector. The last one takes its number. */
     public void remove(int node) {
         nodes.remove(node);
+        System.arraycopy(figures, 2 * nodes.size(), figures, 2 * node, 2);
     }
 
     /** Frees at most {@code limit} vectors, and returns their number. */
     public int free(int limit) {
+        resizeFigures(0);
         return nodes.free(limit);
     }
 
@@ -79,7 +92,7 @@ public final class Approximations {
         private final byte[] encoded;
         private final double error;
         private final double length;
-        private final Batch batch = new Batch(STREAMS);
+        private final Batch batch = new Batch(NODES_PER_STEP, false);
         private final int stride = Math.ceilDiv(nodes.size(), STREAMS);
         private int first;
 
@@ -91,25 +104,24 @@ public final class Approximations {
 
         /** Visits some nodes. Returns false if they were the last. */
         public boolean step(Visitor visitor) {
-            return nodes.withVector(encoded, vector -> {
-                for (int end = Math.min(stride, first + BATCHES_PER_STEP); first < end; first++) {
-                    visitBatch(vector, visitor);
-                }
-                return first < stride;
-            });
-        }
-
-        private void visitBatch(long vector, Visitor visitor) {
             int count = 0;
-            for (int node = first; node < nodes.size(); node += stride) {
-                batch.nodes[count++] = node;
+            for (; first < stride && count + STREAMS <= NODES_PER_STEP; first++) {
+                for (int node = first; node < nodes.size(); node += stride) {
+                    batch.nodes[count++] = node;
+                }
             }
-            nodes.measure(vector, batch, count);
+            int measured = count;
+            var _ = nodes.withVector(encoded, vector -> {
+                nodes.measure(vector, batch, measured);
+                return batch;
+            });
             for (int i = 0; i < count; i++) {
-                double other = Float.intBitsToFloat(nodes.payloadInt(batch.nodes[i]));
+                int node = batch.nodes[i];
+                double other = figures[2 * node];
                 double cosine = 1 - batch.distances[i] + error + other + error * other + rounding;
-                visitor.accept(batch.nodes[i], bound(cosine, length, nodes.length(batch.nodes[i])));
+                visitor.accept(node, bound(cosine, length, figures[2 * node + 1]));
             }
+            return first < stride;
         }
     }
 

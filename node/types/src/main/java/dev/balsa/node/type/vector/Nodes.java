@@ -208,11 +208,6 @@ public final class Nodes {
         return read(at(node) + VECTOR_AT, shape.vectorBytes());
     }
 
-    /** Returns the length of the original vector, for a cosine metric. */
-    float length(int node) {
-        return memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, vectorAt(node) + Metric.LENGTH_AT);
-    }
-
     void vector(int node, byte[] vector) {
         write(vector, atForWrite(node) + VECTOR_AT);
     }

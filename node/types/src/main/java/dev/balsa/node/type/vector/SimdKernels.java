@@ -110,7 +110,7 @@ final class SimdKernels implements Kernels {
         // Java has no prefetch instruction, but the processor overlaps the cache misses of independent reads.
         int last = Math.min(2 * CACHE_LINE_BYTES, Metric.ELEMENTS_AT + metric.elementBytes(dimensions) - 1);
         int sum = 0;
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; batch.scattered && i < count; i++) {
             long at = base + vectors[i];
             sum += ALL.get(ValueLayout.JAVA_BYTE, at) + ALL.get(ValueLayout.JAVA_BYTE, at + last / 2)
                     + ALL.get(ValueLayout.JAVA_BYTE, at + last);
