@@ -26,7 +26,7 @@ public enum CommandFlag {
     NO_MULTI,
     MOVABLEKEYS,
     ALLOW_BUSY,
-    /** Takes hundreds of times as long as a GET, so that few of them fit into a loop iteration. Not shown. */
+    /** Balsa's own: the command takes hundreds of times as long as a GET, so few fit into a loop iteration. */
     COSTLY;
 
     /** This flag's bit in {@link CommandSpec#flagBits()}. */

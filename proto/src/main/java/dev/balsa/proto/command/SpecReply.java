@@ -66,9 +66,9 @@ public final class SpecReply {
     }
 
     private static void writeFlags(CommandSpec spec, RespWriter reply) {
-        reply.set(Long.bitCount(spec.flagBits() & ~CommandFlag.COSTLY.bit()));
+        reply.set(Long.bitCount(spec.flagBits()));
         for (CommandFlag flag : CommandFlag.values()) {
-            if (spec.has(flag) && flag != CommandFlag.COSTLY) {
+            if (spec.has(flag)) {
                 reply.simple(flag.shown());
             }
         }

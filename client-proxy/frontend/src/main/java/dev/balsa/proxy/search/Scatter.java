@@ -12,12 +12,15 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.crossgroup.RoutedClient;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.twophase.OwnedSlots;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /*
  * Each group answers after a read barrier, and after the cross-group transactions that were open at that time. The
@@ -27,7 +30,7 @@ import java.util.stream.IntStream;
  *     - the groups have covered each slot exactly once, which may not be so while slots migrate
  *
  * Otherwise the round is repeated until the timeout. Within a round, a group is asked again while its index is not
- * complete, and, without a timeout, while it runs the search in the background.
+ * complete, and while it runs the search in the background, which restarts the timeout.
  *
  * A ranked query first has a round that adds up the statistics.
  */
@@ -41,9 +44,11 @@ final class Scatter {
     private final Router router;
     private final List<String> command;
     private final Consumer<List<Partial>> then;
-    private final long deadlineNanos;
+    private final long timeoutMillis;
+    private long deadlineNanos;
     private byte[] statistics = {};
-    private boolean failed;
+    /** The current round; null once the call has failed. The steps of other rounds are ignored. */
+    private @Nullable Round round;
 
     /** @param timeoutMillis 0 for {@code route-timeout-millis} */
     Scatter(SearchCall call, List<String> command, long timeoutMillis, Consumer<List<Partial>> then) {
@@ -51,47 +56,69 @@ final class Scatter {
         this.router = call.router();
         this.command = command;
         this.then = then;
-        this.deadlineNanos = timeoutMillis == 0 ? router.deadlineNanos()
+        this.timeoutMillis = timeoutMillis;
+        startTimeout();
+    }
+
+    private void startTimeout() {
+        deadlineNanos = timeoutMillis == 0 ? router.deadlineNanos()
                 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     void start() {
-        int[] groups = call.groups();
-        SearchException.require(groups.length > 0, SlotMap.NOT_SERVED);
-        String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
-        List<byte[]> request = InternalCommand.SEARCH.words(id, statistics, SearchCall.bytes(command));
-        Partial[] parts = new Partial[groups.length];
-        int[] unanswered = {groups.length};
-        for (int i = 0; i < groups.length; i++) {
-            int at = i;
-            guarded(() -> ask(groups[at], request, part -> {
-                parts[at] = part;
-                if (--unanswered[0] == 0) {
-                    onParts(groups, List.of(parts));
-                }
-            }));
-        }
+        Round begun = new Round();
+        SearchException.require(begun.groups.length > 0, SlotMap.NOT_SERVED);
+        round = begun;
+        IntStream.range(0, begun.groups.length).forEach(at -> begun.guarded(() -> begun.ask(at)));
     }
 
-    private void ask(int group, List<byte[]> request, Consumer<Partial> answered) {
-        Runnable again = () -> ask(group, request, answered);
-        new RoutedClient(router, call.whole()).send(group, request, response -> guarded(() -> {
+    /** One request to each group. */
+    private final class Round {
+        final int[] groups = call.groups();
+        private final List<byte[]> request = InternalCommand.SEARCH.words(
+                Long.toHexString(ThreadLocalRandom.current().nextLong()), statistics, SearchCall.bytes(command));
+        private final Partial[] parts = new Partial[groups.length];
+        private int unanswered = groups.length;
+
+        void ask(int at) {
+            if (!Arrays.equals(groups, call.groups())) {
+                start();
+                return;
+            }
+            new RoutedClient(router, call.whole()).send(groups[at], request,
+                    response -> guarded(() -> onResponse(at, response)));
+        }
+
+        private void onResponse(int at, Response response) {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' ->
                         throw new SearchException(ReplyBytes.errorLine(reply));
-                case Response.Reply(byte[] reply) -> onPart(Partial.of(ReplyBytes.bulk(reply, 0)), again, answered);
-                case Response.Refused(Request.Refusal why, _) -> retry(why.errorLine(), again);
-                case Response.Unknown(String reason) -> retry("TRYAGAIN a group has not answered: " + reason, again);
+                case Response.Reply(byte[] reply) -> onPart(at, Partial.of(ReplyBytes.bulk(reply, 0)));
+                case Response.Refused(Request.Refusal why, _) -> retry(why.errorLine(), () -> ask(at));
+                case Response.Unknown(String reason) ->
+                        retry("TRYAGAIN a group has not answered: " + reason, () -> ask(at));
             }
-        }));
-    }
+        }
 
-    private void onPart(Partial part, Runnable again, Consumer<Partial> answered) {
-        switch (part.outcome()) {
-            case Partial.Running _ -> later(POLL_MILLIS, again);
-            case Partial.Building _ -> retry("TRYAGAIN the index is being built, or waits for a long search:"
-                    + " FT.INFO shows the progress", again);
-            default -> answered.accept(part);
+        private void onPart(int at, Partial part) {
+            if (part.outcome() instanceof Partial.Running) {
+                startTimeout();
+                later(POLL_MILLIS, () -> ask(at));
+            } else if (part.outcome() instanceof Partial.Building) {
+                retry("TRYAGAIN the index is being built, or waits for a long search: FT.INFO shows the progress",
+                        () -> ask(at));
+            } else {
+                parts[at] = part;
+                if (--unanswered == 0) {
+                    onParts(groups, List.of(parts));
+                }
+            }
+        }
+
+        void guarded(Runnable step) {
+            if (equals(round) && !call.guarded(step)) {
+                round = null;
+            }
         }
     }
 
@@ -154,13 +181,7 @@ final class Scatter {
     }
 
     private void later(long millis, Runnable step) {
-        var _ = call.whole().loop().schedule(() -> guarded(step), millis, TimeUnit.MILLISECONDS);
-    }
-
-    /** Runs a step, unless one for another group has ended the call with an error. */
-    private void guarded(Runnable step) {
-        if (!failed && !call.guarded(step)) {
-            failed = true;
-        }
+        Round current = Objects.requireNonNull(round);
+        var _ = call.whole().loop().schedule(() -> current.guarded(step), millis, TimeUnit.MILLISECONDS);
     }
 }

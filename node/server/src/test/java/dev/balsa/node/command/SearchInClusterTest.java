@@ -73,6 +73,7 @@ class SearchInClusterTest {
                         checkMigration(one, node.port());
                     } else {
                         checkCursorsRightsAndDropping(three);
+                        checkLongSearch(three);
                     }
                 }
                 node.stop();
@@ -95,6 +96,13 @@ class SearchInClusterTest {
             assertThat(call(client, "FT.SEARCH j tea")).contains("e:1");
         }
         target.stop();
+    }
+
+    /** The group with these keys cannot answer within one slice. */
+    private static void checkLongSearch(RespConnection client) throws IOException {
+        call(client, "FT.CREATE many SCHEMA n NUMERIC");
+        client.call("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1] .. i, 'n', i) end", "1", "{a}");
+        assertThat(call(client, "FT.AGGREGATE many * GROUPBY 0 REDUCE SUM 1 @n")).contains("200010000");
     }
 
     private static void checkCursorsRightsAndDropping(RespConnection client) throws IOException {

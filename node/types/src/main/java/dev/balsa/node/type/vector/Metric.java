@@ -23,7 +23,6 @@ public enum Metric {
     /** Twice the share of elements with different signs. */
     COSINE_OF_BITS;
 
-    static final int LENGTH_AT = 0;
     static final int RANGE_AT = 4;
     static final int ELEMENTS_AT = 8;
 
