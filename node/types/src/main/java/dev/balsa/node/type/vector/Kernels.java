@@ -22,11 +22,7 @@ interface Kernels {
     int dotOfBytes(MemorySegment memory, long a, long b, int dimensions);
 
     /** Computes the distances between an encoded vector and the first {@code count} vectors of a batch. */
-    default void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count) {
-        for (int i = 0; i < count; i++) {
-            batch.distances[i] = metric.distance(this, memory, vector, batch.vectors[i], dimensions);
-        }
-    }
+    void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count);
 
     /** Without the optimizing compiler, the Vector API is far slower than a plain loop. */
     private static boolean hasSimd() {

@@ -101,6 +101,13 @@ public enum Metric {
         return this == COSINE ? clamp(distance) : distance;
     }
 
+    /** Computes the distances of a batch one by one. */
+    void distances(Kernels kernels, MemorySegment memory, int dimensions, long vector, Batch batch, int count) {
+        for (int i = 0; i < count; i++) {
+            batch.distances[i] = distance(kernels, memory, vector, batch.vectors[i], dimensions);
+        }
+    }
+
     static float cosineOfBytes(int dot, float rangeA, float rangeB) {
         return clamp(1 - dot * (rangeA / Byte.MAX_VALUE * (rangeB / Byte.MAX_VALUE)));
     }

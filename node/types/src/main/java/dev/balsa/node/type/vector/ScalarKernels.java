@@ -56,4 +56,9 @@ final class ScalarKernels implements Kernels {
         }
         return total;
     }
+
+    @Override
+    public void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count) {
+        metric.distances(this, memory, dimensions, vector, batch, count);
+    }
 }

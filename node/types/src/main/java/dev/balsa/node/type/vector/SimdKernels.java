@@ -117,9 +117,10 @@ final class SimdKernels implements Kernels {
         }
         batch.touched = sum;
         if (metric != Metric.COSINE_OF_BYTES) {
-            Kernels.super.measure(memory, metric, dimensions, vector, batch, count);
+            metric.distances(this, memory, dimensions, vector, batch, count);
             return;
         }
+        // The default metric of vector sets is so cheap that the checks of the shared segment would dominate.
         float range = ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, base + vector + Metric.RANGE_AT);
         for (int i = 0; i < count; i++) {
             batch.distances[i] = Metric.cosineOfBytes(
