@@ -1,5 +1,7 @@
 package dev.balsa.node.docs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.testkit.GeneratedPage;
 import java.io.IOException;
@@ -21,5 +23,15 @@ class CliPageTest {
         page.heading(command.getCommandSpec().qualifiedName()).block("```text\n" + help + "```");
         command.getSubcommands().values().stream().distinct()
                 .filter(sub -> !sub.getCommandSpec().helpCommand()).forEach(sub -> add(page, sub));
+    }
+
+    @Test
+    void every_command_shows_its_help() {
+        assertHasHelp(Balsa.commandLine());
+    }
+
+    private static void assertHasHelp(CommandLine command) {
+        assertThat(command.getCommandSpec().findOption("--help")).as(command.getCommandName()).isNotNull();
+        command.getSubcommands().values().forEach(CliPageTest::assertHasHelp);
     }
 }
