@@ -178,6 +178,12 @@ public final class SearchRequest {
         return first.thenComparing(ResultRow::key);
     }
 
+    /** Returns whether the {@link #order} of a KNN query, whose distance has this name, is that of the distances. */
+    public boolean ordersByDistance(String name) {
+        return aggregation == null && (sortBy == null ? !has(Flag.WITHSCORES) : sortBy.equals(name) && !descending
+                && loads().stream().noneMatch(load -> load.alias().equals(name) && !load.identifier().equals(name)));
+    }
+
     /** Returns whether the reply depends on the scores of the documents. */
     public boolean needsScores() {
         return aggregation != null ? has(Flag.ADDSCORES) : has(Flag.WITHSCORES) || sortBy == null && count > 0;

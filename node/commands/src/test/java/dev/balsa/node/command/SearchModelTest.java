@@ -1,6 +1,7 @@
 package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.balsa.node.search.Indexes;
 import dev.balsa.proto.search.Letters;
@@ -237,6 +238,21 @@ class SearchModelTest {
             call("SET other 1");
             server.keyspace().removeDue(100);
         })).isTrue();
+    }
+
+    @Test
+    void a_group_loads_only_the_neighbors_that_can_be_on_the_page() throws IOException {
+        call(CREATE);
+        for (int i = 0; i < 20; i++) {
+            call("HSET d:" + i + " n " + i + " v a" + (char) ('a' + i));
+        }
+        String query = "FT.SEARCH i *=>[KNN_9_@v_$p_AS_d] PARAMS 2 p aa LIMIT 1 2 DIALECT 2";
+        Map.of("", 3, " SORTBY d", 3, " SORTBY d DESC", 9, " SORTBY n", 9).forEach((order, loaded) -> {
+            List<String> command = Stream.of((query + order).split(" ", -1)).map(word -> word.replace('_', ' '))
+                    .toList();
+            assertThat(((Partial.Rows) assertDoesNotThrow(() -> part("", command))).rows()).as(order).hasSize(9)
+                    .filteredOn(row -> !row.fields().isEmpty()).hasSize(loaded);
+        });
     }
 
     /** A large document is changed in place before its command commits. */

@@ -101,7 +101,11 @@ final class Plan {
         if (request.count() > 0) {
             agenda.each(matches, document -> top.add(row(document, 0, loader)));
         }
-        fill(top, loader, rows -> result.accept(new Partial.Rows(matches.cardinality(), Partial.Rows.ALL, rows)));
+        agenda.then(() -> {
+            List<ResultRow> rows = top.rows();
+            fill(rows, loader);
+            agenda.then(() -> result.accept(new Partial.Rows(matches.cardinality(), Partial.Rows.ALL, rows)));
+        });
     }
 
     private void aggregate(Aggregation.InGroup steps, BitSet matches, RowLoader loader,
@@ -127,7 +131,13 @@ final class Plan {
                 all ? null : matches, reproducible ? -1 : clause.ef(), agenda);
         TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), new HeapBudget());
         agenda.each(distances.entrySet(), near -> top.add(row(near.getKey(), near.getValue(), loader)));
-        fill(top, loader, rows -> result.accept(new Partial.Rows(rows.size(), clause.k(), rows)));
+        agenda.then(() -> {
+            // The rows behind the requested page only count towards the total, so they need no content.
+            List<ResultRow> rows = top.rows();
+            fill(!request.ordersByDistance(clause.alias()) ? rows : rows.stream().sorted(ResultRow.BY_DISTANCE)
+                    .limit((long) request.offset() + request.count()).toList(), loader);
+            agenda.then(() -> result.accept(new Partial.Rows(rows.size(), clause.k(), rows)));
+        });
     }
 
     private ResultRow row(int document, double distance, RowLoader loader) {
@@ -136,15 +146,11 @@ final class Plan {
                 new LinkedHashMap<>());
     }
 
-    private void fill(TopRows top, RowLoader loader, Consumer<List<ResultRow>> result) {
-        agenda.then(() -> {
-            HeapBudget budget = new HeapBudget();
-            List<ResultRow> rows = top.rows();
-            agenda.each(rows, row -> {
-                loader.fill(index.find(row.key()), row);
-                budget.spend(row.heapBytes());
-            });
-            agenda.then(() -> result.accept(rows));
+    private void fill(List<ResultRow> rows, RowLoader loader) {
+        HeapBudget budget = new HeapBudget();
+        agenda.each(rows, row -> {
+            loader.fill(index.find(row.key()), row);
+            budget.spend(row.heapBytes());
         });
     }
 }

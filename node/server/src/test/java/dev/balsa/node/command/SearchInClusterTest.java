@@ -26,6 +26,7 @@ class SearchInClusterTest {
             "FT.AGGREGATE i * GROUPBY 1 @g REDUCE COUNT 0 AS c REDUCE AVG 1 @n REDUCE QUANTILE 2 @n 0.5"
                     + " SORTBY 2 @c DESC",
             "FT.AGGREGATE i * APPLY \"@n % 7\" AS r FILTER \"@r > 2\" SORTBY 4 @r ASC @n DESC LIMIT 2 9",
+            "FT.SEARCH i \"*=>[KNN 90 @v $p AS d]\" PARAMS 2 p AB SORTBY d LIMIT 5 7 DIALECT 2",
             "FT.TAGVALS i g");
 
     @TempDir(cleanup = CleanupMode.NEVER)
