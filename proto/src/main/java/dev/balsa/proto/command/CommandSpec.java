@@ -122,6 +122,11 @@ public record CommandSpec(
                 && !has(CommandFlag.PUBSUB) && !tips.contains("nondeterministic_output") && !name.equals("touch");
     }
 
+    /** Returns whether this is SCRIPT KILL or FUNCTION KILL, which must never queue behind a script. */
+    public boolean killsScript() {
+        return has(CommandFlag.ALLOW_BUSY) && name.endsWith("|kill");
+    }
+
     /** Returns whether a request may block, waiting for another client. */
     public boolean mayWait(Args args) {
         return has(CommandFlag.BLOCKING) && (!name.startsWith("xread") || hasBlock(args));

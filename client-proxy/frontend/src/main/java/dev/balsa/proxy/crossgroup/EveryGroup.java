@@ -44,7 +44,7 @@ final class EveryGroup {
             default -> new GroupRequests(router, whole) {
                 @Override
                 protected boolean isFailure(byte[] reply) {
-                    return super.isFailure(reply) && !isKill(entry)
+                    return super.isFailure(reply) && !entry.spec().killsScript()
                             && !(entry.name().equals("script|show") && isUnknownScript(reply));
                 }
 
@@ -56,13 +56,9 @@ final class EveryGroup {
         }
     }
 
-    private static boolean isKill(CommandEntry entry) {
-        return entry.name().equals("script|kill") || entry.name().equals("function|kill");
-    }
-
     /** Replies to a cluster-aware client on a node that leads no group. */
     private void nothingHere() {
-        if (isKill(whole.entry())) {
+        if (whole.entry().spec().killsScript()) {
             router.fail(whole, NOT_BUSY);
             return;
         }

@@ -60,6 +60,10 @@ final class LoopLinks {
     }
 
     void submit(String address, Request request, Args args, int group) {
+        if (request.spec().killsScript()) {
+            link(address, 0, request.protocol(), Lane.ADMIN, LinkKey.NO_GROUP).submit(request, args, group, true);
+            return;
+        }
         boolean ordered = !request.spec().isReadOnly() || request.followsWrite();
         boolean keyless = request.spec().firstKey() == 0 && request.spec().keySpecs().isEmpty();
         int numbered = ordered ? sessionGroup(request, group) : LinkKey.NO_GROUP;

@@ -96,6 +96,17 @@ class NodeLinkTest {
     }
 
     @Test
+    void a_kill_does_not_wait_behind_the_script_of_another_client() throws Exception {
+        try (ScriptedNode node = new ScriptedNode(r -> r.endsWith("KILL") ? "+OK\r\n" : "")) {
+            Backend group = group(node.address(), CALM);
+            Asked script = write("EVAL endless 0").on(group);
+            Asked kill = new Asked(spec("script|kill", CommandFlag.ALLOW_BUSY, 0), "SCRIPT KILL", 0).on(group);
+            assertThat(kill.outcome()).isEqualTo("+OK");
+            assertThat(script.answer).isNotDone();
+        }
+    }
+
+    @Test
     void a_long_reply_comes_as_fast_as_its_client_takes_it_and_then_the_link_serves_on() throws Exception {
         int bytes = 64 << 20;
         String value = "$" + bytes + "\r\n" + "x".repeat(bytes) + "\r\n";

@@ -14,7 +14,10 @@ import dev.balsa.raft.LocalReads;
 record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, Housekeeping housekeeping) {
     void accept(Request request, Args args) {
         boolean leads = group.leads();
-        if (leads && (request.followsWrite() || eviction.isAwaited(request)
+        if (leads && request.spec().killsScript()) {
+            // No script is running, and the wait for a barrier could end behind the next one.
+            runNow(request, args);
+        } else if (leads && (request.followsWrite() || eviction.isAwaited(request)
                 || group.log().leadsAlone() && ScriptReach.mayTakeLong(request.spec()))) {
             proposals.addRead(request, args);
         } else if (leads && group.log().leadsAlone()) {

@@ -52,6 +52,7 @@ final class ScriptWatch {
     private final SeedSequence seeds;
     private final ApplyQueue applied;
     private final ScriptVerdicts verdicts = new ScriptVerdicts();
+    /** The kills of a logged script, which wait for its verdict. */
     private final List<Request> killers = new ArrayList<>();
     /** Requests that arrived during the script, before the busy threshold. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -62,6 +63,8 @@ final class ScriptWatch {
     private String self = "";
     private Runnable onStall = () -> {};
     private boolean logged;
+    /** Whether a script outside the log ends when it resumes. */
+    private boolean killed;
     private boolean closed;
     private long beganNanos;
     private long turnNanos;
@@ -167,10 +170,15 @@ final class ScriptWatch {
     void ended() {
         script = null;
         busy = false;
+        killed = false;
+        killers.forEach(ScriptWatch::confirm);
+        killers.clear();
+    }
+
+    private static void confirm(Request kill) {
         RespWriter ok = new RespWriter(16);
         ok.ok();
-        killers.forEach(request -> request.reply(ok.array(), 0, ok.length()));
-        killers.clear();
+        kill.reply(ok.array(), 0, ok.length());
     }
 
     void goesOn(RunningScript running) {
@@ -182,7 +190,7 @@ final class ScriptWatch {
         long millis = settings.busyReplyMillis();
         boolean late = millis > 0 && now - beganNanos > TimeUnit.MILLISECONDS.toNanos(millis);
         if (now - beganNanos > ALONE_NANOS && now - turnNanos > TURNS_NANOS) {
-            busy = late && killers.isEmpty();
+            busy = late && killers.isEmpty() && !killed;
             while (busy && !waiting.isEmpty()) {
                 refuse(running, waiting.remove().request);
             }
@@ -204,7 +212,7 @@ final class ScriptWatch {
         if (asked && running.wrote()) {
             killers.forEach(request -> Refusals.error(request, UNKILLABLE));
             killers.clear();
-        } else if (!logged && asked || logged && Boolean.FALSE.equals(verdicts.on(running.id()))) {
+        } else if (killed || logged && Boolean.FALSE.equals(verdicts.on(running.id()))) {
             ScriptVerdicts.endUnless(false);
         } else if (asked && running.used() >= ScriptVerdicts.UNASKED_INSTRUCTIONS) {
             say(running, false);
@@ -327,9 +335,14 @@ final class ScriptWatch {
     private void end(RunningScript running, Request request) {
         if (running.wrote() || logged && !running.isAs72()) {
             Refusals.error(request, UNKILLABLE);
-        } else {
+            return;
+        }
+        busy = false;
+        if (logged) {
             killers.add(request);
-            busy = false;
+        } else {
+            killed = true;
+            confirm(request);
         }
     }
 

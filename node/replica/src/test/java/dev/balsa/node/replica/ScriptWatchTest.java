@@ -222,6 +222,34 @@ class ScriptWatchTest extends LoopSteps {
         await().until(() -> told.contains("*-1"));
     }
 
+    /** The client would wait for the end of the script, and could not send another kill. */
+    @Test
+    void a_kill_that_arrives_before_a_script_starts_does_not_queue_behind_it() {
+        ask("EVAL_RO", "while true do end", "0");
+        ask("SCRIPT", "KILL");
+        ask("FUNCTION", "KILL");
+
+        await().until(() -> told.size() == 2);
+        assertThat(told).allMatch(line -> line.startsWith("-NOTBUSY "));
+    }
+
+    /** The script of another group may start in that iteration, and the killed one cannot end before it. */
+    @Test
+    void the_kill_of_a_read_only_script_is_answered_while_the_script_is_suspended() {
+        ask("EVAL_RO", "while true do end", "0");
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        raft.rounds.remove().ready(index);
+        await().until(leader::isBusy);
+
+        assertThat(loop.submit(() -> {
+            ask("SCRIPT", "KILL");
+            return List.copyOf(told);
+        }).syncUninterruptibly().getNow()).containsExactly("+OK");
+
+        await().until(() -> told.size() == 2);
+        assertThat(told.getLast()).contains("killed by user");
+    }
+
     // -- steps ----------------------------------------------------------------------------------------------------
 
     private SlotGroupStateMachine machine(SlotGroup group) {
