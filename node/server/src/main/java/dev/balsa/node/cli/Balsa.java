@@ -14,7 +14,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -89,11 +88,6 @@ public final class Balsa implements Runnable {
                 command.setUnmatchedOptionsArePositionalParams(true);
             }
         });
-        // A subcommand that is a method does not inherit the option from Subcommand.
-        line.getSubcommands().values().stream().flatMap(command -> command.getSubcommands().values().stream())
-                .map(CommandLine::getCommandSpec).filter(command -> command.findOption("--help") == null)
-                .forEach(command -> command.addOption(OptionSpec.builder("-h", "--help").usageHelp(true)
-                        .description("Show this help and exit.").build()));
         line.setExecutionExceptionHandler(Failure::of);
         line.setParameterExceptionHandler(Failure::of);
         return line;
