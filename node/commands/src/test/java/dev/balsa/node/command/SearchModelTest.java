@@ -275,10 +275,10 @@ class SearchModelTest {
     @ValueSource(strings = {"L2", "IP", "COSINE"})
     void approximations_never_change_an_exact_result(String metric) throws IOException {
         for (String kind : List.of("FLAT", "HNSW")) {
-            call("FT.CREATE " + kind + " SCHEMA v VECTOR " + kind + " 6 TYPE FLOAT32 DIM 130 DISTANCE_METRIC "
+            call("FT.CREATE " + kind + " SCHEMA v VECTOR " + kind + " 6 TYPE FLOAT32 DIM 1030 DISTANCE_METRIC "
                     + metric);
         }
-        float[] center = new float[130];
+        float[] center = new float[1030];
         for (int i = 0; i < 400; i++) {
             // The vectors of a cluster differ by less than their approximations do.
             double spread = i % 100 == 0 ? 1 : Math.pow(10, -random.nextInt(5));
@@ -297,7 +297,8 @@ class SearchModelTest {
             }
             assertThat(replies.getFirst()).as("seed %d", seed).isInstanceOf(Reply.Elements.class)
                     .isEqualTo(replies.getLast());
-            server.call("HSET", "k" + random.nextInt(120), "v", bytes);
+            server.call("HSET", "k" + random.nextInt(200), "v", bytes);
+            server.call("DEL", "k" + random.nextInt(i < 300 ? 2_000 : 200));
         }
     }
 

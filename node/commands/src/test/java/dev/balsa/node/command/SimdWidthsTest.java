@@ -20,7 +20,7 @@ class SimdWidthsTest {
         Random random = new Random(1);
         try (EngineServer server = new EngineServer(1)) {
             server.call(("FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE INT8 DIM 53 DISTANCE_METRIC L2"
-                    + " w VECTOR FLAT 6 TYPE INT8 DIM 53 DISTANCE_METRIC COSINE").split(" ", -1));
+                    + " w VECTOR FLAT 6 TYPE INT8 DIM 1059 DISTANCE_METRIC COSINE").split(" ", -1));
             for (int i = 0; i < 120; i++) {
                 List<String> values = random.doubles(53, -1, 1).mapToObj(Double::toString).toList();
                 for (String key : List.of("Q8", "NOQUANT")) {
@@ -31,13 +31,13 @@ class SimdWidthsTest {
                         server.call("RESTORE", key, "0", ((Reply.Bulk) server.call("DUMP", key)).bytes(), "REPLACE");
                     }
                 }
-                byte[] vector = new byte[53];
-                random.nextBytes(vector);
-                server.call("HSET", "d" + i, "v", Letters.of(vector), "w", Letters.of(vector));
+                byte[] elements = new byte[1059];
+                random.nextBytes(elements);
+                List<String> vectors = List.of(Letters.of(elements).substring(0, 53), Letters.of(elements));
+                server.call("HSET", "d" + i, "v", vectors.getFirst(), "w", vectors.getLast());
                 server.call("APPEND", "results", server.call("VSIM", "NOQUANT", "ELE", "e0", "WITHSCORES").shown()
                         + server.call("FT.SEARCH", "i", "*=>[KNN 3 @" + "vw".charAt(i % 2) + " $p AS d]", "PARAMS", "2",
-                        "p",
-                                Letters.of(vector), "RETURN", "1", "d").shown());
+                                "p", vectors.get(i % 2), "RETURN", "1", "d").shown());
             }
             try (StateSnapshot snapshot = server.state().snapshot()) {
                 System.out.println(server.call("VCARD", "Q8").shown() + " " + snapshot.digest());

@@ -1,5 +1,6 @@
 package dev.balsa.node.search;
 
+import dev.balsa.node.type.vector.Nearest;
 import java.util.Map;
 
 /**
@@ -9,6 +10,8 @@ import java.util.Map;
 final class Closest {
     private final int k;
     private final Map<Integer, Float> distances;
+    /** The {@code k} least distances with which documents were first added. */
+    private final Nearest least = new Nearest();
     private float bound = Float.POSITIVE_INFINITY;
     private long sizeMax;
 
@@ -26,15 +29,19 @@ final class Closest {
         return distances.size() >= k;
     }
 
-    boolean excludes(double distance) {
-        return distance > bound;
+    /** Returns the distance beyond which a document is not among the nearest. */
+    float bound() {
+        return bound;
     }
 
     void add(int document, float distance) {
         if (k > 0 && distance <= bound) {
+            if (!distances.containsKey(document)) {
+                least.offer(Nearest.match(distance, document), k);
+                bound = least.size() < k ? bound : Nearest.distance(least.top());
+            }
             distances.merge(document, distance, Math::min);
             if (distances.size() > sizeMax) {
-                bound = distances.values().stream().sorted().skip(k - 1L).findFirst().orElseThrow();
                 distances.values().removeIf(other -> other > bound);
                 sizeMax = 2L * distances.size();
             }

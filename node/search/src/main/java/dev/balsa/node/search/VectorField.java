@@ -168,12 +168,8 @@ final class VectorField {
         if (filter != null && matches < nodes.size() / EXACT_SHARE) {
             scan(encoded, filter.stream().flatMap(this::nodesOf).iterator(), compare, agenda);
         } else if (approximations != null) {
-            Approximations.Scan scan = approximations.scan(query);
-            agenda.repeat(() -> nodes.withVector(encoded, vector -> scan.step((node, bound) -> {
-                if (!closest.excludes(bound)) {
-                    compare.visit(vector, node);
-                }
-            })));
+            Approximations.Scan scan = approximations.scan(query, closest::bound);
+            agenda.repeat(() -> nodes.withVector(encoded, vector -> scan.step(node -> compare.visit(vector, node))));
         } else if (ef < 0 || !settings.hnsw() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX)) {
             scan(encoded, IntStream.range(0, nodes.size()).iterator(), compare, agenda);
         } else {

@@ -1,7 +1,11 @@
 package dev.balsa.node.type.vector;
 
 import dev.balsa.node.engine.value.ValueSpace;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.function.DoubleSupplier;
+import java.util.function.IntConsumer;
 
 /*
  * Filter and refine, as in the VA-file of Weber, Schek and Blott. An exact search is limited by the bandwidth of the
@@ -9,127 +13,220 @@ import java.util.Arrays;
  *
  * If two unit vectors are a and b away from their approximations, then their cosine differs from that of the
  * approximations by at most a + b + a b (Cauchy-Schwarz).
+ *
+ * The approximations are rows in pages outside the heap. A scan reads several pages side by side, because one
+ * sequential stream does not saturate the memory.
  */
 
 /** Gives lower bounds of the distances to vectors, which are numbered like {@link Nodes}. For the engine thread. */
 public final class Approximations {
-    private static final Metric BYTES = Metric.COSINE_OF_BYTES;
     /** Outside these lengths, squares may underflow or overflow, and a vector gets no bound. */
     private static final float LENGTH_MIN = 1e-10f;
     private static final float LENGTH_MAX = 1e15f;
-    /** A scan reads this many ranges in turn, because one sequential stream does not saturate the memory. */
-    private static final int STREAMS = 5;
-    private static final int NODES_PER_STEP = 64 * STREAMS;
+    private static final int PAGE_BYTES = 16 << 10;
+    /** A scan refines its candidates when it has this many. */
+    private static final int CANDIDATES_MAX = 128;
+    private static final int CANDIDATES_PER_STEP = 64;
+
+    // The figures of a node.
+    private static final int ERROR = 0;
+    private static final int LENGTH = 1;
+    private static final int SCALE = 2;
+    private static final int FIGURES = 3;
 
     private final Metric metric;
     private final ValueSpace space;
-    private final Nodes nodes;
-    /** For each node, the error of its approximation and the length of its vector. */
-    private float[] figures = {};
+    private final int rowBytes;
+    private final int rowsPerPage;
     /** Exceeds the relative rounding error of a sum over all dimensions. */
     private final double rounding;
+    private int[] pages = {};
+    private float[] figures = {};
+    private int size;
 
-    /** Receives the nodes of a scan. */
-    public interface Visitor {
-        /** @param bound NaN if the node has none */
-        void accept(int node, double bound);
+    /**
+     * An approximated vector.
+     *
+     * @param error the distance between the vector and its approximation, as a share of its length; NaN if unknown
+     * @param scale the value of 1 in the row, as a share of the length
+     */
+    private record Approximation(byte[] row, float error, float length, float scale) {
+        static Approximation of(float[] vector, int rowBytes) {
+            float length = Metric.length(vector);
+            float largest = 0;
+            for (float element : vector) {
+                largest = Math.abs(element) > largest ? Math.abs(element) : largest;
+            }
+            byte[] row = new byte[rowBytes];
+            if (!(length >= LENGTH_MIN && length <= LENGTH_MAX)) {
+                return new Approximation(row, Float.NaN, length, 0);
+            }
+            float unit = largest / Byte.MAX_VALUE;
+            float squares = 0;
+            for (int i = 0; i < vector.length; i++) {
+                float exact = vector[i] / unit;
+                row[i] = (byte) Math.round(exact);
+                squares += (exact - row[i]) * (exact - row[i]);
+            }
+            return new Approximation(row, (float) Math.sqrt(squares) * (unit / length), length, unit / length);
+        }
     }
 
     public Approximations(ValueSpace space, Metric metric, int dimensions) {
         this.metric = metric;
         this.space = space;
-        this.nodes = new Nodes(space, new Nodes.Shape(BYTES, dimensions, 0));
+        this.rowBytes = Math.ceilDiv(dimensions, Kernels.ROW_ALIGNMENT) * Kernels.ROW_ALIGNMENT;
+        this.rowsPerPage = Math.max(1, PAGE_BYTES / rowBytes);
         this.rounding = (dimensions + 64) * 0x1p-21;
     }
 
     public long memoryBytes() {
-        return nodes.memoryBytes() + (long) figures.length * Float.BYTES;
+        return (size == 0 ? 0 : (long) pageCount() * space.capacity(pages[0])) + heapBytes();
+    }
+
+    private long heapBytes() {
+        return (long) pages.length * Integer.BYTES + (long) figures.length * Float.BYTES;
+    }
+
+    private int pageCount() {
+        return Math.ceilDiv(size, rowsPerPage);
+    }
+
+    private long rowAt(int node) {
+        return ValueSpace.offset(pages[node / rowsPerPage]) + (long) (node % rowsPerPage) * rowBytes;
     }
 
     public void add(float[] vector) {
-        byte[] encoded = BYTES.encode(vector);
-        int node = nodes.add(encoded, 0, new byte[0]);
-        if (2 * node == figures.length) {
-            resizeFigures(2 * (node + node / 2 + 8));
+        if (size == pages.length * rowsPerPage) {
+            reservePages(pages.length + pages.length / 2 + 1);
         }
-        figures[2 * node] = error(vector, encoded);
-        figures[2 * node + 1] = Metric.length(vector);
+        if (size % rowsPerPage == 0) {
+            pages[size / rowsPerPage] = space.allocate((long) rowsPerPage * rowBytes);
+        }
+        Approximation added = Approximation.of(vector, rowBytes);
+        MemorySegment.copy(added.row, 0, space.memory(), ValueLayout.JAVA_BYTE, rowAt(size), rowBytes);
+        figures[FIGURES * size + ERROR] = added.error;
+        figures[FIGURES * size + LENGTH] = added.length;
+        figures[FIGURES * size + SCALE] = added.scale;
+        size++;
     }
 
-    private void resizeFigures(int length) {
-        space.heapChanged(((long) length - figures.length) * Float.BYTES);
-        figures = Arrays.copyOf(figures, length);
+    private void reservePages(int count) {
+        long before = heapBytes();
+        pages = Arrays.copyOf(pages, count);
+        figures = Arrays.copyOf(figures, FIGURES * count * rowsPerPage);
+        space.heapChanged(heapBytes() - before);
     }
 
     /** Removes a vector. The last one takes its number. */
     public void remove(int node) {
-        nodes.remove(node);
-        System.arraycopy(figures, 2 * nodes.size(), figures, 2 * node, 2);
+        size--;
+        MemorySegment.copy(space.memory(), rowAt(size), space.memory(), rowAt(node), rowBytes);
+        System.arraycopy(figures, FIGURES * size, figures, FIGURES * node, FIGURES);
+        if (size % rowsPerPage == 0) {
+            space.free(pages[size / rowsPerPage]);
+        }
+        if (size == 0) {
+            reservePages(0);
+        }
     }
 
     /** Frees at most {@code limit} vectors, and returns their number. */
     public int free(int limit) {
-        resizeFigures(0);
-        return nodes.free(limit);
-    }
-
-    /** Returns the distance between a vector and its approximation, as a share of its length. */
-    private static float error(float[] vector, byte[] encoded) {
-        float length = Metric.length(vector);
-        float[] difference = BYTES.decode(encoded, vector.length);
-        for (int i = 0; i < vector.length; i++) {
-            difference[i] = (difference[i] - vector[i]) / length;
+        int count = Math.min(limit, size);
+        for (int i = 0; i < count; i++) {
+            remove(size - 1);
         }
-        return length >= LENGTH_MIN && length <= LENGTH_MAX ? Metric.length(difference) : Float.NaN;
+        return count;
     }
 
-    public Scan scan(float[] query) {
-        return new Scan(query);
+    /** @param limit the distance beyond which no node is wanted; it may only decrease */
+    public Scan scan(float[] query, DoubleSupplier limit) {
+        return new Scan(Approximation.of(query, rowBytes), limit);
     }
 
-    /** Visits all nodes with the lower bounds of their distances to a query. No node may change meanwhile. */
+    /** Finds the candidates for a query: the nodes that may be within a limit. No node may change meanwhile. */
     public final class Scan {
-        private final byte[] encoded;
-        private final double error;
-        private final double length;
-        private final Batch batch = new Batch(NODES_PER_STEP, false);
-        private final int stride = Math.ceilDiv(nodes.size(), STREAMS);
-        private int first;
+        private final Approximation query;
+        private final short[] factors = new short[rowBytes];
+        private final DoubleSupplier limit;
+        /** Each stream reads this many consecutive pages. */
+        private final int stride = Math.ceilDiv(pageCount(), Kernels.STREAMS);
+        private final long[] rows = new long[Kernels.STREAMS];
+        private final int[] dots = new int[Kernels.STREAMS * rowsPerPage];
+        /** The complements of the matches, so that the top has the least bound. */
+        private Nearest candidates = new Nearest();
+        private int page;
+        private boolean refining;
 
-        private Scan(float[] query) {
-            encoded = BYTES.encode(query);
-            error = error(query, encoded);
-            length = Metric.length(query);
+        private Scan(Approximation query, DoubleSupplier limit) {
+            this.query = query;
+            this.limit = limit;
+            for (int i = 0; i < rowBytes; i++) {
+                factors[i] = query.row[i];
+            }
         }
 
-        /** Visits some nodes. Returns false if they were the last. */
-        public boolean step(Visitor visitor) {
-            int count = 0;
-            for (; first < stride && count + STREAMS <= NODES_PER_STEP; first++) {
-                for (int node = first; node < nodes.size(); node += stride) {
-                    batch.nodes[count++] = node;
+        /**
+         * Does a part of the scan, and returns false if it was the last. Candidates are passed on in the order of their
+         * bounds, so that the limit falls early and excludes most of them.
+         */
+        public boolean step(IntConsumer candidate) {
+            if (refining) {
+                refine(candidate);
+                refining = candidates.size() > 0;
+            } else if (page < stride) {
+                measure();
+                filter();
+                refining = ++page == stride || candidates.size() >= CANDIDATES_MAX;
+            }
+            return refining || page < stride;
+        }
+
+        /** Computes the products for a page of each stream. Those of the rows behind the last node are ignored. */
+        private void measure() {
+            for (int stream = 0; stream < rows.length; stream++) {
+                rows[stream] = ValueSpace.offset(pages[Math.min(page + stream * stride, pageCount() - 1)]);
+            }
+            for (int row = 0; row < rowsPerPage; row++) {
+                Kernels.BEST.dotsOfRows(space.memory(), factors, rows, row * rowBytes, dots, row * rows.length);
+            }
+        }
+
+        private void filter() {
+            double most = limit.getAsDouble();
+            for (int stream = 0; stream < rows.length; stream++) {
+                int first = (page + stream * stride) * rowsPerPage;
+                for (int row = 0, end = Math.min(rowsPerPage, size - first); row < end; row++) {
+                    double bound = bound(first + row, dots[row * rows.length + stream]);
+                    if (bound <= most) {
+                        candidates.add(~Nearest.match(Math.nextDown((float) bound), first + row));
+                    } else if (Double.isNaN(bound)) {
+                        candidates.add(~Nearest.match(Float.NEGATIVE_INFINITY, first + row));
+                    }
                 }
             }
-            int measured = count;
-            var _ = nodes.withVector(encoded, vector -> {
-                nodes.measure(vector, batch, measured);
-                return batch;
-            });
-            for (int i = 0; i < count; i++) {
-                int node = batch.nodes[i];
-                double other = figures[2 * node];
-                double cosine = 1 - batch.distances[i] + error + other + error * other + rounding;
-                visitor.accept(node, bound(cosine, length, figures[2 * node + 1]));
-            }
-            return first < stride;
         }
-    }
 
-    private double bound(double cosine, double a, double b) {
-        return switch (metric) {
-            case L2 -> (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine;
-            case INNER_PRODUCT -> 1 - rounding - a * b * cosine;
-            case COSINE, COSINE_OF_BYTES, COSINE_OF_BITS -> 1 - cosine;
-        };
+        private double bound(int node, double dot) {
+            double error = figures[FIGURES * node + ERROR];
+            double cosine = dot * query.scale * figures[FIGURES * node + SCALE]
+                    + query.error + error + query.error * error + rounding;
+            double a = query.length;
+            double b = figures[FIGURES * node + LENGTH];
+            return metric == Metric.L2 ? (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine
+                    : metric == Metric.INNER_PRODUCT ? 1 - rounding - a * b * cosine : 1 - cosine;
+        }
+
+        private void refine(IntConsumer candidate) {
+            for (int i = 0; i < CANDIDATES_PER_STEP && candidates.size() > 0; i++) {
+                long match = ~candidates.removeTop();
+                if (Nearest.distance(match) > limit.getAsDouble()) {
+                    candidates = new Nearest();
+                } else {
+                    candidate.accept(Nearest.node(match));
+                }
+            }
+        }
     }
 }

@@ -6,13 +6,10 @@ final class Batch {
     /** The offsets of the encoded vectors. */
     final long[] vectors;
     final float[] distances;
-    /** Whether the nodes lie at random places, which the processor does not prefetch by itself. */
-    final boolean scattered;
     /** Keeps the reads that only load the cache from being optimized away. */
     int touched;
 
-    Batch(int capacity, boolean scattered) {
-        this.scattered = scattered;
+    Batch(int capacity) {
         nodes = new int[capacity];
         vectors = new long[capacity];
         distances = new float[capacity];

@@ -88,7 +88,7 @@ public final class Graph {
 
     /** Returns the match that a greedy search of the layers above {@code layer} ends with. */
     private long descend(long vector, int layer) {
-        Batch batch = new Batch(m, true);
+        Batch batch = new Batch(m);
         long best = Nearest.match(nodes.distance(vector, entry), entry);
         for (int above = topLevel(); above > layer; above--) {
             long before;
@@ -107,7 +107,7 @@ public final class Graph {
     private Nearest search(long vector, long start, int layer, int ef, @Nullable IntPredicate filter, long visitsMax) {
         Nearest found = new Nearest();
         Nearest candidates = new Nearest(); // Complemented, so that the top is the closest.
-        Batch batch = new Batch(2 * m, true);
+        Batch batch = new Batch(2 * m);
         visited.clear(nodes.size());
         int _ = visited.addAll(new int[] {Nearest.node(start)}, 1);
         candidates.add(~start);

@@ -11,6 +11,10 @@ import java.lang.foreign.MemorySegment;
 /** The inner loops of distances, over two vectors in one segment. Stateless. */
 interface Kernels {
     int PARTIAL_SUMS = 16;
+    /** The number of rows that {@link #dotsOfRows} reads side by side. */
+    int STREAMS = 4;
+    /** The length of a row is a multiple of this. */
+    int ROW_ALIGNMENT = 32;
     /** Uses SIMD instructions if the JVM has the Vector API and the compiler that it needs. */
     Kernels BEST = hasSimd() ? new SimdKernels() : new ScalarKernels();
     Kernels SCALAR = new ScalarKernels();
@@ -20,6 +24,12 @@ interface Kernels {
     float squaredDistance(MemorySegment memory, long a, long b, int dimensions);
 
     int dotOfBytes(MemorySegment memory, long a, long b, int dimensions);
+
+    /**
+     * Computes the inner products of a query and {@link #STREAMS} rows of bytes, which lie at {@code offset} in their
+     * pages. The elements of the query are bytes too.
+     */
+    void dotsOfRows(MemorySegment memory, short[] query, long[] pages, int offset, int[] dots, int dotsAt);
 
     /** Computes the distances between an encoded vector and the first {@code count} vectors of a batch. */
     void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count);

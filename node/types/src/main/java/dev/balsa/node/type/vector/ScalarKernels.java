@@ -58,6 +58,17 @@ final class ScalarKernels implements Kernels {
     }
 
     @Override
+    public void dotsOfRows(MemorySegment memory, short[] query, long[] pages, int offset, int[] dots, int dotsAt) {
+        for (int stream = 0; stream < STREAMS; stream++) {
+            int total = 0;
+            for (int i = 0; i < query.length; i++) {
+                total += query[i] * memory.get(ValueLayout.JAVA_BYTE, pages[stream] + offset + i);
+            }
+            dots[dotsAt + stream] = total;
+        }
+    }
+
+    @Override
     public void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count) {
         metric.distances(this, memory, dimensions, vector, batch, count);
     }

@@ -103,6 +103,61 @@ final class SimdKernels implements Kernels {
         return end == dimensions ? total : total + ScalarKernels.dotOfBytes(memory, a, b, end, dimensions);
     }
 
+    /** The sums are those of {@link #dotOfBytes}. */
+    @Override
+    public void dotsOfRows(MemorySegment memory, short[] query, long[] pages, int offset, int[] dots, int dotsAt) {
+        long a = memory.address() + pages[0] + offset;
+        long b = memory.address() + pages[1] + offset;
+        long c = memory.address() + pages[2] + offset;
+        long d = memory.address() + pages[3] + offset;
+        IntVector lanesA = IntVector.zero(INTS);
+        IntVector highsA = lanesA;
+        IntVector lanesB = IntVector.zero(INTS);
+        IntVector highsB = lanesB;
+        IntVector lanesC = IntVector.zero(INTS);
+        IntVector highsC = lanesC;
+        IntVector lanesD = IntVector.zero(INTS);
+        IntVector highsD = lanesD;
+        int half = BYTES.length();
+        for (int at = 0; at < query.length; at += 2 * half) {
+            ShortVector first = ShortVector.fromArray(SHORTS, query, at);
+            ShortVector second = ShortVector.fromArray(SHORTS, query, at + half);
+
+            IntVector pairs = ByteVector.fromMemorySegment(BYTES, ALL, a + at, ORDER)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .add(ByteVector.fromMemorySegment(BYTES, ALL, a + at + half, ORDER)
+                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+            lanesA = lanesA.add(pairs);
+            highsA = highsA.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
+
+            pairs = ByteVector.fromMemorySegment(BYTES, ALL, b + at, ORDER)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .add(ByteVector.fromMemorySegment(BYTES, ALL, b + at + half, ORDER)
+                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+            lanesB = lanesB.add(pairs);
+            highsB = highsB.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
+
+            pairs = ByteVector.fromMemorySegment(BYTES, ALL, c + at, ORDER)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .add(ByteVector.fromMemorySegment(BYTES, ALL, c + at + half, ORDER)
+                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+            lanesC = lanesC.add(pairs);
+            highsC = highsC.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
+
+            pairs = ByteVector.fromMemorySegment(BYTES, ALL, d + at, ORDER)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .add(ByteVector.fromMemorySegment(BYTES, ALL, d + at + half, ORDER)
+                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+            lanesD = lanesD.add(pairs);
+            highsD = highsD.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
+        }
+        int bias = query.length / 2 * BIAS;
+        dots[dotsAt] = lanesA.sub(highsA.mul(0xffff)).reduceLanes(VectorOperators.ADD) - bias;
+        dots[dotsAt + 1] = lanesB.sub(highsB.mul(0xffff)).reduceLanes(VectorOperators.ADD) - bias;
+        dots[dotsAt + 2] = lanesC.sub(highsC.mul(0xffff)).reduceLanes(VectorOperators.ADD) - bias;
+        dots[dotsAt + 3] = lanesD.sub(highsD.mul(0xffff)).reduceLanes(VectorOperators.ADD) - bias;
+    }
+
     @Override
     public void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count) {
         long base = memory.address();
@@ -110,7 +165,7 @@ final class SimdKernels implements Kernels {
         // Java has no prefetch instruction, but the processor overlaps the cache misses of independent reads.
         int last = Math.min(2 * CACHE_LINE_BYTES, Metric.ELEMENTS_AT + metric.elementBytes(dimensions) - 1);
         int sum = 0;
-        for (int i = 0; batch.scattered && i < count; i++) {
+        for (int i = 0; i < count; i++) {
             long at = base + vectors[i];
             sum += ALL.get(ValueLayout.JAVA_BYTE, at) + ALL.get(ValueLayout.JAVA_BYTE, at + last / 2)
                     + ALL.get(ValueLayout.JAVA_BYTE, at + last);
