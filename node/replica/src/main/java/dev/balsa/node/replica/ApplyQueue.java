@@ -34,7 +34,7 @@ final class ApplyQueue implements Executor {
     private static final int LINGER_MILLIS = 20;
 
     /** The loop serves its sockets after this much work. An entry is never split. */
-    private static final long SLICE_NANOS = 2_000_000;
+    private static final long SLICE_NANOS = 1_000_000;
 
     /** Longer than any task waits on a replica that keeps up. */
     private static final long BEHIND_NANOS = 250_000_000;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProposalQueue {
     /** The estimated time of an entry's costly commands. An entry is applied without a pause. */
-    private static final long ENTRY_NANOS = 3_000_000;
+    private static final long ENTRY_NANOS = 2_000_000;
     private static final int COSTLY_PER_ENTRY_MAX = 32;
 
     private final GroupContext group;

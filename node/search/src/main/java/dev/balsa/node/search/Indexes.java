@@ -25,7 +25,7 @@ public final class Indexes {
     private static final int BACKLOG_KEYS = 8;
     /** The steps that a search spends on an incomplete index before it reports that. */
     private static final int SEARCH_STEPS = 256;
-    private static final long SEARCH_STEPS_NANOS = 2_000_000;
+    private static final long SEARCH_STEPS_NANOS = 1_000_000;
     private static final int FREE_STEP = 64;
     /** Background work stops below this much free address space, so that the log can still be applied. */
     private static final long FREE_MIN_BYTES = 64 << 20;
