@@ -52,7 +52,11 @@ final class EngineServer implements Server {
 
     /** @param checked whether freed memory is overwritten, and each reference is verified */
     EngineServer(long nowMillis, boolean checked) {
-        state = new ReplicaState(new Keyspace(DATABASES, ARENA_BYTES, checked));
+        this(nowMillis, checked, ARENA_BYTES);
+    }
+
+    EngineServer(long nowMillis, boolean checked, long arenaBytes) {
+        state = new ReplicaState(new Keyspace(DATABASES, arenaBytes, checked));
         this.nowMillis = nowMillis;
         state.features().add(Feature.REDIS_7_2_EFFECTS); // As in a cluster whose nodes all have this version.
     }

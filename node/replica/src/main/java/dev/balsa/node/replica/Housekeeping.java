@@ -15,7 +15,8 @@ final class Housekeeping {
 
     /** Keys and blobs freed in one slice: well under a millisecond. */
     static final int SLICE = 512;
-    private static final long INDEXING_NANOS = 2_000_000;
+    private static final long INDEXING_NANOS = 1_000_000;
+    private static final long ABANDONED_CHECK_MILLIS = 5_000;
 
     private final GroupContext group;
     private final EntryRunner runner;
@@ -48,14 +49,15 @@ final class Housekeeping {
         timer.changed();
     }
 
-    /** Returns the milliseconds until the next key expires. */
+    /** Returns the milliseconds until the next run, which is when the next key expires at the latest. */
     private long onTimer() {
         tickIfDue();
         eviction.evictMore();
         onChange.run();
         logIndexingPause();
         long next = group.leads() && isActive() ? runner.keyspace().nextExpiryMillis() : HousekeepingTimer.NEVER;
-        return next == HousekeepingTimer.NEVER ? next : Math.max(0, next - group.clock.nowMillis());
+        long millis = next == HousekeepingTimer.NEVER ? next : Math.max(0, next - group.clock.nowMillis());
+        return runner.state().indexes().searches().dropAbandoned() ? Math.min(millis, ABANDONED_CHECK_MILLIS) : millis;
     }
 
     private void logIndexingPause() {

@@ -1,9 +1,7 @@
 package dev.balsa.node.search;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.proto.search.Partial;
-import dev.balsa.proto.search.SearchException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * other, and their frontends repeat the requests until they get the answers. Owned by the engine thread.
  */
 public final class LongSearches {
-    private static final long FIRST_SLICE_NANOS = 4_000_000;
+    private static final long FIRST_SLICE_NANOS = 3_000_000;
     private static final long SLICE_NANOS = 1_000_000;
     /** A search or an answer is dropped if its frontend has not asked for it within this time. */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -34,16 +32,22 @@ public final class LongSearches {
     private Runnable onPause = () -> {};
 
     private static final class Job {
-        final Index index;
+        final Search search;
         final Function<Partial.Outcome, Partial> answer;
-        @Nullable Search search;
         Partial.Outcome outcome = new Partial.Running();
         long askedNanos;
 
         Job(Search search, Function<Partial.Outcome, Partial> answer) {
-            this.index = search.index();
             this.search = search;
             this.answer = answer;
+        }
+
+        Index index() {
+            return search.index();
+        }
+
+        boolean hasEnded() {
+            return !(outcome instanceof Partial.Running);
         }
     }
 
@@ -57,38 +61,46 @@ public final class LongSearches {
     }
 
     /**
-     * Runs the first slice of a search, and returns its answer so far.
+     * Runs the first slice of a search, and returns its outcome so far.
      *
      * @param id the frontend's name for the search
      * @param answer describes the state that the search begins with
      */
-    public Partial start(String id, Search search, Function<Partial.Outcome, Partial> answer) {
+    public Partial.Outcome start(String id, Search search, Function<Partial.Outcome, Partial> answer) {
         Partial.Outcome outcome = search.run(after(FIRST_SLICE_NANOS));
-        if (outcome != null) {
-            return answer.apply(outcome);
+        if (!(outcome instanceof Partial.Running)) {
+            return outcome;
         }
         Job job = new Job(search, answer);
         job.askedNanos = nanos.getAsLong();
         jobs.put(id, job);
         running.add(job);
-        job.index.pin(Objects.requireNonNullElseGet(job.index.pin(), () -> new Pin(keyspace)));
+        job.index().pin(Objects.requireNonNullElseGet(job.index().pin(), () -> new Pin(keyspace)));
         onPause.run();
-        return answer.apply(job.outcome);
+        return job.outcome;
     }
 
     /** Returns the answer of a search so far, or null if this replica does not have the search. */
     public @Nullable Partial poll(String id) {
-        long now = nanos.getAsLong();
-        jobs.values().removeIf(job -> job.search == null && now - job.askedNanos > ABANDONED_NANOS);
         Job job = jobs.get(id);
         if (job == null) {
             return null;
         }
-        job.askedNanos = now;
-        if (job.search == null) {
+        job.askedNanos = nanos.getAsLong();
+        if (job.hasEnded()) {
             jobs.remove(id);
         }
         return job.answer.apply(job.outcome);
+    }
+
+    /** Drops the answers that no frontend has fetched. Returns true if a later call may have more to drop. */
+    public boolean dropAbandoned() {
+        jobs.values().removeIf(job -> job.hasEnded() && isAbandoned(job));
+        return !jobs.isEmpty();
+    }
+
+    private boolean isAbandoned(Job job) {
+        return nanos.getAsLong() - job.askedNanos > ABANDONED_NANOS;
     }
 
     private BooleanSupplier after(long sliceNanos) {
@@ -103,10 +115,10 @@ public final class LongSearches {
 
     /** Runs a slice of the oldest search. */
     void step() {
-        running.stream().map(job -> job.index).filter(index -> Objects.requireNonNull(index.pin()).isFull())
+        running.stream().map(Job::index).filter(index -> Objects.requireNonNull(index.pin()).isFull())
                 .distinct().toList().forEach(this::finish);
         Job job = running.peek();
-        if (job != null && nanos.getAsLong() - job.askedNanos > ABANDONED_NANOS) {
+        if (job != null && isAbandoned(job)) {
             end(job, new Partial.Building());
         } else if (job != null) {
             run(job, after(SLICE_NANOS));
@@ -124,22 +136,17 @@ public final class LongSearches {
     }
 
     private List<Job> of(Index index) {
-        return running.stream().filter(job -> job.index.equals(index)).toList();
+        return running.stream().filter(job -> job.index().equals(index)).toList();
     }
 
     /** Never throws, because a command of the log may have to finish a search, which other replicas do not have. */
     private void run(Job job, BooleanSupplier mustPause) {
-        Search search = Objects.requireNonNull(job.search);
         try {
-            Partial.Outcome outcome = keyspace.<Partial.@Nullable Outcome>atTime(
-                    Objects.requireNonNull(job.index.pin()).millis(), () -> search.run(mustPause));
-            if (outcome != null) {
+            Partial.Outcome outcome = keyspace.atTime(Objects.requireNonNull(job.index().pin()).millis(),
+                    () -> Search.orRefusal(() -> job.search.run(mustPause)));
+            if (!(outcome instanceof Partial.Running)) {
                 end(job, outcome);
             }
-        } catch (SearchException refusal) {
-            end(job, new Partial.Refused(refusal.line()));
-        } catch (ModuleException refusal) {
-            end(job, new Partial.Refused(refusal.line()));
         } catch (RuntimeException bug) {
             keyspace.listener().failed("search", bug);
             end(job, new Partial.Refused("ERR internal error in the search: see the server's log"));
@@ -147,11 +154,10 @@ public final class LongSearches {
     }
 
     private void end(Job job, Partial.Outcome outcome) {
-        job.search = null;
         job.outcome = outcome;
         running.remove(job);
-        if (of(job.index).isEmpty()) {
-            job.index.pin(null);
+        if (of(job.index()).isEmpty()) {
+            job.index().pin(null);
         }
     }
 }

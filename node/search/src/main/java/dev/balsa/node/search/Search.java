@@ -1,5 +1,6 @@
 package dev.balsa.node.search;
 
+import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Search {
     private final Index index;
     private final Agenda agenda = new Agenda();
-    private Partial.@Nullable Outcome outcome;
+    private Partial.Outcome outcome = new Partial.Running();
 
     private Search(Index index) {
         this.index = index;
@@ -66,6 +68,15 @@ public final class Search {
         return search;
     }
 
+    /** Runs a part of a search, whose refusal becomes its outcome. */
+    public static Partial.Outcome orRefusal(Supplier<Partial.Outcome> part) {
+        try {
+            return part.get();
+        } catch (SearchException | ModuleException refusal) {
+            return new Partial.Refused(String.valueOf(refusal.getMessage()));
+        }
+    }
+
     private void end(Partial.Outcome result) {
         outcome = result;
     }
@@ -74,8 +85,8 @@ public final class Search {
         return index;
     }
 
-    /** Runs steps until the search ends or must pause. Returns null in the latter case. */
-    Partial.@Nullable Outcome run(BooleanSupplier mustPause) {
+    /** Runs steps until the search ends or must pause. The outcome is {@code Running} in the latter case. */
+    Partial.Outcome run(BooleanSupplier mustPause) {
         while (agenda.step()) {
             if (mustPause.getAsBoolean()) {
                 break;
@@ -86,6 +97,6 @@ public final class Search {
 
     /** Runs all steps. */
     public Partial.Outcome finish() {
-        return Objects.requireNonNull(run(() -> false));
+        return run(() -> false);
     }
 }

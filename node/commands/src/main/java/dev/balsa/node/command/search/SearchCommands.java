@@ -9,7 +9,6 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.node.search.Index;
 import dev.balsa.node.search.Indexes;
 import dev.balsa.node.search.Search;
@@ -189,35 +188,34 @@ public final class SearchCommands {
     }
 
     private static Partial begin(Call call) {
-        Function<Partial.Outcome, Partial> answer = answer(call, List.of());
-        try {
-            List<String> words = Words.of(call.args(), 4);
-            Indexes indexes = call.state().indexes();
-            Index index = index(indexes, words);
-            answer = answer(call, index.definition().prefixes());
-            boolean complete = indexes.complete(index, false);
-            if (call.args().is(4, "FT.INFO")) {
-                return answer.apply(index.counts());
-            }
-            Search search = call.args().is(4, "FT.TAGVALS") ? Search.ofTags(index, words.getLast())
-                    : Search.of(index, new SearchRequest(words), statistics(call), call.context().ownsAll());
-            // A read that has met an expired document is repeated at a later log time.
-            boolean isRepeated = call.state().keyspace().sawDue() && !call.state().source().isFollowed();
-            return complete && !isRepeated ? indexes.searches().start(call.args().text(2), search, answer)
-                    : answer.apply(new Partial.Building());
-        } catch (SearchException refusal) {
-            return answer.apply(new Partial.Refused(refusal.line()));
-        } catch (ModuleException refusal) {
-            return answer.apply(new Partial.Refused(refusal.line()));
+        Function<Partial.Outcome, Partial> answer = answer(call);
+        return answer.apply(Search.orRefusal(() -> firstSlice(call, answer)));
+    }
+
+    private static Partial.Outcome firstSlice(Call call, Function<Partial.Outcome, Partial> answer) {
+        List<String> words = Words.of(call.args(), 4);
+        Indexes indexes = call.state().indexes();
+        Index index = index(indexes, words);
+        boolean complete = indexes.complete(index, false);
+        if (call.args().is(4, "FT.INFO")) {
+            return index.counts();
         }
+        Search search = call.args().is(4, "FT.TAGVALS") ? Search.ofTags(index, words.getLast())
+                : Search.of(index, new SearchRequest(words), statistics(call), call.context().ownsAll());
+        // A read that has met an expired document is repeated at a later log time.
+        boolean isRepeated = call.state().keyspace().sawDue() && !call.state().source().isFollowed();
+        return complete && !isRepeated ? indexes.searches().start(call.args().text(2), search, answer)
+                : new Partial.Building();
     }
 
     /** Describes the current definitions and slots, which may have changed when a long search ends. */
-    private static Function<Partial.Outcome, Partial> answer(Call call, List<String> prefixes) {
-        String catalog = call.state().indexes().catalog().checksum();
+    private static Function<Partial.Outcome, Partial> answer(Call call) {
+        Catalog catalog = call.state().indexes().catalog();
+        String name = call.args().count() > 5 ? call.args().text(5) : "";
+        List<String> prefixes = catalog.has(name) ? catalog.index(name).prefixes() : List.of();
         SlotStates slots = call.state().slots();
         BitSet held = slots.version() == 0 ? null : (BitSet) slots.held().clone();
-        return outcome -> new Partial(catalog, held, prefixes, outcome);
+        return outcome -> new Partial(catalog.checksum(), held, prefixes, outcome);
     }
 
     /** Returns null in the first round. */
