@@ -50,6 +50,7 @@ public final class Approximations {
      * @param error the distance between the vector and its approximation, as a share of its length; NaN if unknown
      * @param scale the value of 1 in the row, as a share of the length
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Approximation(byte[] row, float error, float length, float scale) {
         static Approximation of(float[] vector, int rowBytes) {
             float length = Metric.length(vector);
