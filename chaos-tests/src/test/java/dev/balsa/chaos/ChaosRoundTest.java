@@ -40,16 +40,25 @@ class ChaosRoundTest {
     private static final int HOSTILE_SECONDS = 30;
     /** Workloads that saturate the machine and would starve the others. */
     private static final List<String> HEAVY = List.of("commands", "scripts", "large");
+    /** Faults that wait for several starts, and whose recovery other faults exercise too. */
+    private static final List<String> SLOW = List.of("rolling-restart", "kill-majority", "kill-all");
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
     @Test
-    void all_workloads_hold_through_all_faults() throws Exception {
+    void all_workloads_hold_through_the_faults() throws Exception {
         Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
         // Wrong clocks weaken the checks of expiry times, so they get a run of their own.
-        assertHoldsThroughEach(light(), Faults.all().stream().filter(fault -> !fault.bendsTime()).toList(),
+        assertHoldsThroughEach(light(),
+                Faults.all().stream().filter(fault -> !fault.bendsTime() && !SLOW.contains(fault.name())).toList(),
                 Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
+    }
+
+    @Nightly
+    @Test
+    void all_workloads_hold_through_restarts_of_several_nodes() throws Exception {
+        assertHoldsThroughEach(light(), Faults.named(SLOW), Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
     }
 
     @Nightly

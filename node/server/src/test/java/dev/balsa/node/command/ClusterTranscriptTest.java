@@ -48,6 +48,7 @@ class ClusterTranscriptTest {
         assertThat(cluster.underOneLeader(UpCluster::follower, follower -> played(follower, "balsa-"))).isEmpty();
     }
 
+    @Nightly
     @Test
     void transcripts_are_the_same_at_the_port_of_the_node_that_leads() throws IOException {
         assertThat(cluster.underOneLeader(UpCluster::node, node -> played(node, "balsa-"))).isEmpty();
