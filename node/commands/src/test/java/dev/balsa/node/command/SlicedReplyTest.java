@@ -92,6 +92,42 @@ class SlicedReplyTest {
     }
 
     @Test
+    void an_exact_vector_search_in_slices_is_that_of_its_instant() {
+        List<Reading> readings = new ArrayList<>();
+        int paused = 0;
+        for (int round = 0; round < 6_000; round++) {
+            String element = "e" + random.nextInt(round < 2_000 ? 10_000 : 3_000);
+            String vector = " VALUES 2 " + random.nextInt(1, 999) + " " + random.nextInt(1, 999) + " ";
+            run(switch (round < 2_000 ? 0 : random.nextInt(4)) {
+                case 1 -> "VREM vectors " + element;
+                case 2 -> "VSETATTR vectors " + element + " {\"n\":" + round + "}";
+                default -> "VADD vectors" + vector + element + " NOQUANT M 4 EF 4";
+            });
+            if (round > 2_500 && readings.size() < 3 && random.nextInt(40) == 0) {
+                int before = readings.size();
+                begin("VSIM vectors" + vector + "TRUTH COUNT 2000 WITHSCORES WITHATTRIBS", readings);
+                paused += readings.size() - before;
+            }
+            readings.removeIf(reading -> random.nextInt(50) == 0 && !reading.advance());
+            toggleView();
+        }
+        run("DEL vectors");
+        while (!readings.isEmpty()) {
+            boolean _ = state.keyspace().reclaim(100_000);
+            readings.removeIf(reading -> !reading.advance());
+        }
+        if (view != null) {
+            view.close();
+        }
+        while (state.keyspace().reclaim(1_000)) {
+            // Reclaim until everything is freed.
+        }
+        assertThat(paused).isGreaterThan(20);
+        assertThat(state.keyspace().space().deferredBytes()).isZero();
+        assertThat(state.keyspace().space().heapBytes()).isZero();
+    }
+
+    @Test
     void a_value_that_nobody_reads_any_more_is_changed_in_place_again() {
         fill();
         List<Reading> readings = new ArrayList<>();

@@ -31,6 +31,10 @@ public final class ModuleKey {
         return ref != Keyspace.MISSING;
     }
 
+    public int ref() {
+        return ref;
+    }
+
     public ModuleType type() {
         return type;
     }

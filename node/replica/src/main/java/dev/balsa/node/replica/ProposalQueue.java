@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class ProposalQueue {
     /** The estimated time of an entry's costly commands. An entry is applied without a pause. */
     private static final long ENTRY_NANOS = 2_000_000;
-    private static final int COSTLY_PER_ENTRY_MAX = 32;
+    /** Bounds an entry whose commands are far slower than the recent ones. */
+    private static final int COSTLY_PER_ENTRY_MAX = 6;
 
     private final GroupContext group;
     private final FeatureGate features;

@@ -2,6 +2,7 @@ package dev.balsa.node.command.vector;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.ModuleRows;
+import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.type.vector.AttributeFilter;
 import dev.balsa.node.type.vector.Nearest;
 import dev.balsa.node.type.vector.Nodes;
@@ -18,9 +19,14 @@ final class VectorSearch {
     private static final int COUNT_DEFAULT = 10;
     private static final int EF_DEFAULT = 100;
     private static final int VISITS_PER_RESULT = 100;
+    /** The vectors that an exact search compares in one iteration of the loop. */
+    private static final int SLICE_BYTES = 256 << 10;
+    /** The cost of reaching a vector, in bytes of its elements. */
+    private static final int NODE_BYTES = 128;
 
     private final Call call;
     private final Args args;
+    private final ModuleKey key;
     private final VectorSet set;
     private int count = COUNT_DEFAULT;
     private int ef = EF_DEFAULT;
@@ -30,19 +36,21 @@ final class VectorSearch {
     private boolean exact;
     private boolean withScores;
     private boolean withAttributes;
+    private int scanned;
 
-    private VectorSearch(Call call, VectorSet set) {
+    private VectorSearch(Call call, ModuleKey key) {
         this.call = call;
         this.args = call.args();
-        this.set = set;
+        this.key = key;
+        this.set = VectorSetCommands.of(key);
     }
 
     static void run(Call call) {
-        VectorSet set = VectorSetCommands.openOrNull(call);
-        if (set == null) {
-            call.reply().array(0);
+        ModuleKey key = ModuleRows.key(call, 1, VectorSetCommands.TYPE);
+        if (key.exists()) {
+            new VectorSearch(call, key).run();
         } else {
-            new VectorSearch(call, set).run();
+            call.reply().array(0);
         }
     }
 
@@ -65,12 +73,12 @@ final class VectorSearch {
             vector = VectorArgument.encode(projects ? set.projection().apply(values) : values, set.nodes().shape());
             readOptions(given.end());
         }
-        long[] matches = set.nodes().withVector(vector, this::search).sorted();
-        int shown = 0;
-        while (shown < Math.min(count, matches.length) && Nearest.distance(matches[shown]) / 2 <= epsilon) {
-            shown++;
+        if (exact || set.size() <= Math.max(ef, count)) {
+            Nearest nearest = new Nearest();
+            call.reply(key.ref(), (reply, _) -> scanSlice(vector, nearest, reply));
+        } else {
+            reply(set.nodes().withVector(vector, this::search), call.reply());
         }
-        reply(Arrays.copyOf(matches, shown));
     }
 
     private void readOptions(int from) {
@@ -102,26 +110,34 @@ final class VectorSearch {
     }
 
     private Nearest search(long vector) {
-        Nodes nodes = set.nodes();
-        int effort = Math.max(ef, count);
-        if (!exact && nodes.size() > effort) {
-            // FILTER-EF counts the nodes whose links are followed.
-            long expansions = filterVisits > 0 ? filterVisits : (long) count * VISITS_PER_RESULT;
-            return set.graph().search(vector, effort, filter,
-                    filter == null ? Long.MAX_VALUE : expansions * nodes.shape().m());
-        }
-        Nearest nearest = new Nearest();
-        for (int node = 0; node < nodes.size(); node++) {
-            long match = Nearest.match(nodes.distance(vector, node), node);
-            if ((nearest.size() < count || match < nearest.top()) && (filter == null || filter.test(node))) {
-                nearest.offer(match, count);
-            }
-        }
-        return nearest;
+        // FILTER-EF counts the nodes whose links are followed.
+        long expansions = filterVisits > 0 ? filterVisits : (long) count * VISITS_PER_RESULT;
+        return set.graph().search(vector, Math.max(ef, count), filter,
+                filter == null ? Long.MAX_VALUE : expansions * set.nodes().shape().m());
     }
 
-    private void reply(long[] matches) {
-        RespWriter reply = call.reply();
+    /** Compares further vectors. Writes the reply and returns false if they were the last. */
+    private boolean scanSlice(byte[] vector, Nearest nearest, RespWriter reply) {
+        Nodes nodes = set.nodes();
+        int from = scanned;
+        scanned = Math.min(nodes.size(), from + Math.ceilDiv(SLICE_BYTES, NODE_BYTES + vector.length));
+        Nearest found = nodes.withVector(vector, at -> nodes.scan(at, from, scanned, filter, nearest, count));
+        if (scanned == nodes.size()) {
+            reply(found, reply);
+        }
+        return scanned < nodes.size();
+    }
+
+    private void reply(Nearest nearest, RespWriter reply) {
+        long[] sorted = nearest.sorted();
+        int shown = 0;
+        while (shown < Math.min(count, sorted.length) && Nearest.distance(sorted[shown]) / 2 <= epsilon) {
+            shown++;
+        }
+        reply(Arrays.copyOf(sorted, shown), reply);
+    }
+
+    private void reply(long[] matches, RespWriter reply) {
         boolean nested = withScores && withAttributes && reply.protocol() == 3;
         if (nested || withScores != withAttributes) {
             reply.map(matches.length);

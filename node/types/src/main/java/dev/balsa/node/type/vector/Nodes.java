@@ -4,7 +4,9 @@ import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /*
  * A node is one block outside the heap:
@@ -23,6 +25,7 @@ public final class Nodes {
     private static final int PAYLOAD_LENGTH_AT = 4;
     private static final int VECTOR_AT = 8;
     private static final int NODE_HEAP_BYTES = Integer.BYTES;
+    private static final int SCAN_BATCH = 64;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
     private final ValueSpace space;
@@ -265,6 +268,25 @@ public final class Nodes {
             batch.vectors[i] = vectorAt(batch.nodes[i]);
         }
         Kernels.BEST.measure(memory, metric, dimensions, vector, batch, count);
+    }
+
+    /** Compares a vector with a range of nodes, and keeps the {@code most} nearest ones that a filter accepts. */
+    public Nearest scan(long vector, int from, int to, @Nullable IntPredicate filter, Nearest nearest, int most) {
+        Batch batch = new Batch(SCAN_BATCH);
+        for (int first = from; first < to; first += SCAN_BATCH) {
+            int count = Math.min(SCAN_BATCH, to - first);
+            for (int i = 0; i < count; i++) {
+                batch.nodes[i] = first + i;
+            }
+            measure(vector, batch, count);
+            for (int i = 0; i < count; i++) {
+                long match = batch.match(i);
+                if ((nearest.size() < most || match < nearest.top()) && (filter == null || filter.test(first + i))) {
+                    nearest.offer(match, most);
+                }
+            }
+        }
+        return nearest;
     }
 
     // -- links ------------------------------------------------------------------------------------------------------
