@@ -1,6 +1,5 @@
 package dev.balsa.node;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
@@ -12,6 +11,7 @@ import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
 import java.util.List;
@@ -88,14 +88,8 @@ final class GroupSettings implements GroupEnvironment {
     }
 
     @Override
-    public String unfinalizedReason() {
-        return identity.level().number() == ClusterVersion.FIRST
-                ? ClusterVersion.unfinalizedReason(ClusterVersion.FIRST) : "";
-    }
-
-    @Override
-    public boolean allowsLevel3() {
-        return identity.level().number() >= ClusterVersion.REDIS_8;
+    public ClusterVersion version() {
+        return identity.level().get();
     }
 
     @Override

@@ -11,13 +11,13 @@ import dev.balsa.node.admin.NodeMigrationPolicy;
 import dev.balsa.node.admin.ReplicatedSettings;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.BackupScheduler;
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.InitialMap;
 import dev.balsa.node.bootstrap.MemberAddresses;
 import dev.balsa.node.bootstrap.NodeIdentity;
 import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.bootstrap.StartMap;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.changefeed.Feeds;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.command.Commands;
@@ -49,6 +49,8 @@ import dev.balsa.node.reshard.SlotMigrationController;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.Kind;
@@ -151,7 +153,7 @@ final class NodeBuilder {
         tls = Tls.start(config::value, config.tlsLinks());
         String nodeId = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
         recovery = RecoveryFile.prepare(config.dir(), nodeId);
-        ClusterVersion level = ClusterVersion.of(config.dir());
+        VersionFile level = VersionFile.of(config.dir());
         ClusterMap map = StartMap.of(config, nodeId);
         initialMap = InitialMap.check(config.dir(), map, group -> SlotsUsed.of(group, config.databases()));
         if (map.epoch() == 1 || LastRun.exists(config.dir())) {
@@ -274,12 +276,12 @@ final class NodeBuilder {
                         .withSecret(config.clusterSecret(), credentials::admitsRaftPeer)
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
-        if (identity.level().isUnfinalized()) {
+        if (identity.level().get() != ClusterVersion.NEWEST) {
             LOG.warn("new features are disabled: {}",
-                    ClusterVersion.unfinalizedReason(identity.level().number()));
+                    identity.level().get().unfinalizedReason());
         }
         // The first release does not know the journal, and could not open the logs after a crash.
-        if (identity.level().number() > ClusterVersion.FIRST) {
+        if (identity.level().supports(Feature.JOURNAL)) {
             host.shareLog(config.dir());
         }
         followLeasePolicy(host);

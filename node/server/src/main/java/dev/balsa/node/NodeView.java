@@ -2,9 +2,9 @@ package dev.balsa.node;
 
 import dev.balsa.node.backup.BackupScheduler;
 import dev.balsa.node.backup.ContinuousBackup;
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.Recovery;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
@@ -106,7 +106,7 @@ final class NodeView implements NodeState {
     }
 
     @Override
-    public ClusterVersion level() {
+    public VersionFile level() {
         return identity.level();
     }
 
@@ -120,7 +120,7 @@ final class NodeView implements NodeState {
         return groups.find(group).map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
     }
 
-    record Identity(String nodeId, LeaderTable leaders, ClusterVersion level, FirstSlots firstSlots,
+    record Identity(String nodeId, LeaderTable leaders, VersionFile level, FirstSlots firstSlots,
             Recovery recovery) {
         ClusterMap map() {
             return leaders.map();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.files.ReleasedDirectory;
 import dev.balsa.proto.log.EntryHeader;
@@ -44,8 +44,8 @@ class LevelTest {
                     .contains("upgrade: the upgrade is not finalized (cluster version 1)");
             assertThat(Tool.at(node.port(), "cluster", "groups", "2"))
                     .contains("(cluster version 1); run 'balsa cluster finalize-upgrade'");
-            assertThat(Tool.at(node.port(), "cluster", "level", "4"))
-                    .contains("the cluster version must be from 1 to 3, not 4");
+            assertThat(Tool.at(node.port(), "cluster", "level", "5"))
+                    .contains("the cluster version must be from 1 to 4, not 5");
             assertThat(Tool.at(node.port(), "cluster", "level", "2", "--dry-run"))
                     .contains("support cluster version 2");
             node.stop();
@@ -85,8 +85,9 @@ class LevelTest {
         node = startAndWrite();
         assertSeedsClusterClients(node);
         assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("all nodes are at cluster version 3");
-        assertThat(Tool.at(node.port(), "status")).doesNotContain("upgrade", "cluster version");
+        assertThat(Tool.at(node.port(), "status")).contains("not finalized (cluster version 3)");
         try (RawClient client = RawClient.connect(node.port())) {
+            assertThat(client.call("BALSA CONFIG SET maxmemory-samples 7")).isEqualTo("+OK");
             assertThat(client.call("EVAL server.call('SET',KEYS[1],1) 1 n")).isEqualTo("$-1");
             assertThat(client.call("DELIFEQ n 1")).isEqualTo(":1");
         }
@@ -94,6 +95,8 @@ class LevelTest {
 
         node = startAndWrite();
         assertSeedsClusterClients(node);
+        assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("all nodes are at cluster version 4");
+        assertThat(Tool.at(node.port(), "status")).doesNotContain("upgrade", "cluster version");
         node.stop();
     }
 
@@ -109,8 +112,8 @@ class LevelTest {
         LocalNode node = startAndWrite();
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
         node.stop();
-        Files.writeString(directory.resolve("level"), "4\r\n");
-        assertThatThrownBy(() -> ClusterVersion.of(directory))
+        Files.writeString(directory.resolve("level"), "5\r\n");
+        assertThatThrownBy(() -> VersionFile.of(directory))
                 .hasMessageContaining("start the release that finalized the upgrade");
     }
 

@@ -4,16 +4,16 @@ package dev.balsa.proto.log;
  * The layout of a log entry. All numbers are little endian.
  *
  * <pre>
- *  0  1  format version (1)
+ *  0  1  the cluster version of the entry, if that is 4 or higher; otherwise 1, and the flags 4 and 64 give it
  *  1  1  flags: 1 = blocking commands in this entry block (without the flag they reply immediately),
  *               2 = a long command, or a part of one: BALSA PART id total offset bytes, BALSA RUN id,
- *               4 = commands have the effects of Redis 7.2, even where the first release differed,
+ *               4 = cluster version 2 or 3,
  *               8 = the verdict on whether a long-running script may write: BALSA VERDICT id GO | KILL. It is
  *                   delivered as soon as it is committed, because the running script precedes it in the log.
  *               16 = the group's slots have changed: bytes 28 to 31 are valid,
  *               32 = some commands have client session sequence numbers: runs follow the header,
- *               64 = the group is at cluster version 3 from this entry on (commands of Redis 8.8 and Valkey 9.1).
- *               A reader that does not know a flag must stop applying the log.
+ *               64 = cluster version 3.
+ *               A reader that does not know the version or a flag must stop applying the log.
  *  2  2  number of runs of sequence numbers
  *  4  4  CRC32C of everything from byte 8 on
  *  8  8  leader time, milliseconds since 1970, never lower than that of the previous entry
@@ -27,7 +27,8 @@ package dev.balsa.proto.log;
  * </pre>
  */
 public final class EntryHeader {
-    public static final int VERSION = 1;
+    /** The first byte of an entry whose flags give its cluster version. */
+    public static final int VERSION_IN_FLAGS = 1;
     public static final int BYTES = 32;
     public static final int FLAGS_AT = 1;
     /** The flag of entries whose blocking commands block. */
@@ -36,17 +37,17 @@ public final class EntryHeader {
     static final int PARTS = 2;
     /** The flag of entries with the verdict on whether a script may write. */
     static final int VERDICT = 8;
-    /** The flag of entries whose commands have the effects of Redis 7.2 throughout. */
-    static final int AS_7_2 = 4;
+    /** The flag of entries at cluster version 2 or 3. */
+    static final int VERSION_2 = 4;
     /** The flag of entries that record the slots version under which their commands were accepted. */
     static final int SLOTS = 16;
     /** The flag of entries with commands that have client session sequence numbers. */
     static final int SENDERS = 32;
-    /** The flag of entries of a group that is at cluster version 3. */
-    static final int LEVEL_3 = 64;
+    /** The flag of entries at cluster version 3. */
+    static final int VERSION_3 = 64;
 
     /** All flags that this program knows. */
-    static final int KNOWN = WAITS | PARTS | VERDICT | AS_7_2 | SLOTS | SENDERS | LEVEL_3;
+    static final int KNOWN = WAITS | PARTS | VERDICT | VERSION_2 | SLOTS | SENDERS | VERSION_3;
     public static final int RUNS_AT = 2;
     public static final int RUN_BYTES = 16;
     public static final int CHECKSUM_AT = 4;

@@ -64,7 +64,8 @@ public final class EntryReader {
         if (size < EntryHeader.BYTES) {
             throw new EntryFormatException(size + " bytes are less than a header", size);
         }
-        if (array[start] != EntryHeader.VERSION) {
+        if (array[start] != EntryHeader.VERSION_IN_FLAGS
+                && (array[start] < ClusterVersion.V4.number() || array[start] > ClusterVersion.NEWEST.number())) {
             throw new EntryFormatException("version " + (array[start] & 0xff), 0);
         }
         checksum.reset();
@@ -111,17 +112,14 @@ public final class EntryReader {
         return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.PARTS) != 0;
     }
 
-    /**
-     * Returns whether all commands have the effects of Redis 7.2. In entries of an older release, scripts have some
-     * effects of 7.0.
-     */
-    public boolean isAs72() {
-        return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.AS_7_2) != 0;
-    }
-
-    /** Returns whether the group is at cluster version 3 from this entry on. */
-    public boolean isLevel3() {
-        return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.LEVEL_3) != 0;
+    /** Returns the cluster version that the entry states. A leader's own records state the first version. */
+    public ClusterVersion version() {
+        if (array[start] != EntryHeader.VERSION_IN_FLAGS) {
+            return ClusterVersion.of(array[start]);
+        }
+        int flags = array[start + EntryHeader.FLAGS_AT];
+        return (flags & EntryHeader.VERSION_3) != 0 ? ClusterVersion.V3
+                : (flags & EntryHeader.VERSION_2) != 0 ? ClusterVersion.V2 : ClusterVersion.V1;
     }
 
     /** Returns whether an unparsed entry holds the verdict on whether a script may write. */

@@ -36,6 +36,7 @@ public final class EntryWriter {
     private long[] runs = new long[0];
     private int runCount;
     private int flags;
+    private ClusterVersion version = ClusterVersion.V1;
     private int slotsVersion;
     /** The number of commands that the runs cover. */
     private int sequence;
@@ -50,6 +51,7 @@ public final class EntryWriter {
         database = 0;
         runCount = 0;
         flags = 0;
+        version = ClusterVersion.V1;
         slotsVersion = 0;
         sequence = 0;
     }
@@ -139,14 +141,9 @@ public final class EntryWriter {
         flags |= EntryHeader.VERDICT;
     }
 
-    /** Marks the entry as one whose commands all have the effects of Redis 7.2. */
-    public void as72() {
-        flags |= EntryHeader.AS_7_2;
-    }
-
-    /** Marks the entry as one of a group at cluster version 3. */
-    public void level3() {
-        flags |= EntryHeader.LEVEL_3;
+    /** Sets the cluster version at which the commands run. The entry raises its group to that version. */
+    public void version(ClusterVersion agreed) {
+        version = agreed;
     }
 
     /** Sets the version of the group's slots under which the commands were accepted; 0 if no slot has ever moved. */
@@ -173,8 +170,12 @@ public final class EntryWriter {
      */
     public ByteBuffer finish(long leaderMillis, long seed) {
         byte[] entry = new byte[bytes()];
-        entry[0] = EntryHeader.VERSION;
-        entry[EntryHeader.FLAGS_AT] = (byte) flags;
+        entry[0] = (byte) (version.isBelow(ClusterVersion.V4) ? EntryHeader.VERSION_IN_FLAGS : version.number());
+        entry[EntryHeader.FLAGS_AT] = (byte) switch (version) {
+            case V2 -> flags | EntryHeader.VERSION_2;
+            case V3 -> flags | EntryHeader.VERSION_2 | EntryHeader.VERSION_3;
+            default -> flags;
+        };
         SHORT.set(entry, EntryHeader.RUNS_AT, (short) runCount);
         LONG.set(entry, EntryHeader.TIME_AT, leaderMillis);
         LONG.set(entry, EntryHeader.SEED_AT, seed);

@@ -1,43 +1,54 @@
 package dev.balsa.proto.log;
 
+import static dev.balsa.proto.log.ClusterVersion.V2;
+import static dev.balsa.proto.log.ClusterVersion.V3;
+import static dev.balsa.proto.log.ClusterVersion.V4;
+
 /**
- * An addition to the log that older releases cannot apply. Each member reports the highest entry format that it reads,
- * and a leader uses a feature only after all members have reported its {@link #format}.
+ * A capability that begins at a {@link ClusterVersion}. Below that version, a logged command must behave exactly as in
+ * the release of that time, errors included: older nodes apply the same entries, and a script can store any reply.
  */
 public enum Feature {
     /** A long command that arrives in parts. */
-    LONG_COMMANDS(2, "split long commands"),
+    LONG_COMMANDS(V2, "split long commands"),
     /** Changes of the cluster map and spec. The client that makes the change checks the other members. */
-    CLUSTER_CHANGES(2, "change the cluster"),
+    CLUSTER_CHANGES(V2, "change the cluster"),
     /** The effects of Redis 7.2 in the cases in which the first release differed. */
-    REDIS_7_2_EFFECTS(3, "apply the effects of Redis 7.2"),
-    /** Replication from a Redis server. */
-    FOLLOW(4, "replicate from a Redis server"),
-    SLOT_MIGRATION(5, "move slots"),
+    REDIS_7_2(V2, "apply the effects of Redis 7.2"),
+    FOLLOW(V2, "replicate from a Redis server"),
+    SLOT_MIGRATION(V2, "move slots"),
     /** Client sessions, which make retried writes execute exactly once. */
-    SESSIONS(6, "recover writes"),
+    SESSIONS(V2, "recover writes"),
     /** Two-phase commit across groups. */
-    TRANSACTIONS(7, "run cross-group transactions"),
-    LARGE_VALUE_MIGRATION(8, "move large values"),
-    /** The commands and options of Redis 8.8 and Valkey 9.1. */
-    LEVEL_3(9, "run the commands of cluster version 3");
+    TRANSACTIONS(V2, "run cross-group transactions"),
+    /** One file that syncs the logs of all groups of a node. */
+    JOURNAL(V2, "use the journal"),
 
-    /** The entry format of the first release, which has none of the features. */
-    public static final int FIRST_FORMAT = 1;
-    /** The highest entry format that this release reads. */
-    public static final int NEWEST_FORMAT = LEVEL_3.format;
+    /** The commands, options, effects and formats of Redis 8.8 and Valkey 9.1. */
+    REDIS_8(V3, "run the commands of Redis 8"),
+    MODULE_TYPES(V3, "store JSON documents, sketches and vector sets"),
+    SEARCH(V3, "search"),
+    LEASES(V3, "read with leases"),
+    SHARED_CONFIG(V3, "replicate settings"),
+    /** The dry run that finds the undeclared keys of a script. */
+    UNDECLARED_KEYS(V3, "run scripts with undeclared keys of other groups"),
+    /** A migration records the time of its handover for the change feed, and fenced keys are not evicted. */
+    TIMED_HANDOVER(V3, "move slots while the change feed is enabled"),
 
-    private final int format;
+    /** Each group executes its own commands of a cross-group transaction. */
+    TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies");
+
+    private final ClusterVersion since;
     private final String action;
 
-    Feature(int format, String action) {
-        this.format = format;
+    Feature(ClusterVersion since, String action) {
+        this.since = since;
         this.action = action;
     }
 
-    /** Returns the lowest entry format that includes the feature. */
-    public int format() {
-        return format;
+    /** Returns the lowest version that has the feature. */
+    public ClusterVersion since() {
+        return since;
     }
 
     /** Returns the verb phrase that names the feature in error replies. */

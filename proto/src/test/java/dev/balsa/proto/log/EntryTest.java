@@ -74,7 +74,7 @@ final class EntryTest {
             }
             bytes = Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(bytes.length) : bytes.length);
             if (bytes.length > EntryHeader.BYTES) {
-                bytes[0] = EntryHeader.VERSION;
+                bytes[0] = EntryHeader.VERSION_IN_FLAGS;
                 seal(bytes);
             }
             try {

@@ -4,7 +4,7 @@ import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.Simulator;
 import dev.balsa.chaos.workload.Workload;
 import dev.balsa.chaos.workload.Workloads;
-import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +121,7 @@ final class Scenario {
         migrates = !deposes && random.nextInt(5) == 0;
         tinyPieces = random.nextInt(4) < (migrates ? 3 : 1);
         boolean destructive = !deposes && random.nextInt(10) == 0;
-        clusterVersion = destructive ? pick(1, 2, 3, 3, 3) : ClusterVersion.NEWEST;
+        clusterVersion = destructive ? pick(1, 2, 3, 4, 4) : ClusterVersion.NEWEST.number();
         List<Fault> kinds = chooseKinds();
         if (deposes) {
             chooseSettings(rows("election-timeout-millis 100 200"), 1);
@@ -252,7 +252,7 @@ final class Scenario {
                 + " us" + (drifts ? ", drifting clocks" : "")
                 + (preemptionInterval == Integer.MAX_VALUE ? "" : ", preempted threads")
                 + (tinyPieces ? ", tiny pieces" : "")
-                + (clusterVersion == ClusterVersion.NEWEST ? "" : ", cluster version " + clusterVersion);
+                + (clusterVersion == ClusterVersion.NEWEST.number() ? "" : ", cluster version " + clusterVersion);
     }
 
     SortedMap<Integer, String> parts() {

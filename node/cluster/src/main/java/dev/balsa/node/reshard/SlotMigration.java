@@ -173,7 +173,7 @@ public final class SlotMigration {
     /** The change feed needs the handover time, which determines the expirations that the source reports. */
     private List<byte[]> given(Outgoing fenced) throws IOException, InterruptedException {
         boolean timed = source.policy().hasFeed()
-                && source.await(source.between(now -> now.features().contains(Feature.LEVEL_3)));
+                && source.await(source.between(now -> now.supports(Feature.TIMED_HANDOVER)));
         return timed ? InternalCommand.SLOTS.words("GIVEN", fenced.attempt(), handoverMillis(fenced.target()))
                 : InternalCommand.SLOTS.words("GIVEN", fenced.attempt());
     }

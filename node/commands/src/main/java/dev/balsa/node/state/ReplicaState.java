@@ -4,10 +4,9 @@ import dev.balsa.node.engine.KeyObserver;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.search.Indexes;
 import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Catalog;
-import java.util.EnumSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +23,12 @@ public final class ReplicaState implements AutoCloseable {
     private final SessionTable sessions = new SessionTable();
     private final TransactionTable transactions = new TransactionTable();
     private final SourcePosition source = new SourcePosition();
-    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private final Scripts scripts;
     private final UndeclaredKeyUses undeclaredKeyUses = new UndeclaredKeyUses();
     private final LongCommand longCommand;
     private final Indexes indexes;
     private @Nullable ReplicaState scratch;
+    private ClusterVersion version = ClusterVersion.V1;
     private ClusterMetadata cluster = ClusterMetadata.NONE;
 
     /** Takes ownership of the keyspace, which must not belong to another state. */
@@ -80,9 +79,17 @@ public final class ReplicaState implements AutoCloseable {
         return source;
     }
 
-    /** Returns the features that a flag of an entry has enabled permanently. */
-    public Set<Feature> features() {
-        return features;
+    /** Returns the highest cluster version that an entry has stated. */
+    public ClusterVersion version() {
+        return version;
+    }
+
+    public void raiseVersion(ClusterVersion to) {
+        version = version.max(to);
+    }
+
+    public boolean supports(Feature feature) {
+        return version.supports(feature);
     }
 
     public Indexes indexes() {

@@ -10,7 +10,7 @@ import dev.balsa.node.state.metadata.SharedConfig;
 import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.cluster.ClusterMapCodec;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -66,8 +66,12 @@ record StateSection(
                     (state, field) -> state.scripts().restore(field)),
             of("balsa-undeclared-keys", state -> digested(state.undeclaredKeyUses().toBytes(), bytes -> bytes),
                     (state, field) -> state.undeclaredKeyUses().restore(field)),
-            flag("balsa-as-7.2", Feature.REDIS_7_2_EFFECTS),
-            flag("balsa-level-3", Feature.LEVEL_3),
+            flag("balsa-as-7.2", ClusterVersion.V2),
+            flag("balsa-level-3", ClusterVersion.V3),
+            of("balsa-cluster-version",
+                    state -> stored(state.version().isBelow(ClusterVersion.V4) ? EMPTY
+                            : text(List.of(state.version().number()))),
+                    (state, field) -> state.raiseVersion(ClusterVersion.of(numbers(field).getFirst()))),
             of("balsa-script-limits", state -> stored(text(state.scripts().limits().values())),
                     (state, field) -> state.scripts().limits(ScriptLimits.of(numbers(field)))),
             of("balsa-long-command", state -> stored(state.longCommand().head()),
@@ -115,9 +119,10 @@ record StateSection(
                 (state, bytes) -> state.cluster(decode.apply(state.cluster(), bytes)));
     }
 
-    private static StateSection flag(String field, Feature feature) {
-        return of(field, state -> stored(state.features().contains(feature) ? new byte[] {'1'} : EMPTY),
-                (state, _) -> state.features().add(feature));
+    /** Returns the section in which the releases before cluster version 4 look for a version. */
+    private static StateSection flag(String field, ClusterVersion version) {
+        return of(field, state -> stored(state.version().isBelow(version) ? EMPTY : new byte[] {'1'}),
+                (state, _) -> state.raiseVersion(version));
     }
 
     /** Returns an image that the digest does not cover. */

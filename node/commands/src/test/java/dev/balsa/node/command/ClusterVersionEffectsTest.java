@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.proto.command.BuiltInModule;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.util.List;
@@ -40,8 +41,8 @@ class ClusterVersionEffectsTest {
             XGROUP CREATE s g 1 ENTRIESREAD 1; XDEL s 2; XREADGROUP GROUP g c COUNT 1 STREAMS s > | 2 3 | (nil) (nil)
             """)
     void entries_read_and_lag_follow_the_stream(String commands, String before, String after) throws IOException {
-        for (boolean level3 : List.of(false, true)) {
-            server.level3(level3);
+        for (ClusterVersion version : List.of(ClusterVersion.V2, ClusterVersion.V3)) {
+            server.version(version);
             call("DEL s");
             for (int id = 1; id <= 5; id++) {
                 call("XADD s " + id + " f v");
@@ -53,7 +54,7 @@ class ClusterVersionEffectsTest {
             Map<String, Reply> group = PeerCommands.fields(((Reply.Elements) groups).items().getFirst());
             assertThat(Stream.of("entries-read", "lag").map(group::get).map(Reply::shown)
                     .map(shown -> shown.replace("(integer) ", "")).collect(Collectors.joining(" ")))
-                    .isEqualTo(level3 ? after : before);
+                    .isEqualTo(version == ClusterVersion.V3 ? after : before);
         }
     }
 
@@ -62,22 +63,23 @@ class ClusterVersionEffectsTest {
         call("BF.ADD b item");
         String payload = ((Reply.Bulk) server.call("DUMP", "b")).bytes();
         server.call("SET", "pieces", payload);
-        for (boolean level3 : List.of(false, true)) {
-            server.level3(level3);
+        for (ClusterVersion version : List.of(ClusterVersion.V2, ClusterVersion.V3)) {
+            server.version(version);
             assertThat(List.of(server.call("EVAL", "return redis.call('JSON.SET', 'j', '$', '1')", "0"),
                     server.call("RESTORE", "copy", "0", payload),
                     server.call("RESTORE", "pieces", "0", "", "REPLACE", "INPLACE")))
-                    .allMatch(reply -> reply instanceof Reply.Failure != level3);
+                    .allMatch(reply -> reply instanceof Reply.Failure == (version == ClusterVersion.V2));
         }
-        assertThat(Commands.TABLE.belowLevel3().specs().all()).allMatch(spec -> BuiltInModule.of(spec).isEmpty());
+        assertThat(Commands.TABLE.at(ClusterVersion.V2).specs().all())
+                .allMatch(spec -> BuiltInModule.of(spec).isEmpty());
     }
 
     @Test
     void set_accepts_nx_after_a_comparison() throws IOException {
-        server.level3(false);
+        server.version(ClusterVersion.V2);
         assertThat(call("SET k v IFNE a NX")).isEqualTo("(error) ERR syntax error");
 
-        server.level3(true);
+        server.version(ClusterVersion.V3);
         assertThat(call("SET k v IFNE a NX")).isEqualTo("OK");
     }
 
@@ -86,10 +88,10 @@ class ClusterVersionEffectsTest {
         Scripting.Rights writer = new UserRights().of("writer", "%W~* +@all");
         Args conditional = Args.of("DELEX", "k", "IFEQ", "v");
 
-        assertThat(writer.allows(conditional, true)).isTrue();
-        assertThat(writer.denied(conditional, true)).isNull();
-        assertThat(writer.allows(conditional, false)).isFalse();
-        assertThat(writer.denied(conditional, false)).contains("No permissions to access a key");
-        assertThat(writer.allows(Args.of("DELEX", "k"), false)).isTrue();
+        assertThat(writer.allows(conditional, ClusterVersion.V3)).isTrue();
+        assertThat(writer.denied(conditional, ClusterVersion.V3)).isNull();
+        assertThat(writer.allows(conditional, ClusterVersion.V2)).isFalse();
+        assertThat(writer.denied(conditional, ClusterVersion.V2)).contains("No permissions to access a key");
+        assertThat(writer.allows(Args.of("DELEX", "k"), ClusterVersion.V2)).isTrue();
     }
 }

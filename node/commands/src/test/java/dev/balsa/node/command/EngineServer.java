@@ -10,7 +10,7 @@ import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.ByteArrayInputStream;
@@ -58,7 +58,7 @@ final class EngineServer implements Server {
     EngineServer(long nowMillis, boolean checked, long arenaBytes) {
         state = new ReplicaState(new Keyspace(DATABASES, arenaBytes, checked));
         this.nowMillis = nowMillis;
-        state.features().add(Feature.REDIS_7_2_EFFECTS); // As in a cluster whose nodes all have this version.
+        state.raiseVersion(ClusterVersion.V2);
     }
 
     /** Sets the clock, which never moves backwards. */
@@ -68,12 +68,11 @@ final class EngineServer implements Server {
 
     /** Selects the semantics of commands: Redis 7.2 throughout, or partly 7.0 in scripts. */
     void as72(boolean throughout) {
-        scripting.semantics(throughout, true);
+        version(throughout ? ClusterVersion.NEWEST : ClusterVersion.V1);
     }
 
-    /** Selects cluster version 3 or 2. */
-    void level3(boolean level3) {
-        scripting.semantics(true, level3);
+    void version(ClusterVersion version) {
+        scripting.version(version);
     }
 
     /** Runs all later commands through the recorder. */

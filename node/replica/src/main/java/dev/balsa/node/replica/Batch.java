@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
@@ -93,13 +94,9 @@ final class Batch {
         return this;
     }
 
-    /** Marks all commands of the entry as having Redis 7.2 semantics. */
-    void as72() {
-        entry.as72();
-    }
-
-    void level3() {
-        entry.level3();
+    /** Sets the cluster version at which the commands run. */
+    void version(ClusterVersion agreed) {
+        entry.version(agreed);
     }
 
     /** Returns the original arguments of request {@code i}, given its arguments {@code words} in the entry. */

@@ -3,10 +3,10 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Transaction;
-import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.ErrorCode;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.raft.RaftGroup;
@@ -20,10 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which {@link Feature}s a leader may write to the log. A member of an older release would stop at such an
- * entry or skip it, so a feature is allowed once all members have reported that they read it. A feature that the log
- * has used stays allowed, even while a member is down. A member whose upgrade is not finalized reports the older
- * format. The group's event loop owns the gate.
+ * Decides at which {@link ClusterVersion} a leader writes to the log. A member of an older release would stop at a
+ * newer entry, so a version is used once all members have reported that they allow it. A version that the log has
+ * reached stays in use, even while a member is down. The group's event loop owns the gate.
  */
 final class FeatureGate {
     private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -33,15 +32,16 @@ final class FeatureGate {
             .filter(command -> command.requires() != null)
             .collect(Collectors.toMap(command -> command.spec().name(),
                     command -> Objects.requireNonNull(command.requires())));
-    private static final long LEVEL_POLL_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
 
     private final EntryRunner runner;
     private final Executor executor;
     private final GroupEnvironment environment;
-    private @Nullable HousekeepingTimer levelTimer;
-    private int lowest;
-    /** The lowest format among the members that have responded, even if others have not. */
-    private int lowestReported;
+    private @Nullable HousekeepingTimer pollTimer;
+    /** The highest version that all members have reported to this leader. */
+    private ClusterVersion reportedByAll = ClusterVersion.V1;
+    /** The lowest version among the members that have responded, even if others have not. */
+    private ClusterVersion lowestReported = ClusterVersion.V1;
     private boolean asking;
     /** True if the members have been queried since this replica became leader. */
     private boolean asked;
@@ -55,78 +55,53 @@ final class FeatureGate {
         askedNanos = environment.nanos() - BELIEVED_NANOS;
     }
 
-    /** Returns the newest entry format that this replica advertises. Thread-safe. */
+    /** Returns the number by which this replica advertises the highest version that it allows. Thread-safe. */
     int own() {
-        return !environment.unfinalizedReason().isEmpty() ? Feature.FIRST_FORMAT
-                : environment.allowsLevel3() ? Feature.NEWEST_FORMAT : Feature.LEVEL_3.format() - 1;
+        return environment.version().advertised();
     }
 
-    /** Returns whether this replica may write any kind of entry because no other member has to read it. */
+    /** Returns whether this replica may split a long command because no other member has to read it. */
     boolean isSoleMember(RaftGroup log) {
-        return log.leadsAlone() && own() != Feature.FIRST_FORMAT;
+        return log.leadsAlone() && environment.version().supports(Feature.LONG_COMMANDS);
     }
 
-    /** Returns whether the next entry may have Redis 7.2 semantics. Queries the members if that is not known. */
-    boolean isAs72(RaftGroup log) {
-        boolean allowed = allows(Feature.REDIS_7_2_EFFECTS, log);
-        if (!allowed) {
-            ask(log);
-        }
-        return allowed;
-    }
-
-    /** Sets the flags that every member understands. */
+    /** Sets the version of the next entry. */
     void mark(Batch batch, RaftGroup log) {
-        if (isAs72(log)) {
-            batch.as72();
-        }
-        if (allows(Feature.LEVEL_3, log)) {
-            batch.level3();
-        }
+        askIfBehind(log, BELIEVED_NANOS);
+        batch.version(agreed(log));
     }
 
-    private boolean allows(Feature feature, RaftGroup log) {
-        return isInUse(feature) || (isSoleMember(log) ? own() : lowest) >= feature.format();
-    }
-
-    /** Returns whether the replicated state shows that the log has used the feature. */
-    private boolean isInUse(Feature feature) {
-        ReplicaState state = runner.state();
-        return switch (feature) {
-            case REDIS_7_2_EFFECTS, LEVEL_3 -> state.features().contains(feature);
-            case SESSIONS -> state.sessions().seen() || isInUse(Feature.TRANSACTIONS);
-            case TRANSACTIONS -> state.transactions().seen() || isInUse(Feature.LEVEL_3);
-            case SLOT_MIGRATION -> state.slots().version() != 0;
-            case LONG_COMMANDS, CLUSTER_CHANGES, FOLLOW, LARGE_VALUE_MIGRATION -> false;
-        };
+    private ClusterVersion agreed(RaftGroup log) {
+        ClusterVersion logged = runner.state().version();
+        return logged == ClusterVersion.NEWEST ? logged
+                : logged.max(log.leadsAlone() ? environment.version() : reportedByAll);
     }
 
     /**
-     * Called when this replica becomes leader. Polls the members until all are at cluster version 3, and then records
-     * that in an entry, so that a later leader needs no response from a member that is down.
+     * Called when this replica becomes leader. Polls the members until all allow the newest version. Each higher
+     * version is recorded in an entry, so that a later leader needs no response from a member that is down.
      */
     void start(@Nullable RaftGroup log, EventLoop loop, Runnable appendEntry) {
         if (log == null) {
             return;
         }
-        if (isAs72(log) && !allows(Feature.LEVEL_3, log) && own() >= Feature.LEVEL_3.format()) {
-            ask(log);
-        }
-        levelTimer = new HousekeepingTimer(loop, () -> {
-            if (!allows(Feature.LEVEL_3, log)) {
-                ask(log, own() >= Feature.LEVEL_3.format() ? 0 : Long.MAX_VALUE);
-                return LEVEL_POLL_MILLIS;
-            }
-            if (!runner.state().features().contains(Feature.LEVEL_3) && !log.leadsAlone()) {
+        askIfBehind(log, 0);
+        pollTimer = new HousekeepingTimer(loop, () -> {
+            askIfBehind(log, 0);
+            // Version 2 applies to single entries, so it needs no record.
+            if (runner.state().version().max(ClusterVersion.V2).isBelow(agreed(log)) && !log.leadsAlone()) {
                 appendEntry.run();
+                return POLL_MILLIS;
             }
-            return HousekeepingTimer.NEVER;
+            return agreed(log) == ClusterVersion.NEWEST ? HousekeepingTimer.NEVER : POLL_MILLIS;
         });
-        levelTimer.changed();
+        pollTimer.changed();
     }
 
-    private void ask(RaftGroup log) {
-        ask(log, BELIEVED_NANOS);
+    private void askIfBehind(RaftGroup log, long believedNanos) {
+        if (agreed(log).isBelow(environment.version())) {
+            ask(log, believedNanos);
+        }
     }
 
     private void ask(RaftGroup log, long believedNanos) {
@@ -136,8 +111,11 @@ final class FeatureGate {
                 asking = false;
                 askedNanos = environment.nanos();
                 asked = true;
-                lowestReported = failure == null ? formats.lowest() : own();
-                lowest = failure == null && formats.complete() ? formats.lowest() : 0;
+                lowestReported = failure == null ? ClusterVersion.ofAdvertised(formats.lowest())
+                        : environment.version();
+                if (failure == null && formats.complete()) {
+                    reportedByAll = reportedByAll.max(lowestReported);
+                }
             }));
         }
     }
@@ -145,8 +123,8 @@ final class FeatureGate {
     /** Returns the error for a command that must not enter the log yet, or an empty string. */
     String refusal(CommandSpec spec, Args args, @Nullable RaftGroup log) {
         String refusal = refusal(spec, log);
-        return refusal.isEmpty() && log != null && !allows(Feature.LEVEL_3, log) ? refusalOfParts(spec, args, log)
-                : refusal;
+        return refusal.isEmpty() && log != null && agreed(log).isBelow(Commands.TABLE.since())
+                ? refusalOfParts(spec, args, log) : refusal;
     }
 
     /** A transaction is refused as a whole, because a command that the log does not know yet would fail alone. */
@@ -170,38 +148,37 @@ final class FeatureGate {
 
     private String refusalOfPart(Args part, RaftGroup log) {
         Command command = Commands.TABLE.find(part);
-        return command == null ? "" : command.requires() == Feature.LEVEL_3 ? refusal(command.spec(), log)
+        return command == null ? "" : command.requires() != null ? refusal(command.spec(), log)
                 : refusalOfParts(command.spec(), part, log);
     }
 
     private String refusal(CommandSpec spec, @Nullable RaftGroup log) {
         Feature feature = REQUIRED.get(spec.name());
-        if (log == null || feature == null || allows(feature, log)) {
+        if (log == null || feature == null || agreed(log).supports(feature)) {
             return "";
         }
         boolean leads = log.leadership().isLeader();
-        boolean first = own() == Feature.FIRST_FORMAT;
+        if (leads) {
+            ask(log, BELIEVED_NANOS);
+        }
+        boolean finalized = environment.version().supports(feature);
         return switch (feature) {
-            case LEVEL_3 -> !leads ? "" : own() < feature.format()
-                    ? "ERR '" + spec.name() + "' needs cluster version 3: run 'balsa cluster finalize-upgrade'"
-                    : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
-            case CLUSTER_CHANGES -> first ? "ERR " + environment.unfinalizedReason() : "";
+            case CLUSTER_CHANGES -> finalized ? "" : "ERR " + environment.version().unfinalizedReason();
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
-            case TRANSACTIONS -> !leads ? "" : unsupported(log, feature,
-                    lowestReported < feature.format() ? ErrorCode.NO_TRANSACTIONS.line() : "TRYAGAIN");
-            case SESSIONS -> leads ? unsupported(log, feature, "ERR") : "";
-            default -> {
-                ask(log);
-                yield first ? "ERR " + environment.unfinalizedReason() : "TRYAGAIN " + cannot(feature.action());
-            }
+            case TRANSACTIONS -> !leads ? "" : unsupported(feature,
+                    lowestReported.supports(feature) ? "TRYAGAIN" : ErrorCode.NO_TRANSACTIONS.line());
+            case SESSIONS -> leads ? unsupported(feature, "ERR") : "";
+            case FOLLOW, SLOT_MIGRATION -> finalized ? "TRYAGAIN " + cannot(feature.action())
+                    : "ERR " + environment.version().unfinalizedReason();
+            default -> !leads ? "" : finalized ? "TRYAGAIN " + cannot("run '" + spec.name() + "'")
+                    : "ERR '" + spec.name() + "' needs cluster version " + feature.since().number()
+                            + ": run 'balsa cluster finalize-upgrade'";
         };
     }
 
     /** A frontend caches {@code code} as "unsupported", so the reply is TRYAGAIN until the members have reported. */
-    private String unsupported(RaftGroup log, Feature feature, String code) {
-        boolean known = asked;
-        ask(log);
-        return known ? code + " " + cannot(feature.action())
+    private String unsupported(Feature feature, String code) {
+        return asked ? code + " " + cannot(feature.action())
                 : "TRYAGAIN checking whether all members can " + feature.action();
     }
 
@@ -211,10 +188,10 @@ final class FeatureGate {
 
     /** Called when this replica steps down. */
     void stop() {
-        if (levelTimer != null) {
-            levelTimer.close();
+        if (pollTimer != null) {
+            pollTimer.close();
         }
-        lowest = 0;
+        reportedByAll = ClusterVersion.V1;
         asked = false;
         askedNanos = environment.nanos() - BELIEVED_NANOS;
     }

@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.proto.log.ClusterVersion;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +36,6 @@ public interface GroupEnvironment extends ScriptSettings {
 
     EvictionSettings eviction();
 
-    /** Returns why entries are restricted to the format of the first release, or an empty string if they are not. */
-    default String unfinalizedReason() {
-        return "";
-    }
-
     /** Returns the listeners that the replica of a group has from its start. */
     default List<ApplyListener> listeners(int group) {
         return List.of();
@@ -53,8 +49,8 @@ public interface GroupEnvironment extends ScriptSettings {
     /** Returns this node's configured values for the settings that all replicas share. */
     EncodingLimits encodingLimits();
 
-    /** Returns whether this node is at cluster version 3. */
-    default boolean allowsLevel3() {
-        return true;
+    /** Returns the highest cluster version that this node allows. */
+    default ClusterVersion version() {
+        return ClusterVersion.NEWEST;
     }
 }

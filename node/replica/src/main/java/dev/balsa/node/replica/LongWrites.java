@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.call.CommandParts;
 import dev.balsa.node.state.LongCommand;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -169,7 +170,7 @@ final class LongWrites {
 
     private boolean isUnderstood(MemberFormats formats) {
         // If parts have ever been used, an unreachable member is known to support them.
-        return formats.lowest() >= Feature.LONG_COMMANDS.format()
+        return ClusterVersion.ofAdvertised(formats.lowest()).supports(Feature.LONG_COMMANDS)
                 && (formats.complete() || group.runner.state().longCommand().everUsed());
     }
 

@@ -1,7 +1,7 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.LeasePolicy;
@@ -76,7 +76,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
 
     /** A leader of an earlier release would not wait for a lease. */
     private long leaseTerm(LocalReads log, boolean asLeader) {
-        return log.mode() != LeasePolicy.Mode.QUORUM && group.runner.state().features().contains(Feature.LEVEL_3)
+        return log.mode() != LeasePolicy.Mode.QUORUM && group.runner.state().supports(Feature.LEASES)
                 ? log.leaseTerm(asLeader) : 0;
     }
 

@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.script.RunningScript;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
@@ -221,7 +222,7 @@ final class ScriptWatch {
 
     /** Called before the script's first write. */
     void willWrite(RunningScript running) {
-        if (!logged || !running.isAs72() || running.used() < ScriptVerdicts.UNASKED_INSTRUCTIONS) {
+        if (!logged || !running.supports(Feature.REDIS_7_2) || running.used() < ScriptVerdicts.UNASKED_INSTRUCTIONS) {
             return;
         }
         while (verdicts.on(running.id()) == null) {
@@ -333,7 +334,7 @@ final class ScriptWatch {
     }
 
     private void end(RunningScript running, Request request) {
-        if (running.wrote() || logged && !running.isAs72()) {
+        if (running.wrote() || logged && !running.supports(Feature.REDIS_7_2)) {
             Refusals.error(request, UNKILLABLE);
             return;
         }

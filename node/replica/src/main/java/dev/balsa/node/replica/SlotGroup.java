@@ -58,7 +58,7 @@ public final class SlotGroup implements Backend {
     void onChange(Runnable listener) {
         housekeeping.onChange(() -> {
             // Only the leader reports the misses of reads as keyspace events.
-            quorum.allowLeases(state().features().contains(Feature.LEVEL_3)
+            quorum.allowLeases(state().supports(Feature.LEASES)
                     && !runner.listeners().events().missesWanted());
             listener.run();
         });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
@@ -26,7 +27,7 @@ class EntrySemanticsTest {
         Args write = Args.of("INCREX", "key");
         Batch batch = new Batch();
         batch.addWrite(request(write), write);
-        batch.as72();
+        batch.version(ClusterVersion.V2);
         ByteBuffer entry = batch.finish(1, 1);
         try (ReplicaState leader = new ReplicaState(1, 1 << 30); ReplicaState follower = new ReplicaState(1, 1 << 30)) {
             EntryRunner runner = runner(leader);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.testkit.FakeRequest;
 import dev.balsa.raft.MemberFormats;
@@ -16,14 +16,16 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Scripts store the same values that every member of their group would store, including members of an older release.
  */
 class FeatureGateTest extends LoopSteps {
-    private static final MemberFormats OLD = new MemberFormats(Feature.LONG_COMMANDS.format(), true);
-    private static final MemberFormats NEW = new MemberFormats(Feature.LARGE_VALUE_MIGRATION.format(), true);
-    private static final MemberFormats NOT_HEARD = new MemberFormats(Feature.NEWEST_FORMAT, false);
+    private static final MemberFormats OLD = new MemberFormats(ClusterVersion.V1.advertised(), true);
+    private static final MemberFormats NEW = new MemberFormats(ClusterVersion.V2.advertised(), true);
+    private static final MemberFormats NOT_HEARD = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
 
     private final SlotGroup group = new SlotGroup("g0",
             new SlotGroupConfig(
@@ -53,16 +55,17 @@ class FeatureGateTest extends LoopSteps {
         assertThat(stored()).isEqualTo("0.1");
     }
 
-    @Test
-    void level_3_begins_when_every_member_has_it_and_outlasts_a_silent_member() {
+    @ParameterizedTest
+    @EnumSource(from = "V3")
+    void version_begins_when_every_member_has_it_and_outlasts_a_silent_member(ClusterVersion version) {
         lead(group);
         stored();
         leadAgain(NOT_HEARD);
         stored();
-        assertThat(group.state().features().contains(Feature.LEVEL_3)).isFalse();
+        assertThat(group.state().version()).isEqualTo(ClusterVersion.V2);
 
         // The leader detects the new version and records it without a client's write.
-        onLoop(() -> raft.formats = new MemberFormats(Feature.LEVEL_3.format(), true));
+        onLoop(() -> raft.formats = new MemberFormats(version.advertised(), true));
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         onLoop(() -> {
             ScriptedRaft.Proposed next = raft.proposed.remove();
@@ -71,7 +74,7 @@ class FeatureGateTest extends LoopSteps {
         leadAgain(NOT_HEARD);
         submit(Args.of("INCREX", "n"));
         awaitOnLoop(() -> !raft.proposed.isEmpty());
-        assertThat(group.state().features().contains(Feature.LEVEL_3)).isTrue();
+        assertThat(group.state().version()).isEqualTo(version);
     }
 
     @Test
@@ -83,11 +86,13 @@ class FeatureGateTest extends LoopSteps {
         assertThat(stored()).isEqualTo("0.1");
     }
 
-    @Test
-    void a_replica_that_was_restored_knows_it(@TempDir Path directory) throws IOException {
+    @ParameterizedTest
+    @EnumSource(from = "V2")
+    void snapshot_keeps_the_version(ClusterVersion version, @TempDir Path directory) throws IOException {
         lead(group);
         assertThat(stored()).isEqualTo("0.1");
         onLoop(() -> {
+            group.state().raiseVersion(version);
             try (StateSnapshot view = group.state().snapshot()) {
                 SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
             } catch (IOException e) {
@@ -96,13 +101,13 @@ class FeatureGateTest extends LoopSteps {
         });
         try (ReplicaState restored = new ReplicaState(16, 1 << 30)) {
             SnapshotFiles.load(directory, restored);
-            assertThat(restored.features().contains(Feature.REDIS_7_2_EFFECTS)).isTrue();
+            assertThat(restored.version()).isEqualTo(version);
         }
     }
 
     @Test
     void no_server_is_followed_as_long_as_a_member_would_pass_over_its_changes() {
-        raft.formats = new MemberFormats(Feature.REDIS_7_2_EFFECTS.format(), true);
+        raft.formats = OLD;
         lead(group);
         Args follow = Args.of("BALSA", "FOLLOW", "k", "WHERE");
         submit(follow);
@@ -115,7 +120,7 @@ class FeatureGateTest extends LoopSteps {
 
     @Test
     void no_write_has_a_number_as_long_as_a_member_would_stop_at_it() {
-        raft.formats = new MemberFormats(Feature.SLOT_MIGRATION.format(), true);
+        raft.formats = OLD;
         lead(group);
         Args open = Args.of("BALSA", "SENDER", "OPEN", "7", "2");
         submit(open);
@@ -128,7 +133,7 @@ class FeatureGateTest extends LoopSteps {
 
     @Test
     void no_key_is_locked_as_long_as_a_member_would_pass_over_it() {
-        raft.formats = new MemberFormats(Feature.SESSIONS.format(), true);
+        raft.formats = OLD;
         lead(group);
         Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
         submit(lend);

@@ -6,7 +6,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.testkit.FakeRequest;
 import dev.balsa.raft.MemberFormats;
@@ -134,7 +134,7 @@ class LongWritesTest extends LoopSteps {
 
     @Test
     void who_does_not_answer_counts_once_parts_were_used() {
-        raft.formats = new MemberFormats(Feature.NEWEST_FORMAT, false);
+        raft.formats = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
         assertThat(raft.proposed.element().entry().remaining()).isGreaterThan(LONG.length());

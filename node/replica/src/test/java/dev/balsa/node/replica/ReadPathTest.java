@@ -6,6 +6,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -239,8 +240,7 @@ class ReadPathTest extends LoopSteps {
         entry.reset();
         entry.append(Args.of(command.split(" ", -1)), 0);
         entry.waits();
-        entry.as72();
-        entry.level3();
+        entry.version(ClusterVersion.NEWEST);
         log.add(entry.finish(wallMillis, 0));
         return log.size();
     }

@@ -1,6 +1,6 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.Leadership;
 import dev.balsa.raft.LocalReads;
@@ -23,7 +23,7 @@ final class ScriptedRaft implements RaftGroup {
     long roundTripNanos;
     LocalReads localReads = LocalReads.NONE;
     /** The members stay below cluster version 3, so that the leader proposes no entry of its own. */
-    MemberFormats formats = new MemberFormats(Feature.LEVEL_3.format() - 1, true);
+    MemberFormats formats = new MemberFormats(ClusterVersion.V2.advertised(), true);
 
     @Override
     public String name() {

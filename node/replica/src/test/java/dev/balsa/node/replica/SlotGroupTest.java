@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
@@ -95,7 +95,7 @@ class SlotGroupTest extends LoopSteps {
 
     @Test
     void an_entry_has_few_costly_commands() {
-        state.features().add(Feature.LEVEL_3);
+        state.raiseVersion(ClusterVersion.V3);
         onLoop(() -> {
             for (int i = 0; i < 20; i++) {
                 write("VADD", "v", "VALUES", "1", "1", "e" + i);
@@ -107,7 +107,7 @@ class SlotGroupTest extends LoopSteps {
 
     @Test
     void each_costly_read_of_a_round_is_a_task_of_its_own() {
-        state.features().add(Feature.LEVEL_3);
+        state.raiseVersion(ClusterVersion.V3);
         onLoop(() -> {
             read(false, "VSIM", "v", "ELE", "a");
             read(false, "VSIM", "v", "ELE", "b");
@@ -124,7 +124,7 @@ class SlotGroupTest extends LoopSteps {
 
     @Test
     void a_committed_write_waits_while_the_costly_reads_before_it_are_answered_one_by_one() {
-        state.features().add(Feature.LEVEL_3);
+        state.raiseVersion(ClusterVersion.V3);
         onLoop(() -> {
             read(false, "VSIM", "v", "ELE", "a");
             read(false, "VSIM", "v", "ELE", "a");

@@ -1,6 +1,5 @@
 package dev.balsa.node.admin;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.Scope;
@@ -15,6 +14,7 @@ import dev.balsa.node.replica.GroupLoad;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.config.Directive;
@@ -94,7 +94,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         reply.entry("name", node.map().name(node.nodeId()));
         reply.entry("version", Versions.BALSA);
         reply.entry("level", node.level().number());
-        reply.entry("level-max", ClusterVersion.NEWEST);
+        reply.entry("level-max", ClusterVersion.NEWEST.number());
         reply.entry("behind", node.isBehind() ? 1 : 0);
         reply.entry("first-groups", node.firstSlots().groups());
         reply.entry("moving", String.join("\n", node.moves()));

@@ -1,10 +1,11 @@
 package dev.balsa.node.admin;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.config.Scope;
 import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.state.metadata.SharedConfig;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** BALSA CONFIG, which also serves CONFIG SET for non-cluster clients. Immutable. */
 public record ClusterSettings(Settings settings, ReplicatedSettings replicated, MetadataStore metadata,
-        Supplier<Frontend> frontend, ClusterVersion version) {
+        Supplier<Frontend> frontend, VersionFile version) {
     private static final long RETRY_MILLIS = 20;
 
     // BALSA CONFIG SET|LOCAL name value ..., RESET name ..., LIST. Other nodes send APPLY. Proxies send SHARED, which
@@ -32,8 +33,9 @@ public record ClusterSettings(Settings settings, ReplicatedSettings replicated, 
     void run(AdminCall call, BiFunction<AdminCall, Integer, @Nullable List<Settings.Change>> parser) {
         String verb = call.word(2);
         switch (verb) {
-            case String _ when Set.of("set", "shared", "reset").contains(verb) && version.isUnfinalized() ->
-                    call.reply().error("ERR " + ClusterVersion.unfinalizedReason(version.number()));
+            case String _ when Set.of("set", "shared", "reset").contains(verb)
+                    && !version.supports(Feature.SHARED_CONFIG) ->
+                    call.reply().error("ERR " + version.get().unfinalizedReason());
             case "set", "shared", "local" -> {
                 List<Settings.Change> changes = parser.apply(call, 3);
                 if (changes != null) {

@@ -1,20 +1,21 @@
 package dev.balsa.node.admin;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.controller.MigrationPolicy;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proxy.config.Settings;
 
 /** Derives the restrictions on slot migration from this node's settings. Thread-safe. */
-public record NodeMigrationPolicy(Settings settings, ClusterVersion version) implements MigrationPolicy {
+public record NodeMigrationPolicy(Settings settings, VersionFile version) implements MigrationPolicy {
     @Override
     public String refusal() {
         if (!settings.value("appendfsync").equals("always")) {
             // A power failure could take entries from the target's log that the source relies on.
             return "slots move only while appendfsync is 'always'";
         }
-        return hasFeed() && version.number() < ClusterVersion.REDIS_8
+        return hasFeed() && !version.supports(Feature.TIMED_HANDOVER)
                 ? "slots cannot move while the change feed is enabled and "
-                        + ClusterVersion.unfinalizedReason(version.number())
+                        + version.get().unfinalizedReason()
                 : "";
     }
 

@@ -3,6 +3,7 @@ package dev.balsa.node.bootstrap;
 import dev.balsa.node.files.Directories;
 import dev.balsa.node.files.WholeFile;
 import dev.balsa.node.replica.Replica;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.raft.jraft.ForcedMembership;
 import dev.balsa.raft.log.DiskSync;
@@ -99,8 +100,8 @@ public record RecoveryFile(Recovery recovery, Stage stage) {
             }
         }
         // The map cannot change at the first version, and the members that could not read later formats are gone.
-        ClusterVersion version = ClusterVersion.of(directory);
-        version.raise(Math.max(version.number(), ClusterVersion.RESHARDING));
+        VersionFile version = VersionFile.of(directory);
+        version.raise(Math.max(version.number(), Feature.CLUSTER_CHANGES.since().number()));
         boolean changesMap = recovery.survivors().getFirst().equals(nodeId);
         RecoveryFile prepared = new RecoveryFile(recovery, changesMap ? Stage.PREPARED : Stage.DONE);
         prepared.write(directory);

@@ -2,7 +2,7 @@ package dev.balsa.node.changefeed;
 
 import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.admin.AdminRow;
-import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
@@ -10,6 +10,7 @@ import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
@@ -39,7 +40,7 @@ public final class Feeds {
     private final ReplicaRegistry replicas;
     private final String nodeId;
     private final Supplier<ClusterMap> map;
-    private final ClusterVersion version;
+    private final VersionFile version;
     /** The feeds of all replicas, including those of groups that are being bootstrapped. */
     private final Map<Integer, FeedBackend> attached = new ConcurrentHashMap<>();
     /** The feeds of the replicas that serve, indexed by group. Replaced on each change, as each command reads it. */
@@ -48,7 +49,7 @@ public final class Feeds {
     private volatile long bytesMax;
 
     /** Must be created before any replica. */
-    public Feeds(ReplicaRegistry replicas, String nodeId, Supplier<ClusterMap> map, ClusterVersion version) {
+    public Feeds(ReplicaRegistry replicas, String nodeId, Supplier<ClusterMap> map, VersionFile version) {
         this.replicas = replicas;
         this.nodeId = nodeId;
         this.map = map;
@@ -164,9 +165,9 @@ public final class Feeds {
             call.reply().error(FeedBackend.DISABLED);
         } else if (!missing.isEmpty()) {
             call.reply().error("ERR " + missing);
-        } else if (byGroup && version.number() < ClusterVersion.REDIS_8) {
+        } else if (byGroup && !version.supports(Feature.TIMED_HANDOVER)) {
             // A proxy could send a group key to a node of an older release, which would route it by its slot.
-            call.reply().error("ERR " + ClusterVersion.unfinalizedReason(version.number()));
+            call.reply().error("ERR " + version.get().unfinalizedReason());
         } else {
             call.answerFrom(reply -> list(byGroup, reply));
         }

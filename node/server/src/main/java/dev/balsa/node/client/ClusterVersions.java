@@ -1,12 +1,16 @@
 package dev.balsa.node.client;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /** Checks and raises the cluster version of the nodes, which determines the formats that they may write. Stateless. */
 public final class ClusterVersions {
@@ -16,31 +20,43 @@ public final class ClusterVersions {
 
     private ClusterVersions() {}
 
-    /** Returns the responding nodes whose cluster version is below {@code level}. */
-    public static List<ClusterReport.Answer> below(ClusterReport report, int level) {
+    /** Returns the responding nodes whose cluster version is below {@code version}. */
+    public static List<ClusterReport.Answer> below(ClusterReport report, ClusterVersion version) {
         return report.answers().stream().filter(answer -> answer.report() != null
-                && answer.report().has(LEVEL) && answer.report().number(LEVEL) < level).toList();
+                && answer.report().has(LEVEL) && answer.report().number(LEVEL) < version.number()).toList();
+    }
+
+    /** Returns the version in the status of a node, as far as this release knows it. The first release reports none. */
+    public static ClusterVersion of(NodeReport status) {
+        return ClusterVersion.of(Math.clamp(status.number(LEVEL), 1, ClusterVersion.NEWEST.number()));
+    }
+
+    /** Returns the lowest cluster version among the responding nodes. */
+    public static ClusterVersion lowest(ClusterReport report) {
+        return below(report, ClusterVersion.NEWEST).stream()
+                .map(answer -> of(Objects.requireNonNull(answer.report())))
+                .min(Comparator.naturalOrder()).orElse(ClusterVersion.NEWEST);
     }
 
     /** @throws UserError if a node is still restricted to the formats of the first release */
     public static void requireResharding(ClusterReport report) {
-        if (!below(report, ClusterVersion.RESHARDING).isEmpty()) {
-            throw new UserError(unfinalizedReason(report));
+        ClusterVersion lowest = lowest(report);
+        if (!lowest.supports(Feature.CLUSTER_CHANGES)) {
+            throw new UserError(lowest.unfinalizedReason());
         }
     }
 
-    /** Describes the lowest cluster version of a cluster whose upgrade is not finalized, and the next step. */
-    public static String unfinalizedReason(ClusterReport report) {
-        boolean first = !below(report, ClusterVersion.RESHARDING).isEmpty();
-        return ClusterVersion.unfinalizedReason(first ? ClusterVersion.FIRST : ClusterVersion.RESHARDING);
-    }
-
-    /** @throws UserError unless all nodes support that cluster version */
-    public static void requirePossible(ClusterReport report, int level) {
-        if (level < ClusterVersion.FIRST || level > ClusterVersion.NEWEST) {
-            throw new UserError(
-                    "the cluster version must be from " + ClusterVersion.FIRST + " to " + ClusterVersion.NEWEST
-                            + ", not " + level);
+    /**
+     * Returns the cluster version with this number.
+     *
+     * @throws UserError unless all nodes support it
+     */
+    public static ClusterVersion requirePossible(ClusterReport report, int level) {
+        ClusterVersion version;
+        try {
+            version = ClusterVersion.of(level);
+        } catch (IllegalArgumentException unknown) {
+            throw new UserError(String.valueOf(unknown.getMessage()));
         }
         for (ClusterReport.Answer answer : report.answers()) {
             String node = report.map().name(answer.node().id());
@@ -53,24 +69,25 @@ public final class ClusterVersions {
                         + " it first");
             }
             // The release that supports at most cluster version 2 does not report its maximum.
-            if (level > ClusterVersion.RESHARDING && !answer.report().has("level-max")) {
+            if (level > Math.max(ClusterVersion.V2.number(), answer.report().number("level-max"))) {
                 throw new UserError(node + " runs a release that does not support cluster version " + level
                         + ": upgrade it first");
             }
-            // Existing scripts request version 2 on clusters that start at version 3, so that is not an error.
-            if (answer.report().number(LEVEL) > level && level == ClusterVersion.FIRST) {
+            // Existing scripts request version 2 on clusters that start at a higher version, so that is not an error.
+            if (answer.report().number(LEVEL) > level && version == ClusterVersion.V1) {
                 throw new UserError(node + " is at cluster version " + answer.report().number(LEVEL)
                         + ", which cannot be lowered. To downgrade, run SAVE and load the dump with 'balsa import'"
                         + " into a cluster of the previous release");
             }
         }
+        return version;
     }
 
     /** Raises every node that is below the version. Idempotent, so an interrupted run can be repeated. */
-    public static void raise(ClusterReport report, int level, ConnectOptions access) throws IOException {
-        for (ClusterReport.Answer answer : below(report, level)) {
+    public static void raise(ClusterReport report, ClusterVersion version, ConnectOptions access) throws IOException {
+        for (ClusterReport.Answer answer : below(report, version)) {
             try (RespClient client = RespClient.open(ClusterReport.addressOf(answer.node()), access, TIMEOUT_MILLIS)) {
-                client.ask(InternalCommand.LEVEL.array(level));
+                client.ask(InternalCommand.LEVEL.array(version.number()));
             }
         }
     }

@@ -1,11 +1,11 @@
 package dev.balsa.node.health;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.Units;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.raft.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -230,7 +230,7 @@ public final class Health {
             add(Check.VERSIONS_DIFFER, "cluster", "the nodes run different releases: " + versions);
         }
         if (!ClusterVersions.below(report, ClusterVersion.NEWEST).isEmpty()) {
-            notes.add("upgrade: " + ClusterVersions.unfinalizedReason(report));
+            notes.add("upgrade: " + ClusterVersions.lowest(report).unfinalizedReason());
         }
         List<Up> reporting = up.stream().filter(node -> node.status.has("settings")).toList();
         for (String name : reporting.stream().flatMap(node -> settings(node).keySet().stream()).distinct().sorted()

@@ -1,9 +1,9 @@
 package dev.balsa.node.metrics;
 
 import dev.balsa.node.backup.ContinuousBackup;
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.Recovery;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.Expiry;
@@ -51,7 +51,7 @@ public interface NodeState extends TopologyView {
     PlacementPolicy policy();
 
     /** The cluster version, which determines the formats that this node may write. */
-    ClusterVersion level();
+    VersionFile level();
 
     /** The initial assignment of slots to groups. */
     FirstSlots firstSlots();

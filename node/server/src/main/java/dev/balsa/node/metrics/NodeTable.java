@@ -13,6 +13,7 @@ import dev.balsa.node.health.Verdict;
 import dev.balsa.node.replica.GroupStats;
 import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proxy.metrics.InfoName;
 import dev.balsa.proxy.metrics.InfoText;
 import dev.balsa.proxy.metrics.Jvm;
@@ -354,7 +355,8 @@ public final class NodeTable {
     private static boolean isClusterOnPort(NodeSample now) {
         String setting = now.setting("info-cluster-enabled");
         return now.node().clusterEnabled()
-                && (setting.equals("auto") ? now.node().level().startedUnfinalized() : setting.equals("yes"));
+                && (setting.equals("auto") ? now.node().level().atStart().isBelow(ClusterVersion.V3)
+                        : setting.equals("yes"));
     }
 
     private static long tcpPort(NodeSample now) {

@@ -6,6 +6,7 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Endpoint;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.UserError;
@@ -223,9 +224,9 @@ public final class MigrationTarget implements AutoCloseable {
                 && items.get(1) instanceof RespReply.Bulk count ? Integer.parseInt(count.text()) : DATABASES;
     }
 
-    /** Returns whether any node is below this cluster version. */
-    boolean isBelowLevel(int level) throws IOException {
-        return !ClusterVersions.below(ClusterReport.ask(address, access), level).isEmpty();
+    /** Returns whether any node is below the cluster version of the feature. */
+    boolean lacks(Feature feature) throws IOException {
+        return !ClusterVersions.lowest(ClusterReport.ask(address, access)).supports(feature);
     }
 
     String info(String section) throws IOException {

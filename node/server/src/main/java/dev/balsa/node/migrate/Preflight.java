@@ -1,11 +1,11 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.aof.KeyDigest;
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.search.IndexDefinition;
@@ -73,15 +73,15 @@ public final class Preflight {
             out.accept("check      " + server + " is older than 6.2, and has not been tested as a source");
         }
         if (server.matches("(redis (8[.]([2-9]|[1-9][0-9])|9|[1-9][0-9])|valkey (9|[1-9][0-9]))[.].*")
-                && target.isBelowLevel(ClusterVersion.REDIS_8)) {
-            throw new UserError(server + " needs cluster version " + ClusterVersion.REDIS_8 + " at " + target
+                && target.lacks(Feature.REDIS_8)) {
+            throw new UserError(server + " needs cluster version 3 at " + target
                     + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 
     private void checkIndexes(List<IndexDefinition> indexes) throws IOException {
-        if (!indexes.isEmpty() && target.isBelowLevel(ClusterVersion.REDIS_8)) {
-            throw new UserError("search indexes need cluster version " + ClusterVersion.REDIS_8 + " at " + target
+        if (!indexes.isEmpty() && target.lacks(Feature.SEARCH)) {
+            throw new UserError("search indexes need cluster version 3 at " + target
                     + ": run 'balsa cluster finalize-upgrade'");
         }
     }

@@ -10,8 +10,8 @@ import dev.balsa.node.replica.LongReplies;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
-import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
@@ -48,7 +48,7 @@ class FeedHandoverTest {
         Group(int id, String slots) {
             this.id = id;
             recorder = new FeedRecorder(() -> state, runner::appliedIndex, Slots.parse(slots), log, () -> {});
-            state.features().add(Feature.LEVEL_3);
+            state.raiseVersion(ClusterVersion.V3);
             log.keep(1 << 20);
             recorder.start();
             runner.listeners().add(recorder);

@@ -3,7 +3,7 @@ package dev.balsa.node.docs;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.testkit.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +52,8 @@ class CommandsPageTest {
     /** @param sections those of the compatibility page, each starting with its title */
     private static String notes(Command command, List<String> sections) {
         List<String> notes = new ArrayList<>();
-        if (command.requires() == Feature.LEVEL_3) {
-            notes.add("cluster version 3");
+        if (ClusterVersion.V2.isBelow(command.since())) {
+            notes.add("cluster version " + command.since().number());
         }
         CommandSpec.Deprecation deprecation = command.spec().doc().deprecation();
         if (deprecation != null) {

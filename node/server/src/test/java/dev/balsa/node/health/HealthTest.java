@@ -38,7 +38,7 @@ class HealthTest {
             facts.add(Json.object("disk-free-bytes", 1L << 30, "disk-reserve-bytes", 1L << 20));
             replicas.add(Json.object("id", 0L, "role", leads ? "leader" : "follower", "members", String.join(",", IDS),
                     "followers", leads ? followers.subList(1, 3) : List.of()));
-            nodes.add(Json.object("id", id, "version", "1", "level", 3L, "uptime-millis", 2 * HOUR, "used-bytes",
+            nodes.add(Json.object("id", id, "version", "1", "level", 4L, "uptime-millis", 2 * HOUR, "used-bytes",
                     950_000L, "settings", "", "health", facts.getLast(), "groups", List.of(replicas.getLast())));
         }
     }

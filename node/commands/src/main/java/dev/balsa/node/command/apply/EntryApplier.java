@@ -17,8 +17,8 @@ import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryReader;
-import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.ByteBuffer;
@@ -80,12 +80,7 @@ public final class EntryApplier {
         entry.wrap(data);
         logMillis = Math.max(logMillis, entry.leaderMillis());
         keyspace.time(logMillis, logMillis);
-        if (entry.isAs72()) {
-            state.features().add(Feature.REDIS_7_2_EFFECTS);
-        }
-        if (entry.isLevel3()) {
-            state.features().add(Feature.LEVEL_3);
-        }
+        state.raiseVersion(entry.version());
         state.longCommand().beginEntry(term);
         readyKeys.beginEntry(term);
     }
@@ -93,7 +88,8 @@ public final class EntryApplier {
     /** Executes the commands of the entry that was begun. */
     public void apply(OutcomeSink sink) {
         // Not done in begin, because a read that runs in between selects the newest semantics.
-        scripting.semantics(entry.isAs72(), state.features().contains(Feature.LEVEL_3));
+        // Below version 3, each entry runs at the version that it states, even after an entry with a higher one.
+        scripting.version(state.version().isBelow(ClusterVersion.V3) ? entry.version() : state.version());
         for (long seed = entry.seed(); ; seed += SEED_STEP) {
             sink.advance(seed);
             if (!entry.next(args)) {

@@ -11,6 +11,8 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,20 +74,20 @@ public final class UserRights {
                 spec.categories(), spec.subcommands(), spec.doc(), spec.tips());
     }
 
-    private static @Nullable CommandEntry find(Args args, boolean level3) {
-        return (level3 || args.count() == 2 ? INDEX : READING_DELEX).find(args);
+    private static @Nullable CommandEntry find(Args args, ClusterVersion version) {
+        return (version.supports(Feature.REDIS_8) || args.count() == 2 ? INDEX : READING_DELEX).find(args);
     }
 
     private record Checked(User user, Listener listener) implements Scripting.Rights {
         @Override
-        public boolean allows(Args args, boolean level3) {
-            CommandEntry entry = find(args, level3);
+        public boolean allows(Args args, ClusterVersion version) {
+            CommandEntry entry = find(args, version);
             return entry == null || user.check(entry, args) == null;
         }
 
         @Override
-        public @Nullable String denied(Args args, boolean level3) {
-            CommandEntry entry = find(args, level3);
+        public @Nullable String denied(Args args, ClusterVersion version) {
+            CommandEntry entry = find(args, version);
             Denial denial = entry == null ? null : user.check(entry, args);
             if (entry == null || denial == null) {
                 return null;

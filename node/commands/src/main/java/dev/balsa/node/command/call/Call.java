@@ -10,6 +10,7 @@ import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -87,9 +88,9 @@ public final class Call {
         rewrite = receiver;
     }
 
-    /** See {@link CommandContext#isLevel3}. */
-    public boolean isLevel3() {
-        return context.isLevel3();
+    /** Returns whether the {@link CommandContext#version} of the command has the feature. */
+    public boolean supports(Feature feature) {
+        return context.supports(feature);
     }
 
     /** Returns whether the command replays one of another server, in a migration or from an append-only file. */

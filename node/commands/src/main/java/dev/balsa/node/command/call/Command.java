@@ -2,6 +2,7 @@ package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,5 +57,10 @@ public record Command(
     @FunctionalInterface
     public interface Body {
         void run(Call call);
+    }
+
+    /** Returns the lowest cluster version that has the command. */
+    public ClusterVersion since() {
+        return requires == null ? ClusterVersion.V1 : requires.since();
     }
 }

@@ -1,5 +1,7 @@
 package dev.balsa.node.command.call;
 
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The environment of a command apart from the keyspace. */
@@ -9,18 +11,12 @@ public interface CommandContext {
 
     boolean inScript();
 
-    /**
-     * Returns whether commands have the full semantics of Redis 7.2. Entries written at an older cluster version lack
-     * some of them, because nodes of an older release may also apply those entries and replicas must stay identical.
-     */
-    boolean isAs72();
+    /** Returns the cluster version at which the command runs. A read outside the log runs at the newest. */
+    ClusterVersion version();
 
-    /**
-     * Returns whether the commands, options and formats of Redis 8.8 and Valkey 9.1 are available. Below cluster
-     * version 3 a command must behave exactly as in the previous release, errors included, because a script can store
-     * them.
-     */
-    boolean isLevel3();
+    default boolean supports(Feature feature) {
+        return version().supports(feature);
+    }
 
     /** Returns whether this group owns the slot. The result is the same on every replica. */
     boolean owns(int slot);

@@ -2,7 +2,7 @@ package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.SpecTable;
-import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
@@ -13,19 +13,27 @@ import org.jspecify.annotations.Nullable;
 public final class CommandTable {
     private final List<Command> all;
     private final SpecTable specs;
-    private final @Nullable CommandTable belowLevel3;
+    private final ClusterVersion since;
+    /** The table without the newest commands; null if the first version has all commands. */
+    private final @Nullable CommandTable previous;
 
     /** @param families the tables of the command families, in order */
     public CommandTable(List<List<Command>> families) {
         all = families.stream().flatMap(List::stream).toList();
         specs = new SpecTable(all.stream().map(Command::spec).toList());
-        List<Command> older = all.stream().filter(command -> command.requires() != Feature.LEVEL_3).toList();
-        belowLevel3 = older.size() == all.size() ? null : new CommandTable(List.of(older));
+        since = all.stream().map(Command::since).reduce(ClusterVersion.V1, ClusterVersion::max);
+        previous = since == ClusterVersion.V1 ? null
+                : new CommandTable(List.of(all.stream().filter(command -> command.since() != since).toList()));
     }
 
-    /** Returns the table without the commands that need cluster version 3. */
-    public CommandTable belowLevel3() {
-        return belowLevel3 == null ? this : belowLevel3;
+    /** Returns the lowest cluster version that has all commands. */
+    public ClusterVersion since() {
+        return since;
+    }
+
+    /** Returns the table without the commands that need a higher cluster version. Subcommands are not removed. */
+    public CommandTable at(ClusterVersion version) {
+        return previous != null && version.isBelow(since) ? previous.at(version) : this;
     }
 
     /** Every row of every family, in the order of the families. */

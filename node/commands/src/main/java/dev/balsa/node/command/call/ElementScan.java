@@ -7,6 +7,7 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.command.Glob;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ public final class ElementScan {
                 i++;
                 patternAt = Glob.matchesEverything(args.array(), args.offset(i), args.length(i)) ? ANY : i;
             } else if (type == ValueType.HASH && args.is(i, "NOVALUES")
-                    || type == ValueType.ZSET && args.is(i, "NOSCORES") && call.isLevel3()) {
+                    || type == ValueType.ZSET && args.is(i, "NOSCORES") && call.supports(Feature.REDIS_8)) {
                 values = false;
             } else {
                 call.reply().error(SYNTAX);

@@ -19,11 +19,11 @@ public final class ModuleRows {
     private ModuleRows() {}
 
     public static Row write(String group, String name, int arity, Command.Body body, CommandFlag... flags) {
-        return Row.write(name, arity, refusing(body), flags).of(group).requires(Feature.LEVEL_3);
+        return Row.write(name, arity, refusing(body), flags).of(group).requires(Feature.MODULE_TYPES);
     }
 
     public static Row read(String group, String name, int arity, Command.Body body, CommandFlag... flags) {
-        return Row.read(name, arity, refusing(body), flags).of(group).requires(Feature.LEVEL_3);
+        return Row.read(name, arity, refusing(body), flags).of(group).requires(Feature.MODULE_TYPES);
     }
 
     private static Command.Body refusing(Command.Body body) {

@@ -21,6 +21,7 @@ import dev.balsa.node.command.call.KeyspaceEvents;
 import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Hashes;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +123,7 @@ public final class HashExpireCommands {
         if (deadline == INVALID) {
             return;
         }
-        FieldList fields = call.isLevel3() ? FieldList.ofExpire(args) : null;
+        FieldList fields = call.supports(Feature.REDIS_8) ? FieldList.ofExpire(args) : null;
         fields = fields == null ? fieldsAtTheEnd(call) : fields;
         if (fields == null) {
             return;
@@ -388,7 +389,7 @@ public final class HashExpireCommands {
         long time = call.number();
         long now = unit.isAbsolute() ? 0 : call.nowMillis();
         long most = unit.isInSeconds() ? DEADLINE_MAX_MILLIS / 1000 : DEADLINE_MAX_MILLIS;
-        if (time > most && unit == Unit.MILLIS_AT && call.isReplay() && call.isLevel3()) {
+        if (time > most && unit == Unit.MILLIS_AT && call.isReplay() && call.supports(Feature.REDIS_8)) {
             // Valkey accepts times beyond the year 4199.
             return most;
         }

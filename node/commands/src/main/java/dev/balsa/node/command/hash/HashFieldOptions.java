@@ -3,6 +3,7 @@ package dev.balsa.node.command.hash;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.ExpireTime.Unit;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
                     return refused(call, CommandError.HSETEX_CONDITIONS);
                 }
                 condition = args.is(i, "FXX") ? Condition.ALL_EXIST : Condition.NONE_EXISTS;
-            } else if (sets && call.isLevel3() && (args.is(i, "XX") || args.is(i, "NX"))) {
+            } else if (sets && call.supports(Feature.REDIS_8) && (args.is(i, "XX") || args.is(i, "NX"))) {
                 if (keyCondition == (args.is(i, "NX") ? Condition.ALL_EXIST : Condition.NONE_EXISTS)) {
                     return refused(call, CommandError.SYNTAX);
                 }
@@ -108,7 +109,7 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
             return null;
         }
         long end = i + 2 + Math.min(call.number(), args.count()) * argumentsOfField;
-        if (end > args.count() || end < args.count() && !call.isLevel3()) {
+        if (end > args.count() || end < args.count() && !call.supports(Feature.REDIS_8)) {
             call.reply().error(CommandError.FIELD_ARGUMENTS);
             return null;
         }

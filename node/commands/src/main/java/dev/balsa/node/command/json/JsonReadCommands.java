@@ -32,7 +32,7 @@ public final class JsonReadCommands {
     private static final String LOOKUP = "O(1) for each match";
 
     public static final List<Command> TABLE = Row.table(
-            Row.container("json.debug", -2).group("json").requires(Feature.LEVEL_3)
+            Row.container("json.debug", -2).group("json").requires(Feature.MODULE_TYPES)
                     .doc("1.0.0", "depends on the subcommand", "Inspects JSON documents.").subs(
                     Row.help("1.0.0").of("json"),
                     ModuleRows.read("json", "memory", -3, JsonReadCommands::memory).key("RO", 2).syntax("key [path]")

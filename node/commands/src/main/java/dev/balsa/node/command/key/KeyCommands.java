@@ -30,6 +30,7 @@ import dev.balsa.node.command.call.Scan;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.ModulePayload;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.util.List;
@@ -162,7 +163,8 @@ public final class KeyCommands {
                 return;
             }
             // The target of a migration may have its copy of a fenced key already.
-            boolean fenced = call.isLevel3() && call.state().slots().isLeaving(Slots.slot(args, i + 1));
+            boolean fenced = call.supports(Feature.TIMED_HANDOVER)
+                    && call.state().slots().isLeaving(Slots.slot(args, i + 1));
             boolean there = !fenced
                     && call.keyspace().evict(database, args.array(), args.offset(i + 1), args.length(i + 1));
             evicted += there ? 1 : 0;
@@ -312,7 +314,7 @@ public final class KeyCommands {
             return;
         }
         long ttl = call.number();
-        if (!options.absoluteTtl() && ttl > Long.MAX_VALUE - call.nowMillis() && call.context().isAs72()) {
+        if (!options.absoluteTtl() && ttl > Long.MAX_VALUE - call.nowMillis() && call.supports(Feature.REDIS_7_2)) {
             call.reply().error(CommandError.expireTime("restore"));
             return;
         }
@@ -335,8 +337,8 @@ public final class KeyCommands {
 
     private static DumpPayload.Restored restore(Call call, long deadlineMillis) {
         Args args = call.args();
-        var refusal = call.isLevel3() ? null
-                : DumpPayload.refusalBelowLevel3(args.array(), args.offset(3), args.length(3));
+        var refusal = call.supports(Feature.REDIS_8) ? null
+                : DumpPayload.refusalBeforeRedis8(args.array(), args.offset(3), args.length(3));
         return refusal != null ? refusal : DumpPayload.restore(
                 args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), deadlineMillis);
     }

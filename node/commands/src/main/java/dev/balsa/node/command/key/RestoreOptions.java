@@ -3,6 +3,7 @@ package dev.balsa.node.command.key;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.engine.Database;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, boolean inPlace, lon
                 replace = true;
             } else if (args.is(i, "ABSTTL")) {
                 absoluteTtl = true;
-            } else if (args.is(i, "INPLACE") && args.length(3) == 0 && call.isLevel3()) {
+            } else if (args.is(i, "INPLACE") && args.length(3) == 0 && call.supports(Feature.REDIS_8)) {
                 inPlace = true;
             } else if (more && frequency < 0 && args.is(i, "IDLETIME")) {
                 if (!call.readsWithin(++i, 0, Long.MAX_VALUE, CommandError.INVALID_IDLETIME)) {

@@ -12,6 +12,7 @@ import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.Score;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
@@ -151,7 +152,7 @@ final class Sort {
      * or returned to a script.
      */
     private void addSet(int ref) {
-        boolean inScript = call.context().inScript() && call.context().isAs72();
+        boolean inScript = call.context().inScript() && call.supports(Feature.REDIS_7_2);
         if (unsorted && (storeAt > 0 || inScript)) {
             unsorted = false;
             alpha = true;

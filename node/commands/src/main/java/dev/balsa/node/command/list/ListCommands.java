@@ -18,6 +18,7 @@ import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.QuickList;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +140,8 @@ public final class ListCommands {
             Args args = call.args();
             Lists list = call.list(1, ref);
             // Redis truncates the index to 32 bits, and a replay must match the source.
-            long index = index(call.isReplay() && call.isLevel3() ? (int) call.number() : call.number(), list.size());
+            long index = index(call.isReplay() && call.supports(Feature.REDIS_8) ? (int) call.number() : call.number(),
+                    list.size());
             if (index < 0) {
                 call.reply().error(INDEX);
             } else {

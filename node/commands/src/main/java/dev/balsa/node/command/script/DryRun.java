@@ -75,7 +75,7 @@ public final class DryRun {
     /** Makes a dry run of a command or transaction. The result is empty if none of its scripts needs one. */
     public static DryRun of(Call call, int copyMaxBytes) {
         DryRun run = new DryRun(call, copyMaxBytes);
-        List<Step> steps = call.state().features().contains(Feature.LEVEL_3) ? run.steps() : List.of();
+        List<Step> steps = call.state().supports(Feature.UNDECLARED_KEYS) ? run.steps() : List.of();
         List<String> scripts = run.scriptsThatMayLeaveSlot(steps);
         if (scripts.isEmpty()) {
             return run;

@@ -16,6 +16,7 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.FunctionPayload;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.Glob;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -209,7 +210,7 @@ public final class FunctionCommands {
     /** Validates a library, adds it to the others and returns its name. The errors of LOAD put the name in quotes. */
     private static String add(Call call, SortedMap<String, byte[]> all, byte[] code, boolean replaces, String quote) {
         String named = FunctionIndex.name(code);
-        if (!call.context().isAs72() && Shebang.isQuoted(code)) {
+        if (!call.supports(Feature.REDIS_7_2) && Shebang.isQuoted(code)) {
             throw new FunctionIndex.Refused("ERR " + FunctionIndex.NAME_RULE);
         }
         if (all.containsKey(named) && !replaces) {
@@ -245,8 +246,9 @@ public final class FunctionCommands {
             call.reply().error("ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
             return;
         }
-        if (!FunctionPayload.verify(args.copy(2)) || !call.isLevel3() && DumpPayload.refusalBelowLevel3(args.array(),
-                args.offset(2), args.length(2)) == DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM) {
+        if (!FunctionPayload.verify(args.copy(2)) || !call.supports(Feature.REDIS_8)
+                && DumpPayload.refusalBeforeRedis8(args.array(), args.offset(2), args.length(2))
+                        == DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM) {
             call.reply().error(CommandError.DUMP_CHECKSUM);
             return;
         }

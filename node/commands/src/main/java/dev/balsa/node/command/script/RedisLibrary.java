@@ -9,6 +9,7 @@ import dev.balsa.node.lua.library.Library;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
 import dev.balsa.node.state.Scripts;
+import dev.balsa.proto.log.Feature;
 
 /** The Lua library {@code redis}, with Redis' error messages. Owned by the engine thread. */
 final class RedisLibrary {
@@ -57,7 +58,7 @@ final class RedisLibrary {
         redis.set("LOG_NOTICE", 2.0);
         redis.set("LOG_WARNING", 3.0);
         // Replicas of earlier releases report 7.2, and all replicas must agree.
-        int minor = globals.isLevel3() ? 4 : 2;
+        int minor = globals.supports(Feature.REDIS_8) ? 4 : 2;
         redis.set("REDIS_VERSION_NUM", (double) (7 << 16 | minor << 8));
         redis.set("REDIS_VERSION", LuaString.of("7." + minor + ".0"));
     }

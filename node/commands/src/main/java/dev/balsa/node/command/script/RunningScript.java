@@ -1,5 +1,6 @@
 package dev.balsa.node.command.script;
 
+import dev.balsa.proto.log.Feature;
 import java.util.List;
 
 /** A running script, as seen by the code that supervises it. */
@@ -9,8 +10,8 @@ public interface RunningScript {
 
     boolean isFunction();
 
-    /** Returns whether all nodes that run the script know that it may need permission before it writes. */
-    boolean isAs72();
+    /** Returns whether all nodes that run the script have the feature. */
+    boolean supports(Feature feature);
 
     /** The arguments of the command that runs the script. */
     List<byte[]> words();

@@ -10,6 +10,8 @@ import dev.balsa.node.lua.value.Numbers;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.resp.RespWriter;
@@ -34,16 +36,16 @@ final class ScriptCall {
     /**
      * Converts Lua values to the arguments of a request. Returns the error, or null on success.
      *
-     * @param as72 whether numbers are formatted with the fewest digits, as in Redis 7.2, or with 17
+     * @param redis72 whether numbers are formatted with the fewest digits, as in Redis 7.2, or with 17
      */
-    static @Nullable String arguments(LuaState x, Object[] values, Args into, boolean as72) {
+    static @Nullable String arguments(LuaState x, Object[] values, Args into, boolean redis72) {
         if (values.length == 0) {
             return "Please specify at least one argument for this redis lib call";
         }
         long length = 0;
         byte[][] words = new byte[values.length][];
         for (int i = 0; i < words.length; i++) {
-            byte[] word = word(values[i], as72);
+            byte[] word = word(values[i], redis72);
             if (word == null) {
                 return WORDS;
             }
@@ -64,14 +66,14 @@ final class ScriptCall {
         return null;
     }
 
-    private static byte @Nullable [] word(Object value, boolean as72) {
+    private static byte @Nullable [] word(Object value, boolean redis72) {
         if (value instanceof LuaString s) {
             return s.bytes();
         }
         if (!(value instanceof Double d)) {
             return null;
         }
-        if (as72) {
+        if (redis72) {
             return (d == 0 ? "0" : Double.isNaN(d) ? "-nan" : RedisDouble.text(d)).getBytes(StandardCharsets.US_ASCII);
         }
         boolean whole = d == (long) (double) d && Math.abs(d) < EXACT && (d != 0 || 1 / d > 0);
@@ -87,15 +89,15 @@ final class ScriptCall {
         if (!command.spec().accepts(args.count())) {
             return "Wrong number of args calling Redis command from script";
         }
-        boolean as72 = run.scripting().isAs72();
-        boolean tests = as72
+        boolean redis72 = run.scripting().supports(Feature.REDIS_7_2);
+        boolean tests = redis72
                 && (command.spec().name().equals("debug|protocol") || command.spec().name().equals("debug|sleep"));
         if (command.spec().has(CommandFlag.NOSCRIPT) && !tests || InternalCommand.isInternal(command.spec().name())
-                || command.isServedElsewhere() && !isServed(command) && !(as72 && asksNode(command))
-                || !as72 && isNewInScripts(command)) {
+                || command.isServedElsewhere() && !isServed(command) && !(redis72 && asksNode(command))
+                || !redis72 && isNewInScripts(command)) {
             return "This Redis command is not allowed from script";
         }
-        if (as72 && command.word().startsWith("XREAD") && command.spec().mayWait(args)) {
+        if (redis72 && command.word().startsWith("XREAD") && command.spec().mayWait(args)) {
             return command.spec().name() + " command is not allowed with BLOCK option from scripts";
         }
         Scripting.Rights rights = run.scripting().rights();
@@ -118,10 +120,10 @@ final class ScriptCall {
     }
 
     private static @Nullable String denied(Scripting.Rights rights, Args args, Scripting scripting) {
-        boolean level3 = scripting.isLevel3();
+        ClusterVersion version = scripting.version();
         // A dry run must not write to the ACL log.
-        String why = scripting.dryRun() == null ? rights.denied(args, level3)
-                : rights.allows(args, level3) ? null : "no permission";
+        String why = scripting.dryRun() == null ? rights.denied(args, version)
+                : rights.allows(args, version) ? null : "no permission";
         if (why != null) {
             return "ACL failure in script: " + why;
         }

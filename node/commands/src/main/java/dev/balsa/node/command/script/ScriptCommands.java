@@ -24,6 +24,7 @@ import dev.balsa.node.state.UndeclaredKeyUses;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.ScriptRequests;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 import java.util.Locale;
@@ -283,7 +284,7 @@ public final class ScriptCommands {
 
     private static void run(Call call, Scripts.Script script, int keys, boolean reads) {
         CompiledScript compiled = Scripting.of(call).compiled(script);
-        if (!call.context().isAs72() && Shebang.isQuoted(script.body())) {
+        if (!call.supports(Feature.REDIS_7_2) && Shebang.isQuoted(script.body())) {
             call.reply().error("ERR Unknown lua shebang option");
             return;
         }

@@ -11,7 +11,8 @@ import dev.balsa.node.lua.library.Library;
 import dev.balsa.node.lua.library.StandardLibrary;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
-import java.util.function.BooleanSupplier;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,7 @@ final class ScriptGlobals {
 
     private final Budget budget = new Budget(Limits.DEFAULT);
     private final Library library;
-    private final boolean as72;
-    private final BooleanSupplier level3;
+    private final ClusterVersion version;
     private LuaState.Environment environment;
     private @Nullable ScriptRun run;
     /** For functions: the metatable whose {@code __index} selects the visible globals, and its two possible values. */
@@ -36,10 +36,9 @@ final class ScriptGlobals {
     private Object whileOpening = NOBODY;
     private FunctionIndex.@Nullable Opening opening;
 
-    private ScriptGlobals(boolean as72, BooleanSupplier level3) {
-        this.as72 = as72;
-        this.level3 = level3;
-        library = StandardLibrary.openWithRedis(as72);
+    private ScriptGlobals(ClusterVersion version) {
+        this.version = version;
+        library = StandardLibrary.openWithRedis(supports(Feature.REDIS_7_2));
         LuaTable globals = library.table();
         globals.set(budget, "getfenv", Nil.NIL);
         globals.set(budget, "setfenv", Nil.NIL);
@@ -52,12 +51,13 @@ final class ScriptGlobals {
     }
 
     private LuaState.Environment found(LuaState.Environment now) {
-        return new LuaState.Environment(now.globals(), now.stringMetatable(), now.lastId(), !as72);
+        return new LuaState.Environment(now.globals(), now.stringMetatable(), now.lastId(),
+                !supports(Feature.REDIS_7_2));
     }
 
     /** The globals of EVAL. */
-    static ScriptGlobals forScripts(boolean as72, BooleanSupplier level3) {
-        ScriptGlobals made = new ScriptGlobals(as72, level3);
+    static ScriptGlobals forScripts(ClusterVersion version) {
+        ScriptGlobals made = new ScriptGlobals(version);
         new RedisLibrary(made).open(made.library.library("redis"), true);
         made.library.set("KEYS", new LuaTable(made.budget));
         made.library.set("ARGV", new LuaTable(made.budget));
@@ -67,8 +67,8 @@ final class ScriptGlobals {
     }
 
     /** The globals of FCALL. */
-    static ScriptGlobals forFunctions(boolean as72, BooleanSupplier level3) {
-        ScriptGlobals made = new ScriptGlobals(as72, level3);
+    static ScriptGlobals forFunctions(ClusterVersion version) {
+        ScriptGlobals made = new ScriptGlobals(version);
         new RedisLibrary(made).open(made.library.library("redis"), false);
         Library outer = made.library.library("functions");
         Library opened = outer.library("opened");
@@ -87,13 +87,13 @@ final class ScriptGlobals {
         made.whileOpening = opened.table();
         made.whileRunning = made.library.table();
         made.environment = new LuaState.Environment(globals, made.environment.stringMetatable(),
-                made.environment.lastId(), !made.as72);
+                made.environment.lastId(), !made.supports(Feature.REDIS_7_2));
         made.opening(null);
         return made;
     }
 
-    boolean isLevel3() {
-        return level3.getAsBoolean();
+    boolean supports(Feature feature) {
+        return version.supports(feature);
     }
 
     LuaState.Environment environment() {
@@ -156,7 +156,7 @@ final class ScriptGlobals {
         if (table.isReadOnly()) {
             return;
         }
-        if (as72) {
+        if (supports(Feature.REDIS_7_2)) {
             // Arrange it now. Otherwise the first script to iterate over it would be charged, on some replicas only.
             table.arrange(budget);
         }
@@ -176,7 +176,8 @@ final class ScriptGlobals {
         if (!LuaReply.isText(args[1])) {
             throw x.error("Second argument to luaProtectedTableError must be a string or number");
         }
-        if (level3.getAsBoolean() && args[0] instanceof LuaTable globals && LuaReply.text(args[1]).equals("server")) {
+        if (supports(Feature.REDIS_8) && args[0] instanceof LuaTable globals
+                && LuaReply.text(args[1]).equals("server")) {
             return globals.get(LuaString.of("redis"));
         }
         throw x.error("Script attempted to access nonexistent global variable '" + LuaReply.text(args[1]) + "'");

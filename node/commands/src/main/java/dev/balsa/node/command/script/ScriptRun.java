@@ -128,7 +128,7 @@ final class ScriptRun implements RunningScript {
         declaredKeys = keys;
         declaredSlots.clear();
         watchesKeys = buildsKeys && (!readOnly || scripting().dryRun() != null)
-                && call.state().features().contains(Feature.LEVEL_3);
+                && call.state().supports(Feature.UNDECLARED_KEYS);
     }
 
     private interface Work {
@@ -149,7 +149,7 @@ final class ScriptRun implements RunningScript {
         budget = x.budget();
         x.budget().pause(PAUSE_INSTRUCTIONS, () -> around.goesOn(this));
         grown = 0;
-        if (isAs72()) {
+        if (supports(Feature.REDIS_7_2)) {
             x.budget().more(bytes -> around.mayGrow(this, ++grown, bytes));
         }
         globals.begin(this);
@@ -252,7 +252,7 @@ final class ScriptRun implements RunningScript {
 
     private Object call(LuaState x, Object[] values) {
         reply.reset();
-        String problem = ScriptCall.arguments(x, values, args, scripting().isAs72());
+        String problem = ScriptCall.arguments(x, values, args, scripting().supports(Feature.REDIS_7_2));
         if (problem != null) {
             return ReplyValues.failure(x, problem);
         }
@@ -324,7 +324,7 @@ final class ScriptRun implements RunningScript {
     /** Returns the error for a key of another group. Below cluster version 3, only the client sees the details. */
     String nonLocal(byte[] key) {
         nonLocalKey = key;
-        return scripting().isLevel3() ? ScriptKeys.nonLocal(key) : ScriptKeys.NON_LOCAL;
+        return scripting().supports(Feature.UNDECLARED_KEYS) ? ScriptKeys.nonLocal(key) : ScriptKeys.NON_LOCAL;
     }
 
     ReplicaState state() {
@@ -346,8 +346,8 @@ final class ScriptRun implements RunningScript {
     }
 
     @Override
-    public boolean isAs72() {
-        return scripting().isAs72();
+    public boolean supports(Feature feature) {
+        return scripting().supports(feature);
     }
 
     @Override
@@ -403,7 +403,7 @@ final class ScriptRun implements RunningScript {
     /** Returns whether the user may run the command, or null if the command is unknown. */
     @Nullable Boolean allows(LuaState x, Object[] values) {
         Args words = new Args();
-        String problem = ScriptCall.arguments(x, values, words, scripting().isAs72());
+        String problem = ScriptCall.arguments(x, values, words, scripting().supports(Feature.REDIS_7_2));
         if (problem != null) {
             throw new LuaError(ReplyValues.failure(x, problem));
         }
@@ -411,6 +411,6 @@ final class ScriptRun implements RunningScript {
             return null;
         }
         Scripting.Rights rights = scripting().rights();
-        return rights == null || rights.allows(words, scripting().isLevel3());
+        return rights == null || rights.allows(words, scripting().version());
     }
 }

@@ -7,6 +7,7 @@ import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.ScriptKeys;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.LinkedHashMap;
@@ -25,15 +26,14 @@ public final class Scripting implements CommandContext {
     private final Surroundings real;
     private final LinkedHashMap<String, CompiledScript> compiled = new LinkedHashMap<>();
     private final FunctionIndex functions = new FunctionIndex();
-    private final @Nullable ScriptGlobals[] globals = new ScriptGlobals[4];
-    private final @Nullable ScriptGlobals[] functionGlobals = new ScriptGlobals[4];
+    private final @Nullable ScriptGlobals[] globals = new ScriptGlobals[ClusterVersion.NEWEST.number()];
+    private final @Nullable ScriptGlobals[] functionGlobals = new ScriptGlobals[ClusterVersion.NEWEST.number()];
     private final LinkedHashMap<String, Scripts.Script> readScripts = new LinkedHashMap<>();
     private @Nullable ScriptRun run;
     private long compiledBytes;
     private long readBytes;
     private boolean memoryFull;
-    private boolean as72 = true;
-    private boolean level3 = true;
+    private ClusterVersion version = ClusterVersion.NEWEST;
     private boolean inScript;
     private @Nullable Rights rights;
     private @Nullable ChangeRecorder recorder;
@@ -109,10 +109,10 @@ public final class Scripting implements CommandContext {
     /** The ACL permissions of the user who runs a script. */
     public interface Rights {
         /** Returns whether a command would be allowed. */
-        boolean allows(Args args, boolean level3);
+        boolean allows(Args args, ClusterVersion version);
 
         /** Returns and records the reason a command is denied, or returns null if it is allowed. */
-        @Nullable String denied(Args args, boolean level3);
+        @Nullable String denied(Args args, ClusterVersion version);
 
         /** Returns the error line if a command is denied for the keys that its options refer to, otherwise null. */
         @Nullable String problem(Args args);
@@ -131,7 +131,7 @@ public final class Scripting implements CommandContext {
 
     @Override
     public CommandTable commands() {
-        return level3 ? commands : commands.belowLevel3();
+        return commands.at(version);
     }
 
     @Override
@@ -141,11 +141,6 @@ public final class Scripting implements CommandContext {
 
     void inScript(boolean runs) {
         inScript = runs;
-    }
-
-    @Override
-    public boolean isAs72() {
-        return as72;
     }
 
     @Override
@@ -159,19 +154,18 @@ public final class Scripting implements CommandContext {
     }
 
     @Override
-    public boolean isLevel3() {
-        return level3;
+    public ClusterVersion version() {
+        return version;
     }
 
     /** Selects the semantics of the commands that follow. */
-    public void semantics(boolean redis72Effects, boolean atLevel3) {
-        as72 = redis72Effects;
-        level3 = atLevel3;
+    public void version(ClusterVersion selected) {
+        version = selected;
     }
 
     /** Selects the newest semantics: no other replica repeats a read outside the log. */
     public void beginRead() {
-        semantics(true, true);
+        version = ClusterVersion.NEWEST;
     }
 
     @Override
@@ -271,27 +265,20 @@ public final class Scripting implements CommandContext {
         return of.libraries().isEmpty() ? 0 : functions(of).size();
     }
 
-    /** Numbers the variants of the globals, which depend on the semantics. */
-    private int form() {
-        return (as72 ? 1 : 0) + (level3 ? 2 : 0);
-    }
-
     ScriptGlobals globals() {
-        int form = form();
-        ScriptGlobals made = globals[form];
+        ScriptGlobals made = globals[version.ordinal()];
         if (made == null) {
-            made = ScriptGlobals.forScripts(as72, this::isLevel3);
-            globals[form] = made;
+            made = ScriptGlobals.forScripts(version);
+            globals[version.ordinal()] = made;
         }
         return made;
     }
 
     ScriptGlobals functionGlobals() {
-        int form = form();
-        ScriptGlobals made = functionGlobals[form];
+        ScriptGlobals made = functionGlobals[version.ordinal()];
         if (made == null) {
-            made = ScriptGlobals.forFunctions(as72, this::isLevel3);
-            functionGlobals[form] = made;
+            made = ScriptGlobals.forFunctions(version);
+            functionGlobals[version.ordinal()] = made;
         }
         return made;
     }

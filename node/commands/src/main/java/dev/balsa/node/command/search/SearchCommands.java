@@ -60,13 +60,13 @@ public final class SearchCommands {
                     .syntax("index [ON type=(HASH | JSON)] [PREFIX prefixes=(count:integer prefix...)] [FILTER filter]"
                             + " [LANGUAGE language] [STOPWORDS stopwords=(count:integer word...)] SCHEMA field...")
                     .doc("1.0.0", "O(N) in the background, N = keys", "Creates an index of hashes or JSON documents."),
-            Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
+            Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.SEARCH)
                     .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
                     .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
             change("ft.dropindex", -2, SearchCommands::drop).acl("dangerous")
                     .syntax("index [DD]")
                     .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
-            Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.LEVEL_3)
+            Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.SEARCH)
                     .syntax("index")
                     .doc("1.0.0", "O(1)", "Replies with the definition and the size of an index."),
             read("ft.search", -3, SearchCommands::inline)
@@ -91,7 +91,7 @@ public final class SearchCommands {
     private SearchCommands() {}
 
     private static Row internal(Row row) {
-        return row.of("server").internal().requires(Feature.LEVEL_3);
+        return row.of("server").internal().requires(Feature.SEARCH);
     }
 
     private static Row read(String name, int arity, Command.Body body) {

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 final class ConfigCommand {
     static final Row SETCONFIG =
             write("setconfig", -3, ConfigCommand::set, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
-                    .of("server").internal().requires(Feature.LEVEL_3)
+                    .of("server").internal().requires(Feature.SHARED_CONFIG)
                     .doc("7.4.0", "O(N), N = settings", "Changes the settings that all nodes share.");
 
     private ConfigCommand() {}

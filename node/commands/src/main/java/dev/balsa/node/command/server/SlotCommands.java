@@ -84,7 +84,8 @@ public final class SlotCommands {
             case "6FENCE" -> fence(call);
             case "4GIVEN", "5GIVEN" -> given(call);
             // The time of the last handover from the source, or -1 if this group does not record handovers.
-            case "4HANDOVER" -> call.reply().integer(call.isLevel3() ? slots.arrivalMillis((int) number(args, 3)) : -1);
+            case "4HANDOVER" -> call.reply().integer(
+                    call.supports(Feature.TIMED_HANDOVER) ? slots.arrivalMillis((int) number(args, 3)) : -1);
             case "4KEPT" -> call.reply().integer(slots.kept(number(args, 3)) ? 1 : 0);
             case "5REFUSE" -> say(call, slots.refuse((int) number(args, 3), number(args, 4)));
             default -> {
@@ -184,7 +185,7 @@ public final class SlotCommands {
         boolean done = slots.given(number(call.args(), 3));
         if (done && gone != null) {
             call.state().marks().leave(gone.slots());
-            if (call.isLevel3()) {
+            if (call.supports(Feature.TIMED_HANDOVER)) {
                 slots.recordDeparture(before, call.args().count() == 5 ? number(call.args(), 4) : 0);
             }
         }
@@ -255,7 +256,7 @@ public final class SlotCommands {
         put(call, 8);
         state.marks().raise(number(args, 6));
         advanceTime(state, number(args, 7));
-        if (call.isLevel3()) {
+        if (call.supports(Feature.TIMED_HANDOVER)) {
             state.slots().recordArrival(state.slots().heldOrLeaving(), source,
                     Math.max(state.keyspace().logMillis(), number(args, 7)));
         }

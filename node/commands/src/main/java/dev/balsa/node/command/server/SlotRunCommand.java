@@ -33,7 +33,7 @@ public final class SlotRunCommand {
     public static final long ANY_SIZE = -1;
 
     static final Row SLOTRUN = write("slotrun", -5, SlotRunCommand::slotRun, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
-            .internal().requires(Feature.LARGE_VALUE_MIGRATION)
+            .internal().requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "depends on the commands", "Imports large values of slots that are migrating to this group.");
 
     private static final int HEAD_WORDS = 5;

@@ -13,6 +13,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.node.state.Waiters.End;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 
 /** Internal commands for blocked clients. */
@@ -56,7 +57,7 @@ final class WaitingCommands {
 
     // BALSA RECHECK
     private static void recheck(Call call) {
-        if (call.isLevel3()) {
+        if (call.supports(Feature.REDIS_8)) {
             call.state().waiters().recheckGroups();
         }
         call.reply().ok();

@@ -7,6 +7,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import org.jspecify.annotations.Nullable;
@@ -176,7 +177,7 @@ final class GeoSearch {
         if (args.is(i, "BYBOX") && left >= 3 && !hasShape) {
             return readsBox(i + 1) ? 4 : -1;
         }
-        if (args.is(i, "BYPOLYGON") && left >= 2 && !hasShape && !hasPlace && call.isLevel3()) {
+        if (args.is(i, "BYPOLYGON") && left >= 2 && !hasShape && !hasPlace && call.supports(Feature.REDIS_8)) {
             return readPolygon(i + 1);
         }
         if (mayStore && args.is(i, "STOREDIST")) {

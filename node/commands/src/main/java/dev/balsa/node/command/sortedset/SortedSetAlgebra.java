@@ -8,6 +8,7 @@ import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.Sets;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.proto.log.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -94,7 +95,7 @@ final class SortedSetAlgebra {
     /** Selects the aggregate function named by argument {@code i}; returns false if there is none. */
     boolean aggregates(int i) {
         for (Aggregate way : Aggregate.values()) {
-            if (call.args().is(i, way.name()) && (way != Aggregate.COUNT || call.isLevel3())) {
+            if (call.args().is(i, way.name()) && (way != Aggregate.COUNT || call.supports(Feature.REDIS_8))) {
                 aggregate = way;
                 if (way == Aggregate.COUNT) {
                     call.rewrite().result(1);

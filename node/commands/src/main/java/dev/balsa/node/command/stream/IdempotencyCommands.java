@@ -27,11 +27,13 @@ import java.util.Locale;
 /** Idempotent producers of streams: XCFGSET, XIDMPRECORD, and the options IDMP and IDMPAUTO of XADD. */
 public final class IdempotencyCommands {
     public static final List<Command> TABLE = table(
-            write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST).of("stream").requires(Feature.LEVEL_3).silent().key("RW UPDATE", 1)
+            write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST).of("stream")
+                    .requires(Feature.REDIS_8).silent().key("RW UPDATE", 1)
                     .syntax("key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]")
                     .doc("8.6.0", "O(1)",
                             "Sets the retention time and the maximum number of a stream's idempotent IDs."),
-            write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST).of("stream").requires(Feature.LEVEL_3).silent()
+            write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST).of("stream")
+                    .requires(Feature.REDIS_8).silent()
                     .key("RW UPDATE", 1).internal().syntax("key pid iid stream-id")
                     .doc("8.6.2", "O(1)", "Records the idempotent ID of an existing entry."));
 

@@ -6,6 +6,7 @@ import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamFields;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
@@ -207,9 +208,10 @@ final class StreamArguments {
                     limitGiven = true;
                 } else if (xadd && args.is(i, "NOMKSTREAM")) {
                     makesStream = false;
-                } else if (references == null && call.isLevel3() && StreamCommands.references(args, i) != null) {
+                } else if (references == null && call.supports(Feature.REDIS_8)
+                        && StreamCommands.references(args, i) != null) {
                     references = StreamCommands.references(args, i);
-                } else if (xadd && call.isLevel3()
+                } else if (xadd && call.supports(Feature.REDIS_8)
                         && (more && args.is(i, "IDMPAUTO") || i + 2 < count && args.is(i, "IDMP"))) {
                     if (!readsIdempotency(i)) {
                         return null;

@@ -33,7 +33,7 @@ public final class StreamClaimCommands {
                             + "id]")
                     .doc("5.0.0", "O(log N) per ID, N = pending entries",
                             "Transfers the ownership of pending entries to a consumer."),
-            write("xnack", -7, StreamRelease::run, FAST).of("stream").requires(Feature.LEVEL_3).silent()
+            write("xnack", -7, StreamRelease::run, FAST).of("stream").requires(Feature.REDIS_8).silent()
                     .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
                     .syntax("key group mode=(SILENT | FAIL | FATAL) IDS ids=(numids:integer id...) "
                             + "[RETRYCOUNT count:integer] [FORCE]")
@@ -258,7 +258,7 @@ public final class StreamClaimCommands {
 
     /** Returns the delivery count after one more delivery. The highest count marks a fatal failure and stays. */
     static long redelivered(Call call, long deliveries) {
-        return deliveries == Long.MAX_VALUE && call.isLevel3() ? deliveries : deliveries + 1;
+        return deliveries == Long.MAX_VALUE && call.supports(Feature.REDIS_8) ? deliveries : deliveries + 1;
     }
 
     static int findGroup(Call call, int ref) {

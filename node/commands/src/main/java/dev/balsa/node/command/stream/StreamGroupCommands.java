@@ -21,6 +21,7 @@ import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
@@ -210,7 +211,7 @@ public final class StreamGroupCommands {
 
     /** A group cannot have read more entries than were added. Below cluster version 3 any count is stored. */
     private static long limitEntriesRead(Call call, Stream stream, long entriesRead) {
-        return call.isLevel3() ? Math.min(entriesRead, stream.entriesAdded()) : entriesRead;
+        return call.supports(Feature.REDIS_8) ? Math.min(entriesRead, stream.entriesAdded()) : entriesRead;
     }
 
     private static boolean readsEntriesRead(Call call, int i) {

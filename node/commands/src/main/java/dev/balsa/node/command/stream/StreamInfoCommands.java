@@ -18,6 +18,7 @@ import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class StreamInfoCommands {
         reply.bulk("lag");
         long lag = Streams.lag(stream, group);
         // A negative lag results from an inconsistent counter, so the real lag is unknown.
-        number(reply, lag < 0 && call.isLevel3() ? Streams.UNKNOWN_LAG : lag, Streams.UNKNOWN_LAG);
+        number(reply, lag < 0 && call.supports(Feature.REDIS_8) ? Streams.UNKNOWN_LAG : lag, Streams.UNKNOWN_LAG);
     }
 
     private static void number(RespWriter reply, long value, long unknown) {

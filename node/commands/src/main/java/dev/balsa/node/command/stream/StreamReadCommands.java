@@ -22,6 +22,7 @@ import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
@@ -184,7 +185,7 @@ public final class StreamReadCommands {
                         return false;
                     }
                     count = Math.max(0, call.number());
-                } else if (args.is(i, "CLAIM") && more > 0 && call.isLevel3()) {
+                } else if (args.is(i, "CLAIM") && more > 0 && call.supports(Feature.REDIS_8)) {
                     if (!readsClaim(++i)) {
                         return false;
                     }
@@ -335,7 +336,8 @@ public final class StreamReadCommands {
             int entries = idle.size();
             StreamCursor cursor = stream.range(last.next(), StreamId.MAX, false);
             while ((count == 0 || entries < count) && !last.isMax() && cursor.next()) {
-                Streams.deliver(stream, group, consumer, cursor, pends, call.isLevel3(), call.nowMillis());
+                Streams.deliver(stream, group, consumer, cursor, pends, call.supports(Feature.REDIS_8),
+                        call.nowMillis());
                 if (minIdleMillis < 0) {
                     StreamReplies.entry(call, stream, cursor);
                 } else {

@@ -14,6 +14,7 @@ import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.Decimal;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -118,7 +119,7 @@ public final class BitCommands {
         long length = Strings.length(call.db(), ref);
         long from = 0;
         long to = length * 8 - 1;
-        if (args.count() == 3 && call.isLevel3()) {
+        if (args.count() == 3 && call.supports(Feature.REDIS_8)) {
             if (!call.readsInteger(2, SYNTAX)) {
                 return;
             }
@@ -229,7 +230,7 @@ public final class BitCommands {
         Args args = call.args();
         Database db = call.db();
         Bits.Operation operation = operation(args);
-        if (operation == null || operation.isRecent() && !call.isLevel3()) {
+        if (operation == null || operation.isRecent() && !call.supports(Feature.REDIS_8)) {
             call.reply().error(SYNTAX);
             return;
         }

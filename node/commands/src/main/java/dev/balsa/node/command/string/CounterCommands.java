@@ -42,7 +42,7 @@ public final class CounterCommands {
                     .syntax("key decrement:integer")
                     .doc("1.0.0", "O(1)",
                             "Decrements the integer value of a key by a number. A missing key counts as 0."),
-            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST).of("string").requires(Feature.LEVEL_3)
+            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST).of("string").requires(Feature.REDIS_8)
                     .events(BoundedIncrement::announce).export(Export.WHAT_IS_LEFT).key("RW ACCESS UPDATE", 1)
                     .syntax("key [increment=(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] [LBOUND "
                             + "lowerbound] [UBOUND upperbound] [expiration=(EX seconds:integer | PX "

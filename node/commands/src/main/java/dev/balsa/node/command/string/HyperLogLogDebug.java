@@ -74,7 +74,7 @@ public final class HyperLogLogDebug {
 
     /** A node of an older release rejects TODENSE, and would keep a different encoding of the value. */
     private static void makeDense(Call call, boolean dense) {
-        if (!dense && !call.state().features().contains(Feature.REDIS_7_2_EFFECTS)) {
+        if (!dense && !call.state().supports(Feature.REDIS_7_2)) {
             call.reply().error(OLD_NODES);
             return;
         }

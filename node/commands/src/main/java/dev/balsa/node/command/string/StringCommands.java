@@ -65,7 +65,7 @@ public final class StringCommands {
                     .doc("8.4.0", "O(1) by value, O(N) by digest, N = length of the string",
                             "Deletes a key, optionally only if its value or digest matches or differs from a given"
                                     + " one."),
-            write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").requires(Feature.LEVEL_3)
+            write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").requires(Feature.REDIS_8)
                     .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
                     .key("RM DELETE", 1).syntax("key value")
                     .doc("9.0.0", "O(1)", "Deletes a key if its string value equals the given one."),
@@ -160,7 +160,7 @@ public final class StringCommands {
     //     [EX seconds | PX milliseconds | EXAT second | PXAT millisecond | KEEPTTL]
     private static void set(Call call) {
         SetOptions options = SetOptions.ofSet(call.args());
-        if (options == null || options.hasTwoConditions() && !call.isLevel3()) {
+        if (options == null || options.hasTwoConditions() && !call.supports(Feature.REDIS_8)) {
             call.reply().error(SYNTAX);
             return;
         }

@@ -125,7 +125,7 @@ public final class DumpPayload {
     }
 
     /** Returns the previous release's refusal of a payload that requires cluster version 3; null for any other. */
-    public static @Nullable Restored refusalBelowLevel3(byte[] payload, int offset, int length) {
+    public static @Nullable Restored refusalBeforeRedis8(byte[] payload, int offset, int length) {
         if (length <= FOOTER_BYTES) {
             return length == FOOTER_BYTES && version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY
                     ? Restored.WRONG_VERSION_OR_CHECKSUM : null;

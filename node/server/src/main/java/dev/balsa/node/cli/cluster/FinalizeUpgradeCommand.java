@@ -1,11 +1,12 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "This cannot be undone: the previous release cannot read the data afterwards. All nodes must be up and",
-            "upgraded. A new cluster starts at the newest version, " + ClusterVersion.NEWEST + ".",
+            "upgraded. A new cluster starts at the newest version.",
             "",
             "Examples:",
             "  balsa cluster finalize-upgrade --dry-run",
@@ -48,18 +49,20 @@ final class FinalizeUpgradeCommand extends Subcommand implements Callable<Intege
         if (version == null && !spec.root().commandLine().getParseResult().expandedArgs().contains(spec.name())) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'VERSION'");
         }
-        int target = version == null ? ClusterVersion.NEWEST : version;
+        int number = version == null ? ClusterVersion.NEWEST.number() : version;
         ConnectOptions access = cluster.access();
         ClusterReport report = cluster.report(access);
-        ClusterVersions.requirePossible(report, target);
+        ClusterVersion target = ClusterVersions.requirePossible(report, number);
         if (ClusterVersions.below(report, target).isEmpty()) {
-            say("nothing to do: all nodes are at cluster version " + target + " or above");
+            say("nothing to do: all nodes are at cluster version " + number + " or above");
         } else if (dryRun) {
-            say("all nodes support cluster version " + target + "; a rollback will be impossible afterwards");
+            say("all nodes support cluster version " + number + "; a rollback will be impossible afterwards");
         } else {
             ClusterVersions.raise(report, target, access);
-            say("all nodes are at cluster version " + target + "; a rollback is no longer possible");
-            if (target >= ClusterVersion.REDIS_8 && ClusterVersions.keepClusterEnabled(report, access)) {
+            say("all nodes are at cluster version " + number + "; a rollback is no longer possible");
+            if (target.supports(Feature.SHARED_CONFIG)
+                    && !ClusterVersions.lowest(report).supports(Feature.SHARED_CONFIG)
+                    && ClusterVersions.keepClusterEnabled(report, access)) {
                 say("info-cluster-enabled is now yes, so that cluster clients that are seeded at port keep working");
             }
         }

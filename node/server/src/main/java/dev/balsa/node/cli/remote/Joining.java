@@ -7,7 +7,9 @@ import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.bootstrap.StaticMap;
+import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.client.RespClient;
@@ -16,6 +18,8 @@ import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +42,8 @@ public final class Joining {
     private final NodeConfig config;
     private final ClusterMap.@Nullable Node self;
     private final String address;
+    /** The version of a new data directory. An upgrade that is not finalized must stay reversible on this node too. */
+    private ClusterVersion version = ClusterVersion.NEWEST;
 
     /** @param self null if the node need not be added to the map */
     private Joining(NodeConfig config, ClusterMap.@Nullable Node self, String address) {
@@ -71,13 +77,16 @@ public final class Joining {
      */
     private static Joining orBootstrap(NodeConfig config) throws IOException {
         ConnectOptions access = ConnectOptions.link(config);
+        Joining bootstrap = new Joining(config, null, "");
         for (ClusterMap.Node other : config.members()) {
             if (other.id().equals(config.nodeId())) {
                 continue;
             }
             try (RespClient client = RespClient.open(other.clusterAddress(), access, SHORT_MILLIS)) {
                 ClusterMap map = ClusterReport.map(client, other.clusterAddress());
-                MemberState peer = MemberState.of(ClusterReport.status(client));
+                NodeReport status = ClusterReport.status(client);
+                MemberState peer = MemberState.of(status);
+                bootstrap.version = ClusterVersions.of(status);
                 if (map.node(config.nodeId()) != null) {
                     if (map.epoch() > Math.max(1, peer.recovery().epoch())) {
                         return new Joining(config, configured(config), other.clusterAddress());
@@ -92,7 +101,7 @@ public final class Joining {
                 return new Joining(config, configured(config), other.clusterAddress());
             }
         }
-        return new Joining(config, null, "");
+        return bootstrap;
     }
 
     private static ClusterMap.Node configured(NodeConfig config) {
@@ -173,10 +182,12 @@ public final class Joining {
      */
     public void announce() throws IOException, InterruptedException {
         if (self == null) {
+            VersionFile.of(config.dir(), version);
             return;
         }
         ConnectOptions access = ConnectOptions.link(config);
         ClusterReport report = ClusterReport.ask(address, access);
+        VersionFile.of(config.dir(), ClusterVersions.lowest(report));
         PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         new FirstSlots((int) report.answers().stream().filter(answer -> answer.report() != null)
                 .mapToLong(answer -> answer.report().number("first-groups")).max().orElse(0)).keep(config.dir());
