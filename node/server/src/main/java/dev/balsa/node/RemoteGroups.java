@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the leaders and slots of the groups that have no replica on this node. Their members are polled in turn, and
- * immediately when a leader is unknown or a slot has moved. Thread-safe.
+ * immediately when a leader is unknown or a slot has moved. The members of a local group are polled only when its
+ * leader refuses requests, because a replica whose apply thread is blocked reports no leader change. Thread-safe.
  */
 final class RemoteGroups {
     private static final Args STATUS = InternalCommand.STATUS.args();
@@ -56,15 +57,20 @@ final class RemoteGroups {
         this.loop = loop;
     }
 
-    /** Returns the members, or initial members, of a remote group; an empty list if this node is one of them. */
+    /** Returns the members, or initial members, of a group. */
     private List<String> members(int group) {
         ClusterMap.Group row = leaders.map().group(group);
-        List<String> members = row == null ? bootstrapping.getOrDefault(group, List.of()) : row.members();
-        return members.contains(self) ? List.of() : members;
+        return row == null ? bootstrapping.getOrDefault(group, List.of()) : row.members();
     }
 
     private boolean isRemote(int group) {
-        return !members(group).isEmpty();
+        List<String> members = members(group);
+        return !members.isEmpty() && !members.contains(self);
+    }
+
+    /** Returns whether a member leads in a later term than the one that the local replica has reported. */
+    private boolean isSuccessor(int group, ClusterMap.Node node, long term) {
+        return leaders.term(group) > 0 && term > leaders.term(group) && members(group).contains(node.id());
     }
 
     /**
@@ -79,7 +85,7 @@ final class RemoteGroups {
         Set<Integer> groups = new TreeSet<>(initialMembers.keySet());
         leaders.map().groups().forEach(group -> groups.add(group.id()));
         for (int group : groups) {
-            List<String> members = members(group);
+            List<String> members = isRemote(group) ? members(group) : List.of();
             all.addAll(members);
             ClusterMap.Node leader = leaders.leader(group);
             if (leader == null || !members.contains(leader.id())) {
@@ -96,7 +102,7 @@ final class RemoteGroups {
 
     private void ask(String id) {
         ClusterMap.Node node = leaders.map().node(id);
-        if (node != null && unanswered.add(id)) {
+        if (node != null && !id.equals(self) && unanswered.add(id)) {
             var _ = ask.apply(node.clusterAddress(), LeaderUpdates.question(leaders))
                     // An older release does not support this query.
                     .thenCompose(answer -> answer[0] == '-' ? ask.apply(node.clusterAddress(), STATUS)
@@ -111,7 +117,7 @@ final class RemoteGroups {
         leaders.owners().learn(news.text("moved"));
         for (NodeReport group : news.list("groups")) {
             int id = (int) group.number("id");
-            if (group.text("role").equals("leader") && isRemote(id)) {
+            if (group.text("role").equals("leader") && (isRemote(id) || isSuccessor(id, node, group.number("term")))) {
                 // A deposed leader that has not noticed yet has a lower term than its successor.
                 leaders.onLeader(id, group.number("term"), node.raftAddress());
             }
@@ -132,11 +138,8 @@ final class RemoteGroups {
      * @param address the address of a known leader that has turned out to be stale, or an empty string
      */
     void wanted(int group, String address) {
-        if (!isRemote(group)) {
-            return;
-        }
         ClusterMap.Node known = leaders.leader(group);
-        if (known != null && known.clusterAddress().equals(address)) {
+        if (isRemote(group) && known != null && known.clusterAddress().equals(address)) {
             leaders.onLeader(group, leaders.term(group), null);
         }
         if (!loop.isShuttingDown() && hurrying.add(group)) {

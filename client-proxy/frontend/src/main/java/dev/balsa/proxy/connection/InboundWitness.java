@@ -9,6 +9,8 @@ import io.netty.util.collection.IntObjectHashMap;
 /** The statements with which a follower confirms the reads that it forwards on a link. Owned by the link's loop. */
 final class InboundWitness {
     private final IntObjectHashMap<Statement> statements = new IntObjectHashMap<>(2);
+    /** An earlier release checks only the group to which it assigns a key, which need not be the group that has it. */
+    private boolean checksAllGroups;
 
     /** The treatment of a read. */
     enum Verdict {
@@ -29,7 +31,12 @@ final class InboundWitness {
 
     /** Records {@code BALSA WITNESS group member term}. A malformed statement confirms nothing. */
     void record(Args args) {
-        statements.put(GroupEnvelope.group(args), new Statement(new ReadQuorum.Witness(args.text(3), args.number(4))));
+        if (args.is(2, ReadQuorum.Witness.ALL_GROUPS)) {
+            checksAllGroups = true;
+        } else if (checksAllGroups) {
+            statements.put(GroupEnvelope.group(args),
+                    new Statement(new ReadQuorum.Witness(args.text(3), args.number(4))));
+        }
     }
 
     /** @param idle whether all earlier requests of the link are answered */

@@ -22,6 +22,9 @@ final class GroupOrder {
     private int[] leasedReads = NOTHING;
     /** The path that the free reads have taken; see {@code Router.path}. */
     private @Nullable Object[] readPaths = NO_PATHS;
+    /** The database and protocol of the last request; see {@link #link}. */
+    private int[] links = NOTHING;
+
     private int inFlight;
 
     /** The number of requests in flight, over all groups. */
@@ -62,6 +65,19 @@ final class GroupOrder {
         return readPaths.length > 0 && !path.equals(readPaths[place(group)]);
     }
 
+    /** Returns whether requests are in flight with another database or protocol, each of which has its own links. */
+    boolean isOtherLink(int group, int database, int protocol) {
+        return (links.length == 0 ? 0 : links[place(group)]) != link(database, protocol) && hasRequests(group);
+    }
+
+    boolean hasRequests(int group) {
+        return hasWrites(group) || hasReads(group) || hasOrderedReads(group);
+    }
+
+    private static int link(int database, int protocol) {
+        return 2 * database + protocol - 2;
+    }
+
     private boolean hasOrderedReads(int group) {
         return orderedReads.length > 0 && orderedReads[place(group)] > 0;
     }
@@ -69,6 +85,11 @@ final class GroupOrder {
     /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
     void submitted(Pending pending) {
         add(pending, 1);
+        int link = link(pending.database(), pending.protocol());
+        if (pending.group() >= 0 && (link != 0 || links.length > 0)) {
+            links = links.length == 0 ? new int[PLACES] : links;
+            links[place(pending.group())] = link;
+        }
     }
 
     void answered(Pending pending) {
@@ -108,6 +129,7 @@ final class GroupOrder {
             orderedReads = NOTHING;
             leasedReads = NOTHING;
             readPaths = NO_PATHS;
+            links = NOTHING;
         }
     }
 

@@ -55,6 +55,13 @@ public final class ReplyRing {
         return false;
     }
 
+    /** Has the reads in flight behind a refused read retried with it, so that they do not overtake it. */
+    void repeatAfter(Pending refused, long timeoutNanos) {
+        for (long i = tail - 1; i >= head && !at(i).includes(refused); i--) {
+            at(i).repeat(refused.group(), timeoutNanos);
+        }
+    }
+
     public void add(Pending pending) {
         if (size() == slots.length) {
             grow();

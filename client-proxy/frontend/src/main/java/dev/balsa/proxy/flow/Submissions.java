@@ -58,11 +58,16 @@ public final class Submissions implements Split.Owner {
 
     /** Returns whether the command must wait for earlier requests of this connection. */
     public boolean mustWait(CommandEntry entry, int group) {
+        return mustWait(entry, group, session.database(), session.protocol());
+    }
+
+    private boolean mustWait(CommandEntry entry, int group, int database, int protocol) {
         if (order.inFlight() == 0) {
             routedBy = router.slots();
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
         return routedBy != router.slots() || order.mustWait(entry, group)
+                || order.isOtherLink(group, database, protocol) && !router.isLocal(group)
                 || (order.hasLeasedReads(group) ? !router.isLeasable(entry, group)
                         : order.hasReads(group) && order.isOtherPath(group, router.path(group)))
                 || detours > DETOURS_MAX && !order.hasWrites(group) && order.hasLeaderRequests(group);
@@ -91,6 +96,9 @@ public final class Submissions implements Split.Owner {
         pending.ordering(followerMayServe, order.hasWrites(pending.group()))
                 .readOrdering(order.hasReads(pending.group()), tryLease(pending));
         order.submitted(pending);
+        if (pending.followsRead() && !pending.entry().writes()) {
+            pending.keepRequest(args);
+        }
         if (session.isFrontend()) {
             router.submitHere(pending, args);
         } else {
@@ -137,6 +145,9 @@ public final class Submissions implements Split.Owner {
     /** Stores a refused request for resubmission, after {@link #answered} was called for it. */
     public void keep(Pending pending, Refusal why, Args args) {
         if (!closed) {
+            if (!pending.isRepeated() && order.hasReads(pending.group())) {
+                ring.repeatAfter(pending, TimeUnit.MILLISECONDS.toNanos(router.limits().routeTimeoutMillis()));
+            }
             pending.keepRefused(why, args);
             refused++;
             finishBegun();
@@ -221,7 +232,10 @@ public final class Submissions implements Split.Owner {
         // Any request that overtook it in its group had other keys, because a migrating slot refuses all requests.
         boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
         int group = alone ? router.groupOf(pending.entry(), pending.refusedArgs()) : pending.group();
-        if (!late && (mustWait(pending.entry(), group) || mayBeWide && order.inFlight() > 0)) {
+        // An earlier request for the same slot may have been retried in the old group.
+        boolean leavesEarly = group != pending.group() && order.hasRequests(pending.group());
+        if (!late && (mustWait(pending.entry(), group, pending.database(), pending.protocol())
+                || leavesEarly || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
         boolean overtaken = !alone && ring.isOvertaken(place, pending);
@@ -229,7 +243,9 @@ public final class Submissions implements Split.Owner {
         refused--;
         if (late || overtaken) {
             order.submitted(pending);
-            router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why);
+            if (!router.tryRedirectFromFollower(pending, why, args)) {
+                router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why);
+            }
         } else if (why instanceof Refusal.Migrating moving) {
             resubmit(pending, args, moving);
         } else {

@@ -5,6 +5,8 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.resp.RespDecoder;
+import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.SlotMap;
@@ -27,6 +29,7 @@ public final class Pending implements Request {
     private static final byte[] EMPTY = {};
     private static final byte[] NOBODY_HEARD = {':', '0', '\r', '\n'};
     private static final Refusal NO_REFUSAL = new Refusal.Unavailable("");
+    private static final Refusal REPEATED = new Refusal.Busy("An earlier read of this connection is being retried");
 
     // The requester.
     private @Nullable ReplySink sink;
@@ -63,6 +66,10 @@ public final class Pending implements Request {
     private Refusal refusal = NO_REFUSAL;
     private byte[] kept = EMPTY;
     private int keptLength;
+    /** The length of the request in {@link #kept}, which holds it until the reply begins; 0 if it is not stored. */
+    private int requestLength;
+    /** If not 0, the reply is discarded, and the request is retried with this timeout. */
+    private long repeatNanos;
     private @Nullable Args keptArgs;
     private @Nullable Rest rest;
     private boolean begun;
@@ -94,6 +101,8 @@ public final class Pending implements Request {
         unblocked = null;
         silent = false;
         begun = false;
+        requestLength = 0;
+        repeatNanos = 0;
         origin = 0;
         tracksKeys = false;
         isNoTouch = false;
@@ -337,6 +346,38 @@ public final class Pending implements Request {
         return begun;
     }
 
+    /** Stores a read that is about to be submitted, so that {@link #repeat} can take effect. */
+    public void keepRequest(Args args) {
+        Args whole = args.laidOut();
+        keepPart(whole.array(), whole.start(), whole.end() - whole.start());
+        requestLength = keptLength;
+        keptLength = 0;
+    }
+
+    /** Turns the future reply of a stored read of that group into a refusal, because an earlier read must run first. */
+    public void repeat(int inGroup, long timeoutNanos) {
+        for (int i = 0; split != null && i < split.size(); i++) {
+            split.part(i).repeat(inGroup, timeoutNanos);
+        }
+        if (state == State.SUBMITTED && group == inGroup && requestLength > 0 && !begun) {
+            repeatNanos = Math.max(1, timeoutNanos);
+        }
+    }
+
+    public boolean isRepeated() {
+        return repeatNanos != 0;
+    }
+
+    /** Returns whether {@code other} is this request or a part of it. */
+    public boolean includes(Pending other) {
+        for (int i = 0; split != null && i < split.size(); i++) {
+            if (split.part(i).includes(other)) {
+                return true;
+            }
+        }
+        return other == this;
+    }
+
     /** Stores a refused request for resubmission. */
     public void keepRefused(Refusal why, Args args) {
         refusal = why;
@@ -364,6 +405,8 @@ public final class Pending implements Request {
     public Args resubmit() {
         Args args = refusedArgs();
         keptArgs = null;
+        requestLength = 0;
+        repeatNanos = 0;
         state = State.SUBMITTED;
         return args;
     }
@@ -480,11 +523,23 @@ public final class Pending implements Request {
     @Override
     public void reply(byte[] bytes, int offset, int length) {
         if (loop().inEventLoop()) {
-            sink().replied(this, bytes, offset, length);
+            replied(bytes, offset, length);
         } else {
             byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
-            runOnLoop(() -> sink().replied(this, copy, 0, copy.length));
+            runOnLoop(() -> replied(copy, 0, copy.length));
         }
+    }
+
+    private void replied(byte[] bytes, int offset, int length) {
+        if (!isRepeated()) {
+            sink().replied(this, bytes, offset, length);
+            return;
+        }
+        Args args = new Args();
+        var _ = new RespDecoder(RespLimits.DEFAULT.withBulkMaxBytes(requestLength))
+                .decode(kept, 0, requestLength, args);
+        deadlineNanos = (System.nanoTime() + repeatNanos) | 1;
+        sink().refused(this, REPEATED, args);
     }
 
     @Override
@@ -509,6 +564,10 @@ public final class Pending implements Request {
 
     private void part(byte[] bytes, int offset, int length, Rest next) {
         ReplySink to = sink();
+        if (isRepeated()) {
+            next.next();
+            return;
+        }
         begun = true;
         to.part(this, bytes, offset, length, next);
     }

@@ -358,6 +358,16 @@ public final class Router {
         return retry.delayMillis(pending, refusal);
     }
 
+    /** Redirects a READONLY client to the leader if the local follower stays busy, as under a series of slot locks. */
+    public boolean tryRedirectFromFollower(Pending pending, Refusal refusal, Args args) {
+        boolean atFollower = mode == Mode.CLUSTER && refusal instanceof Refusal.Busy && pending.followerMayServe()
+                && !view.leadsHere(pending.group());
+        if (atFollower) {
+            moved(pending, view.leaderAddress(pending.group()), args);
+        }
+        return atFollower;
+    }
+
     public void giveUp(Pending pending, Refusal refusal) {
         boolean unled = mode == Mode.CLUSTER && refusal instanceof Refusal.NotLeader;
         fail(pending, unled ? SlotMap.NOT_SERVED : refusal.errorLine());
@@ -412,6 +422,11 @@ public final class Router {
     public Object path(int group) {
         Backend backend = backendOf(group);
         return backend != null && backend.equals(view.local(group)) ? backend : view.leaderAddress(group);
+    }
+
+    /** Returns whether the group's requests reach their replica without a link. */
+    public boolean isLocal(int group) {
+        return path(group) instanceof Backend;
     }
 
     /** Submits a part of a command, which never leaves its group. */

@@ -3,7 +3,6 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.backend.Request.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** A request on a link that has no reply yet. Reused; owned by the link's loop. */
@@ -23,8 +22,6 @@ final class InFlightRequest {
     /** True for a blocking read that can be resumed at the next leader. */
     boolean waitsAnywhere;
     boolean seen;
-    /** Set for a read behind a refused one, which it must not overtake. Its reply is discarded. */
-    @Nullable Refusal repeated;
 
     /** False the first time that it is called for a request. */
     boolean isSeenAgain() {

@@ -60,7 +60,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final RespReplyDecoder replyDecoder = new RespReplyDecoder();
     private final Runnable flush = this::flush;
     private final OutboundSession numbers;
-    private final OutboundWitness witness = new OutboundWitness();
+    private final OutboundWitness witness;
     private final LongReply longReply = new LongReply(this::readOn, this::unwanted);
 
     private State state = State.IDLE;
@@ -91,6 +91,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.settings = settings;
         this.leaders = leaders;
         this.loop = loop;
+        this.witness = new OutboundWitness(leaders, loop, (statement, args) -> append(statement, args, -1, false));
         this.lastUsedNanos = System.nanoTime();
     }
 
@@ -137,14 +138,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             return;
         }
         if (key.lane() == Lane.READS && group >= 0) {
-            witness.precede(group, leaders.witness(group), this, loop);
+            witness.precede(group);
         }
+        append(request, args, group, enveloped);
+    }
+
+    private void append(Request request, Args args, int group, boolean enveloped) {
         InFlightRequest entry = free.isEmpty() ? new InFlightRequest() : free.removeLast();
         entry.request = request;
         entry.group = group;
         entry.begun = false;
         entry.seen = false;
-        entry.repeated = null;
         entry.waitsAnywhere = key.lane() == Lane.BLOCKING && StreamRead.mayBeRepeated(request.spec(), args);
         boolean isLong = key.lane() == Lane.BLOCKING && LongCommands.isOne(request.spec(), args);
         requests.add(entry, request, args, enveloped ? group : -1, isLong);
@@ -299,7 +303,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private void passOn() {
         InFlightRequest first = inFlight.peekFirst();
         if (replies.size() < PART_BYTES || state != State.READY || first == null || key.lane() == Lane.BLOCKING
-                || !first.request().spec().isReadOnly() || !first.request().takesParts() || first.repeated != null
+                || !first.request().spec().isReadOnly() || !first.request().takesParts()
                 || alone && longReply.isHeldUp()) {
             return;
         }
@@ -415,10 +419,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             return;
         }
         Refusal refusal = error.isEmpty() ? null : refusal(entry.group, error);
-        if (refusal != null && entry.repeated == null) {
-            repeatLaterReads(entry, refusal);
-        }
-        refusal = refusal == null ? entry.repeated : refusal;
         if (refusal == null) {
             requests.remove(entry);
             recycle(entry);
@@ -433,13 +433,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             lost(attempt, "a reply arrived before its request was fully sent");
         } else if (astray && inFlight.isEmpty()) {
             lost(attempt, "the address resolves to another node");
-        }
-    }
-
-    /** A node that has just become the leader may serve the reads behind those that it has refused. */
-    private void repeatLaterReads(InFlightRequest refused, Refusal why) {
-        if (key.lane() == Lane.READS && refused.group >= 0 && !(why instanceof Refusal.Migrating)) {
-            inFlight.stream().filter(later -> later.group == refused.group).forEach(later -> later.repeated = why);
         }
     }
 

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The reads that go to a local follower with a lease, and their order relative to the requests for the leader. */
 class LeaseRoutingTest {
@@ -85,6 +87,43 @@ class LeaseRoutingTest {
 
         answer("leader");
         assertThat(client.reply()).isEqualTo("+leader");
+    }
+
+    @Test
+    void the_reads_behind_a_refused_read_are_repeated_with_it() throws Exception {
+        send("GET a", "GET expired", "GET b", "GET long");
+        next().answer();
+        Held refused = next();
+        refused.request.notExecuted(new Request.Refusal.NotLeader("elsewhere"), refused.args);
+        next().answer();
+        Held inParts = next();
+        inParts.request.replyPart(new byte[] {'*', '1', '\r', '\n'}, 0, 4, new Request.Rest() {
+            @Override
+            public void next() {
+                inParts.answer();
+            }
+
+            @Override
+            public void cancel() {}
+        });
+
+        List<Held> repeated = List.of(next(), next(), next());
+        repeated.forEach(Held::answer);
+
+        assertThat(repeated).map(read -> read.args.text(1)).containsExactly("expired", "b", "long");
+        assertThat(client.replies(4)).containsExactly("+follower", "+leader", "+leader", "+leader");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SET a 1, SELECT 1, GET a", "GET a, SELECT 1, GET a", "SET a 1, HELLO 3, SET a 2"})
+    void a_request_waits_for_the_earlier_ones_on_another_link(String first, String change, String second)
+            throws Exception {
+        cluster.groups.getFirst().leased = false;
+
+        send(first, change, second);
+
+        answer("leader");
+        answer("leader");
     }
 
     @Test

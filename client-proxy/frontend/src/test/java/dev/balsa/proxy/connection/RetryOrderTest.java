@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.FakeCluster;
+import dev.balsa.proxy.FakeGroup;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.testkit.RawClient;
@@ -19,6 +20,66 @@ class RetryOrderTest {
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private record Held(Request request, Args args) {}
+
+    @Test
+    void the_part_of_a_split_read_is_repeated_behind_a_refused_read_of_its_group() throws Exception {
+        List<Held> held = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.busyWaitMillis(60_000);
+            client.call("MSET a 1 b 1");
+            FakeGroup ofB = cluster.groups.getFirst();
+            ofB.refuse = (request, args) -> held.add(new Held(request, RequestBytes.copy(args)));
+            client.send("EXISTS a b\r\nEXISTS a b b\r\n".getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> held.size() == 2);
+
+            ofB.refuse = null;
+            held.getFirst().request.notExecuted(new Request.Refusal.Busy("locked"), held.getFirst().args);
+            held.getLast().request.reply(":0\r\n".getBytes(StandardCharsets.US_ASCII), 0, 4);
+
+            assertThat(client.replies(2)).containsExactly(":2", ":3");
+        }
+    }
+
+    @Test
+    void a_read_follows_its_slot_only_after_the_earlier_read_that_is_retried_in_the_old_group() throws Exception {
+        List<Held> source = new CopyOnWriteArrayList<>();
+        List<Held> target = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.routeTimeoutMillis(60_000);
+            cluster.assignAllSlots(1);
+            cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
+            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            client.send("GET a\r\nSTRLEN a\r\n".getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> source.size() == 2);
+
+            cluster.assignAllSlots(2);
+            source.get(0).request.notExecuted(new Request.Refusal.NotLeader(""), source.get(0).args);
+            source.get(1).request.notExecuted(new Request.Refusal.Migrating(0), source.get(1).args);
+            await().until(() -> source.size() == 3);
+            source.get(2).request.notExecuted(new Request.Refusal.Migrating(0), source.get(2).args);
+            await().until(() -> !target.isEmpty());
+
+            assertThat(target.getFirst().args.text(0)).isEqualTo("GET");
+        }
+    }
+
+    @Test
+    void a_follower_that_stays_busy_redirects_a_read_to_the_leader() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1, null);
+                RawClient client = new RawClient(cluster.listen(Mode.CLUSTER))) {
+            cluster.settings.busyWaitMillis(0);
+            cluster.groups.getFirst().refuse = (request, args) -> {
+                cluster.leaders.set(0, "leader:1");
+                request.notExecuted(new Request.Refusal.Busy("locked"), args);
+                return true;
+            };
+            client.call("READONLY");
+
+            assertThat(client.call("GET a")).isEqualTo("-MOVED 15495 leader:1");
+        }
+    }
 
     @Test
     void a_write_waits_for_the_earlier_read_in_the_group_to_which_their_slot_has_migrated() throws Exception {

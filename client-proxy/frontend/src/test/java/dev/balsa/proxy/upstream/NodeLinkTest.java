@@ -12,6 +12,7 @@ import dev.balsa.proxy.ScriptedNode;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.LeaderSource;
+import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.ChannelConfig;
@@ -26,8 +27,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -281,14 +284,19 @@ class NodeLinkTest {
     }
 
     @Test
-    void a_read_behind_a_refused_read_comes_back_too() throws Exception {
-        try (ScriptedNode node = new ScriptedNode(r -> r.equals("GET a") ? "-TRYAGAIN later\r\n"
-                : r.equals("GET b") ? "$1\r\nb\r\n" : "")) {
-            Backend group = group(node.address(), CALM);
-            List<Asked> asked = List.of(read("GET a"), read("GET b"));
-            loop.submit(() -> asked.forEach(a -> a.to(group))).get();
-            assertThat(asked).extracting(Asked::outcome)
-                    .containsExactly("Busy(later) GET a", "Busy(later) GET b");
+    void a_statement_about_one_group_is_revoked_before_a_read_of_any_group() throws Exception {
+        try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : "+OK\r\n")) {
+            leaders.leader = node.address();
+            Upstreams upstreams = new Upstreams(CALM, leaders);
+            leaders.terms.putAll(Map.of(0, 5L, 1, 7L));
+            assertThat(read("GET a").on(upstreams.group(0)).outcome()).isEqualTo("+OK");
+            assertThat(read("GET b").on(upstreams.group(1)).outcome()).isEqualTo("+OK");
+
+            leaders.terms.remove(0);
+            assertThat(read("GET moved").on(upstreams.group(1)).outcome()).isEqualTo("+OK");
+
+            assertThat(node.asked).containsExactly("BALSA WITNESS ALL  0", "BALSA WITNESS 0 b 5", "GET a",
+                    "BALSA WITNESS 1 b 7", "GET b", "BALSA WITNESS 0  0", "GET moved");
         }
     }
 
@@ -382,6 +390,12 @@ class NodeLinkTest {
     private static final class Leaders implements LeaderSource {
         volatile String leader = "";
         final List<String> suspected = new CopyOnWriteArrayList<>();
+        final Map<Integer, Long> terms = new ConcurrentHashMap<>();
+
+        @Override
+        public ReadQuorum.Witness witness(int group) {
+            return new ReadQuorum.Witness("b", terms.getOrDefault(group, 0L));
+        }
 
         @Override
         public String leaderAddress(int group) {

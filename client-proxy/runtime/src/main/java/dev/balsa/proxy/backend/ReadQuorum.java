@@ -10,6 +10,9 @@ public interface ReadQuorum {
      */
     record Witness(String member, long term) {
         public static final Witness NONE = new Witness("", 0);
+
+        /** Sent in place of a group ID: the follower checks its statements about all groups for every read. */
+        public static final String ALL_GROUPS = "ALL";
     }
 
     /** On a follower: returns its statement for the reads that have arrived so far. */

@@ -283,10 +283,9 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     @Override
     public void following(String leader, long newTerm) {
-        queue.put(0, () -> {
-            LOG.info("group {}: follows {} in term {}", group.name(), leader, newTerm);
-            leaders.onLeader(newTerm, leader);
-        });
+        // Routing must not wait for the apply queue. The reports that are still queued have lower terms.
+        LOG.info("group {}: follows {} in term {}", group.name(), leader, newTerm);
+        leaders.onLeader(newTerm, leader);
     }
 
     @Override

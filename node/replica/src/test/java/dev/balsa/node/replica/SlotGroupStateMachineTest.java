@@ -16,7 +16,7 @@ class SlotGroupStateMachineTest extends LoopSteps {
     private final SlotGroupStateMachine machine = new SlotGroupStateMachine(group, config,
             new SlotGroupStateMachine.Parts(SlotGroupStateMachineTest::emptyState, loop,
                     new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(), new SavedState(),
-                    (_, _) -> {}, "self", failure -> answers.add(failure.toString())));
+                    (_, leader) -> answers.add(leader), "self", failure -> answers.add(failure.toString())));
 
     @Test
     void entries_that_wait_when_a_replica_is_closed_are_not_applied_to_its_freed_memory() {
@@ -29,6 +29,19 @@ class SlotGroupStateMachineTest extends LoopSteps {
         });
         awaitOnLoop(() -> !answers.isEmpty());
         assertThat(answers).containsExactly("applied 1");
+    }
+
+    @Test
+    void a_new_leader_is_reported_before_the_queued_entries_are_applied() {
+        onLoop(() -> {
+            group.open(raft);
+            machine.apply(1, 1, increment(), null);
+            machine.following("successor", 2);
+            answers.add("applied " + group.runner().appliedIndex());
+            group.applied().execute(machine::close);
+        });
+
+        assertThat(answers).containsExactly("successor", "applied 0");
     }
 
     private static ReplicaState emptyState() {
