@@ -240,7 +240,7 @@ final class FirstStart {
 
     private static Args restore(byte[] key, EntryView entry) {
         byte[] deadline = word(Long.toString(entry.expireAtMillis()));
-        return Args.of(word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"));
+        return Args.of(word("RESTORE"), key, deadline, DumpPayload.dumpWhole(entry), word("ABSTTL"));
     }
 
     /** Waits until {@code bytes} fit in the in-flight window. The failure of any earlier key aborts the import. */

@@ -35,6 +35,10 @@ public enum Feature {
     /** A migration records the time of its handover for the change feed, and fenced keys are not evicted. */
     TIMED_HANDOVER(V3, "move slots while the change feed is enabled"),
 
+    /** A script that may write observes no state that is local to a replica. */
+    REPRODUCIBLE_SCRIPTS(V4, "hide the local state of replicas from scripts"),
+    /** DUMP payloads and internal copies keep the properties of a value that its RDB type cannot express. */
+    LOSSLESS_COPIES(V4, "copy values with their encodings"),
     /** Each group executes its own commands of a cross-group transaction. */
     TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies");
 

@@ -4,7 +4,7 @@ import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.HintedPayload;
 import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.reshard.ChangedKeys.Name;
 import java.lang.foreign.MemorySegment;
@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Reads the keys of some slots piece by piece, then the keys that have changed in the meantime. A piece consists of the
@@ -152,7 +153,8 @@ final class SlotCopy {
         room -= KEY_BYTES;
         boolean gone = ref == Keyspace.MISSING;
         if (gone || fenced || !large.tryAdd(name, from, ref)) {
-            byte[] value = gone ? GONE : DumpPayload.dumpWhole(from.entry(ref));
+            byte[] value = gone ? GONE
+                    : Objects.requireNonNull(HintedPayload.copy(from, ref, Integer.MAX_VALUE, true));
             piece.addAll(words(name.database(), name.key(), gone ? 0 : from.expireAtMillis(ref), value));
             room -= name.key().length + value.length;
         }

@@ -111,6 +111,7 @@ public final class ReplicaState implements AutoCloseable {
         }
         scratch.keyspace.time(keyspace.logMillis(), keyspace.nowMillis());
         scratch.keyspace.limits(keyspace.limits());
+        scratch.keyspace.accessPolicy(keyspace.accessPolicy());
         return scratch;
     }
 

@@ -84,6 +84,7 @@ public final class StateSnapshot implements AuxFields, AutoCloseable {
         public void field(String name, byte[] value) {
             if (name.equals(LOG_TIME)) {
                 logMillis = Long.parseLong(new String(value, StandardCharsets.US_ASCII));
+                state.keyspace().timeOfLoading(logMillis); // The idle times of the keys start here.
             }
             for (StateSection section : StateSection.ALL) {
                 if (section.field().equals(name) && section.afterKeys()) {

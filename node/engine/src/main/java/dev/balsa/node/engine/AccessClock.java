@@ -16,6 +16,8 @@ final class AccessClock {
     private static final int COUNTER_MAX = 255;
     private static final int SECONDS_MASK = 0xff_ffff;
     private static final int MINUTES_MASK = 0xffff;
+    /** A read uses the clock, so its access may be later than the time of the entries that are applied next. */
+    private static final int AHEAD_MINUTES = 10;
 
     private AccessPolicy policy = AccessPolicy.RECENCY;
     private int logFactor = LOG_FACTOR;
@@ -72,9 +74,17 @@ final class AccessClock {
     /** Seconds since the last access; under FREQUENCY, since the minute in which the last access was counted. */
     long idleSeconds(int clock, long nowMillis) {
         return switch (policy) {
-            case RECENCY -> (seconds(nowMillis) - clock) & SECONDS_MASK;
-            case FREQUENCY -> ((minutes(nowMillis) - (clock >>> 8)) & MINUTES_MASK) * 60L;
+            case RECENCY -> elapsed(clock, seconds(nowMillis), SECONDS_MASK, AHEAD_MINUTES * 60);
+            case FREQUENCY -> quietMinutes(clock, nowMillis) * 60L;
         };
+    }
+
+    private static int quietMinutes(int clock, long nowMillis) {
+        return elapsed(clock >>> 8, minutes(nowMillis), MINUTES_MASK, AHEAD_MINUTES);
+    }
+
+    private static int elapsed(int from, int to, int mask, int aheadMax) {
+        return Math.max(0, ((to - from + aheadMax) & mask) - aheadMax);
     }
 
     /** The counter after its decay; 0 under RECENCY. */
@@ -82,7 +92,7 @@ final class AccessClock {
         if (policy == AccessPolicy.RECENCY) {
             return 0;
         }
-        int quietMinutes = (minutes(nowMillis) - (clock >>> 8)) & MINUTES_MASK;
+        int quietMinutes = quietMinutes(clock, nowMillis);
         return Math.max(0, (clock & 0xff) - (decayMinutes == 0 ? 0 : quietMinutes / decayMinutes));
     }
 

@@ -81,6 +81,11 @@ final class BlobView implements EntryView {
     }
 
     @Override
+    public boolean isShortRawString() {
+        return Blobs.form(blobs.flags(at)) == Blobs.RAW && valueLength() <= Database.EMBSTR_MAX_BYTES;
+    }
+
+    @Override
     public boolean isIntset() {
         return Blobs.isIntset(blobs.flags(at));
     }

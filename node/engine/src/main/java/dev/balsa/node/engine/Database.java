@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Database extends KeyPlaces {
     /** The longest string that Redis embeds in its object (OBJECT ENCODING embstr). */
-    private static final int EMBSTR_MAX_BYTES = 44;
+    static final int EMBSTR_MAX_BYTES = 44;
 
     /** A growing string doubles its capacity up to this size, and grows by a quarter above it. */
     private static final int DOUBLING_MAX_BYTES = 1 << 20;
@@ -88,7 +88,19 @@ public final class Database extends KeyPlaces {
         }
         int form = valueLength <= EMBSTR_MAX_BYTES ? Blobs.EMBSTR : Blobs.RAW;
         int kind = Blobs.kind(ValueType.STRING, form);
-        int ref = put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis);
+        fill(put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis), value, valueOffset,
+                valueLength);
+    }
+
+    /** As {@link #setString}, but the encoding is raw for any value. */
+    public void setRaw(
+            byte[] key, int offset, int length, byte[] value, int valueOffset, int valueLength, long deadlineMillis) {
+        int kind = Blobs.kind(ValueType.STRING, Blobs.RAW);
+        fill(put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis), value, valueOffset,
+                valueLength);
+    }
+
+    private void fill(int ref, byte[] value, int valueOffset, int valueLength) {
         long to = blobs.valueOffset(Slabs.offset(ref));
         MemorySegment.copy(value, valueOffset, blobs.memory(), ValueLayout.JAVA_BYTE, to, valueLength);
     }
@@ -305,6 +317,11 @@ public final class Database extends KeyPlaces {
     public long scan(long cursor, int count, KeyVisitor visitor) {
         return table == null ? KeyOrder.afterOwnSlots(keyspace.slots(), cursor)
                 : new KeyOrder(keyspace, table).scan(cursor, count, visitor);
+    }
+
+    /** Returns a cursor that is equivalent to a result of {@link #scan}, and independent of the table's layout. */
+    public long canonicalCursor(long cursor) {
+        return table == null ? cursor : new KeyOrder(keyspace, table).canonicalCursor(cursor);
     }
 
     /** As {@link #scan}, but visits at most {@code count} keys from the start of one slot. */

@@ -45,6 +45,9 @@ public interface EntryView {
     /** True if a packed set is an intset. Packed hashes are PackedFields; all other packed values are listpacks. */
     boolean isIntset();
 
+    /** True if a string has the encoding raw, although SET would give its bytes another one. */
+    boolean isShortRawString();
+
     /** Returns a value of the type {@link ValueType#MODULE}. */
     default ModuleView module() {
         return isLarge() ? ((ModuleValue) large()).view() : ModuleView.packed(segment(), valueOffset(), valueLength());

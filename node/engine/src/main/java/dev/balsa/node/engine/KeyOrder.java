@@ -71,6 +71,16 @@ final class KeyOrder {
         return slot == KeyHash.SLOTS ? 0 : (long) slot << 33;
     }
 
+    /** Advances a cursor inside a slot to the next key, or to the next slot. */
+    long canonicalCursor(long cursor) {
+        int slot = (int) (cursor >>> 33);
+        if (cursor == cursorAt(slot)) {
+            return cursor;
+        }
+        long hash = table.nextHash(slot, cursor & 0xffff_ffffL);
+        return hash < 0 ? cursorAt(slot + 1) : cursorAt(slot) | hash;
+    }
+
     /** As {@link Database#scanSlot}. */
     void scanSlot(int slot, int count, Database.KeyVisitor visitor) {
         walk(slot, 0, slot + 1, new KeyWalker.Limited(visitor, count, true));

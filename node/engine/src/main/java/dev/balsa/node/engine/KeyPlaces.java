@@ -289,6 +289,11 @@ abstract sealed class KeyPlaces extends References permits Database {
         return removed;
     }
 
+    /** Removes all keys and fields that have expired by the log time, ahead of housekeeping. */
+    public void purgeExpired() {
+        int _ = removeDue(Integer.MAX_VALUE);
+    }
+
     /** Removes the keys and fields of a slot that have expired by the current time, ahead of housekeeping. */
     public void purgeExpired(int of) {
         List<byte[]> due = new ArrayList<>();

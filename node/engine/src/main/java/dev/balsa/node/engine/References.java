@@ -196,6 +196,16 @@ public abstract sealed class References permits KeyPlaces {
         return value + slabs.capacity(ref) + Long.BYTES + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
     }
 
+    /** As {@link #memoryBytes}, for a value that is not large, without the spare capacity of this replica's copy. */
+    public long fittedMemoryBytes(int ref) {
+        int flags = blobs.flags(at(ref));
+        boolean deadline = Blobs.hasExpiry(flags);
+        int length = isInteger(ref) ? 0 : valueLength(ref);
+        int fitted = Blobs.flags(Blobs.kind(flags), keyLength(ref), length, deadline);
+        return Slabs.capacityFor(Blobs.bytes(fitted, keyLength(ref), length)) + Long.BYTES
+                + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
+    }
+
     // -- access statistics: local to this replica, not replicated state -----------------------------------------
 
     /** Records an access (LRU clock or LFU counter, as configured). */

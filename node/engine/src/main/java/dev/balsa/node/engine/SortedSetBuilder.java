@@ -10,13 +10,18 @@ import org.jspecify.annotations.Nullable;
 public final class SortedSetBuilder {
     private final Database database;
     private final int fewMax;
+    private final boolean asPacked;
     private ScoredMembers few = new ScoredMembers();
     private @Nullable LargeSortedSet large;
 
-    /** @param asLarge whether the set must be large regardless of the number of members */
-    public SortedSetBuilder(Database database, boolean asLarge) {
+    /**
+     * @param asLarge whether the set must be large regardless of the number of members
+     * @param asPacked whether the set must be packed regardless of the limits, as it was stored when they were higher
+     */
+    public SortedSetBuilder(Database database, boolean asLarge, boolean asPacked) {
+        this.asPacked = asPacked;
         this.database = database;
-        fewMax = database.keyspace.limits().zsetMaxListpackEntries();
+        fewMax = asPacked ? Integer.MAX_VALUE : database.keyspace.limits().zsetMaxListpackEntries();
         large = asLarge ? new LargeSortedSet(database.keyspace.space()) : null;
     }
 
@@ -67,7 +72,11 @@ public final class SortedSetBuilder {
             }
         }
         SortedSets sets = new SortedSets(database.keyspace);
-        sets.store(database, key, 0, key.length, few, few.byScore());
+        if (asPacked) {
+            sets.storePacked(database, key, few, few.byScore());
+        } else {
+            sets.store(database, key, 0, key.length, few, few.byScore());
+        }
         database.setExpiry(key, 0, key.length, deadlineMillis);
         return true;
     }

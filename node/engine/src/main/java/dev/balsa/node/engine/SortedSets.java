@@ -578,6 +578,12 @@ public final class SortedSets {
         ref = database.putLarge(key, offset, length, ValueType.ZSET, set, 0);
     }
 
+    /** As {@link #store}, for at least one member, regardless of the limits. */
+    void storePacked(Database database, byte[] key, ScoredMembers members, int[] order) {
+        openForWrite(database, key, 0, key.length, Keyspace.MISSING);
+        storePacked(members, order);
+    }
+
     private void storePacked(ScoredMembers members, int[] order) {
         int bytes = Listpack.EMPTY_BYTES;
         for (int i = 0; i < members.count(); i++) {

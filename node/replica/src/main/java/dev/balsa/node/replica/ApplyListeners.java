@@ -52,7 +52,7 @@ public final class ApplyListeners implements ApplyListener {
     private static ChangeRecorder nest(ChangeRecorder outer, ChangeRecorder inner) {
         return (command, call) -> outer.run(new Command(command.spec(), command.word(),
                 nested -> inner.run(command, nested), command.subcommands(), command.refusal(), command.events(),
-                command.export(), command.runsScript(), command.requires()), call);
+                command.export(), command.runsScript(), command.requires(), command.localState()), call);
     }
 
     KeyEventSink events() {

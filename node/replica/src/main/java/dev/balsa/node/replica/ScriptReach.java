@@ -117,6 +117,11 @@ final class ScriptReach implements Scripting.Surroundings {
     }
 
     @Override
+    public byte[] leaderReply(RunningScript script, long call, byte[] own) {
+        return watch == null ? own : watch.answer(script, call, () -> own);
+    }
+
+    @Override
     public void ended() {
         if (watch != null) {
             watch.ended();

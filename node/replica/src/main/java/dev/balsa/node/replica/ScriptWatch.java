@@ -265,7 +265,7 @@ final class ScriptWatch {
      * @param own supplies this node's answer
      */
     byte[] answer(RunningScript running, long call, Supplier<byte[]> own) {
-        if (!logged) {
+        if (!logged || running.mayDiverge()) {
             return own.get();
         }
         saidNanos = 0;

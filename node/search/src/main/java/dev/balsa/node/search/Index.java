@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * An index is complete when nothing is left in these queues:
  *
  *     changed     the keys that commands have changed
- *     due         the documents whose key or field has expired by the log time
+ *     due         the documents and rejected keys whose key or field has expired by the log time
  *     swept       all documents, after the group has lost slots
  *     unscanned   the slots of a new index, and those that the group has received
  *
@@ -54,6 +54,7 @@ public final class Index {
     private final Map<Integer, VectorField> vectors = new TreeMap<>();
 
     private final LinkedHashSet<String> changed = new LinkedHashSet<>();
+    private final RejectedKeys rejected = new RejectedKeys();
     private final BitSet slots = new BitSet();
     private final BitSet unscanned = new BitSet();
     /** The slots whose documents the sweep reads again. */
@@ -216,9 +217,10 @@ public final class Index {
         byte[] prefix = Term.prefix(Term.EXPIRY, "");
         OrderedMap.Cursor first = entries.from(prefix);
         boolean any = first.next() && first.startsWith(prefix);
-        expiryMillis = any ? (long) Term.number(first.key(), Term.FIELD_BYTES) : Long.MAX_VALUE;
+        long ofDocument = any ? (long) Term.number(first.key(), Term.FIELD_BYTES) : Long.MAX_VALUE;
+        expiryMillis = Math.min(ofDocument, rejected.firstExpiryMillis());
         if (expiryMillis <= keyspace.logMillis()) {
-            refresh(documents.key(Term.document(first)));
+            refresh(expiryMillis == ofDocument ? documents.key(Term.document(first)) : rejected.firstKey());
         }
     }
 
@@ -269,9 +271,15 @@ public final class Index {
             failures++;
         }
         store(key, document, document == null ? null : extractor);
+        rejected.put(key, document == null && nextExpiry != 0 && nextExpiry != ownExpiry(key) ? nextExpiry : 0);
         if (nextExpiry != 0) {
             expiryMillis = Math.min(expiryMillis, nextExpiry);
         }
+    }
+
+    private long ownExpiry(String key) {
+        Database database = keyspace.database(0);
+        return database.expireAtMillis(database.find(Letters.bytes(key), 0, key.length()));
     }
 
     private void store(String key, @Nullable Document document, @Nullable Extractor extractor) {

@@ -71,7 +71,7 @@ final class PassingView implements Snapshot {
     static void hold(ReplicaState state, int database, EntryView entry) {
         byte[] key = KeyPieces.key(entry);
         Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
-                DumpPayload.dump(entry), word("ABSTTL"));
+                DumpPayload.dumpWhole(entry), word("ABSTTL"));
         RespWriter reply = new RespWriter(64);
         var command = Commands.TABLE.find(restore);
         if (command != null) {

@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -316,12 +317,20 @@ public final class LogExport {
 
         @Override
         public void ask(RunningScript script, long call, Args asked, RespWriter reply) {
+            byte[] told = loggedReply(script, call);
+            reply.raw(told, 0, told.length);
+        }
+
+        @Override
+        public byte[] leaderReply(RunningScript script, long call, byte[] own) {
+            return loggedReply(script, call);
+        }
+
+        private byte[] loggedReply(RunningScript script, long call) {
             byte[] told = verdicts.answer(script.id(), call);
             // The log ends before the answer, so the rest of the script cannot be replayed.
             ScriptVerdicts.endUnless(told != null);
-            if (told != null) {
-                reply.raw(told, 0, told.length);
-            }
+            return Objects.requireNonNull(told);
         }
     }
 

@@ -116,7 +116,7 @@ final class CopyLoad implements AutoCloseable {
         byte[] key = KeyPieces.key(entry);
         byte[] deadline = word(Long.toString(entry.expireAtMillis()));
         if (KeyPieces.isSmall(entry)) {
-            add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"),
+            add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dumpWhole(entry), word("ABSTTL"),
                     word("REPLACE"));
             return;
         }

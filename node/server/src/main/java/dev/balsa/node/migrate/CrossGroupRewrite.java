@@ -108,7 +108,8 @@ final class CrossGroupRewrite implements AutoCloseable {
         Database database = state.keyspace().database(0);
         int ref = database.find(key, 0, key.length);
         return ref == Keyspace.MISSING ? new byte[0][] : new byte[][] {
-            DumpPayload.dump(database, ref), MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))};
+            DumpPayload.dumpWhole(database.entry(ref)),
+            MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))};
     }
 
     @Override

@@ -88,6 +88,11 @@ public final class Call {
         rewrite = receiver;
     }
 
+    /** Returns whether a script has called the command, and the reply must not depend on the layout of memory. */
+    public boolean isInReproducibleScript() {
+        return context.inScript() && supports(Feature.REPRODUCIBLE_SCRIPTS);
+    }
+
     /** Returns whether the {@link CommandContext#version} of the command has the feature. */
     public boolean supports(Feature feature) {
         return context.supports(feature);

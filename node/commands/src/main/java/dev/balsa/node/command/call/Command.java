@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param export the form in which it is written to an append-only file for redis-server
  * @param runsScript whether it runs a script or a function
  * @param requires the feature that all members must support before the command enters the log
+ * @param localState the unreplicated state that its reply, or its cost in a script, depends on
  */
 public record Command(
         CommandSpec spec, String word, Body body, List<Command> subcommands, @Nullable String refusal,
-        KeyspaceEvents.Rule events, Export export, boolean runsScript, @Nullable Feature requires) {
+        KeyspaceEvents.Rule events, Export export, boolean runsScript, @Nullable Feature requires,
+        LocalState localState) {
     /** Runs the command, and reports its changes to the recorder and as keyspace notifications. */
     public void run(Call call) {
         ChangeRecorder recorder = call.context().recorder();

@@ -5,6 +5,11 @@ import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.value.HashTable;
+import dev.balsa.node.engine.value.LargeHash;
+import dev.balsa.node.engine.value.LargeSet;
+import dev.balsa.node.engine.value.LargeSortedSet;
+import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.log.Feature;
@@ -115,6 +120,15 @@ public final class ElementScan {
 
     /** Completes the reply. */
     public void end(long next) {
-        Scan.end(call.reply(), start, next, written);
+        boolean canonical = next != 0 && call.isInReproducibleScript();
+        Scan.end(call.reply(), start, canonical ? table().canonicalCursor(next) : next, written);
+    }
+
+    private HashTable table() {
+        return switch (call.db().large(ref)) {
+            case LargeHash hash -> hash.table();
+            case LargeSet set -> set.table();
+            case LargeValue sorted -> ((LargeSortedSet) sorted).table();
+        };
     }
 }

@@ -34,32 +34,33 @@ final class FailedCommandRepair {
         if (command.spec().has(CommandFlag.MOVABLEKEYS) || command.spec().keySpecs().isEmpty()) {
             // The keys are not all known, so any argument may be one.
             for (int i = 1; i < args.count(); i++) {
-                repair(keyspace, args, i);
+                repair(call, i);
             }
         } else {
-            SpecTable.keys(command.spec(), args, i -> repair(keyspace, args, i));
+            SpecTable.keys(command.spec(), args, i -> repair(call, i));
         }
     }
 
-    private static void repair(Keyspace keyspace, Args args, int i) {
-        byte[] key = args.copy(i);
+    private static void repair(Call call, int i) {
+        Keyspace keyspace = call.keyspace();
+        byte[] key = call.args().copy(i);
         for (int database = 0; database < keyspace.databases(); database++) {
             Database db = keyspace.database(database);
             int ref = db.size() == 0 ? Keyspace.MISSING : db.find(key, 0, key.length);
-            if (ref != Keyspace.MISSING && db.type(ref) != ValueType.STRING && !renewed(db, key, ref)) {
+            if (ref != Keyspace.MISSING && db.type(ref) != ValueType.STRING && !renewed(call, db, key, ref)) {
                 db.remove(key, 0, key.length);
             }
         }
     }
 
     /** Rebuilds a value. Returns false if it is empty or unreadable. */
-    private static boolean renewed(Database db, byte[] key, int ref) {
+    private static boolean renewed(Call call, Database db, byte[] key, int ref) {
         try {
             if (db.isLarge(ref)) {
                 return LargeValueRebuild.ofLarge(db, key, ref);
             }
-            byte[] payload = DumpPayload.dump(db, ref);
-            return DumpPayload.restore(payload, 0, payload.length, db, key, db.expireAtMillis(ref))
+            byte[] payload = ValueCopies.encodeWithStatistics(call, db, ref);
+            return ValueCopies.restore(call, payload, 0, payload.length, db, key, db.expireAtMillis(ref))
                     == DumpPayload.Restored.DONE;
         } catch (OutOfSpaceException own) {
             // The other replicas have completed the repair, so this one must stop.

@@ -1,6 +1,5 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.RemoteKeys;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
@@ -30,7 +29,7 @@ public final class RemoteKeyRules {
                 || remoteKeys.isOne(args.array(), args.offset(1), args.length(1))) {
             return false;
         }
-        byte[] value = DumpPayload.dump(call.db(), ref, (int) remoteKeys.freeBytes());
+        byte[] value = ValueCopies.encode(call, call.db(), ref, (int) remoteKeys.freeBytes());
         if (value == null || value.length > remoteKeys.freeBytes()) {
             call.reply().error("ERR " + tooLarge(args.copy(1), remoteKeys.freeBytes()));
             return true;

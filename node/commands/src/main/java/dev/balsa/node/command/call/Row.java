@@ -38,6 +38,7 @@ public final class Row {
     private Export export = Export.AS_SENT;
     private boolean runsScript;
     private @Nullable Feature requires;
+    private LocalState localState = LocalState.NONE;
     private String group = "";
     private String since = "";
     private String complexity = "";
@@ -214,6 +215,12 @@ public final class Row {
         return this;
     }
 
+    /** Declares that the reply, or the cost in a script, depends on state that differs between replicas. */
+    public Row observes(LocalState state) {
+        localState = state;
+        return this;
+    }
+
     public Row runsScript() {
         runsScript = true;
         return this;
@@ -283,7 +290,7 @@ public final class Row {
         String error = refusal == null ? null : "ERR " + spoken + refusal;
         Command.Body runs = body.equals(HELP) ? call -> CommandTable.help(container, siblings, call.reply()) : body;
         return new Command(spec, name.toUpperCase(Locale.ROOT), runs, List.copyOf(subs), error, announced(), export,
-                runsScript, requires);
+                runsScript, requires, localState);
     }
 
     private KeyspaceEvents.Rule announced() {

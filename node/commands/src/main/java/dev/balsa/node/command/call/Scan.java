@@ -56,7 +56,7 @@ public final class Scan implements Database.KeyVisitor {
         }
         int start = call.reply().length();
         long next = scan.db.scan(cursor(args, 1), scan.count, scan);
-        end(call.reply(), start, next, scan.replied);
+        end(call.reply(), start, call.isInReproducibleScript() ? scan.db.canonicalCursor(next) : next, scan.replied);
     }
 
     /**

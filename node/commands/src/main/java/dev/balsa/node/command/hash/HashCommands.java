@@ -18,6 +18,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.ElementScan;
 import dev.balsa.node.command.call.ElementSlices;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.call.LongDouble;
 import dev.balsa.node.command.call.RandomPick;
 import dev.balsa.node.command.call.Strings;
@@ -90,6 +91,7 @@ public final class HashCommands {
                     .syntax("key [options=(count:integer [WITHVALUES])]")
                     .doc("6.2.0", "O(N), N = fields returned", "Returns one or more random fields of a hash."),
             read("hscan", -3, HashCommands::hscan).of("hash").key("RO ACCESS", 1)
+                    .observes(LocalState.EXPIRED_DATA)
                     .tips("nondeterministic_output")
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOVALUES^7.4.0]")
                     .doc("2.8.0", "O(1) per call, O(N) for all fields",

@@ -24,11 +24,14 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.KeyspaceEvents;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Scan;
+import dev.balsa.node.command.call.ValueCopies;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.HintedPayload;
 import dev.balsa.node.engine.rdb.ModulePayload;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -95,22 +98,27 @@ public final class KeyCommands {
                     .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
                     .doc("1.0.0", "O(1)", "Returns a random key name."),
             read("keys", 2, Scan::keys).of("generic").acl("dangerous")
+                    .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "nondeterministic_output_order")
                     .syntax("pattern")
                     .doc("1.0.0", "O(N), N = keys in the database", "Returns all key names that match a pattern."),
             read("scan", -2, Scan::scan).of("generic")
+                    .observes(LocalState.EXPIRED_DATA)
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type^6.0.0]")
                     .doc("2.8.0", "O(1) per call, O(N) for all keys",
                             "Iterates over the key names of the database."),
             read("dbsize", 1, KeyCommands::dbSize, FAST).of("server").acl("keyspace")
+                    .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "response_policy:agg_sum")
                     .doc("1.0.0", "O(1)", "Returns the number of keys in the database."),
             write("flushdb", -1, KeyCommands::flushDb).of("server").acl("keyspace", "dangerous")
+                    .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
                     .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of the current database."),
             write("flushall", -1, KeyCommands::flushAll).of("server").acl("keyspace", "dangerous")
+                    .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
                     .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of all databases."),
@@ -292,7 +300,9 @@ public final class KeyCommands {
             call.reply().nil();
             return;
         }
-        byte[] payload = DumpPayload.dump(call.db(), ref, call.reply().most());
+        int most = call.reply().most();
+        byte[] payload = call.supports(Feature.LOSSLESS_COPIES) ? HintedPayload.dump(call.db(), ref, most)
+                : DumpPayload.dump(call.db(), ref, most);
         if (payload == null) {
             call.reply().lose();
         } else {
@@ -339,8 +349,8 @@ public final class KeyCommands {
         Args args = call.args();
         var refusal = call.supports(Feature.REDIS_8) ? null
                 : DumpPayload.refusalBeforeRedis8(args.array(), args.offset(3), args.length(3));
-        return refusal != null ? refusal : DumpPayload.restore(
-                args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), deadlineMillis);
+        return refusal != null ? refusal : ValueCopies.restore(
+                call, args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), deadlineMillis);
     }
 
     // RANDOMKEY

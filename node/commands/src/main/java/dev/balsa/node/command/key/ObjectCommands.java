@@ -10,6 +10,7 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.engine.AccessPolicy;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.ValueType;
@@ -21,20 +22,20 @@ public final class ObjectCommands {
             container("object", -2).group("generic")
                     .doc("2.2.3", "depends on the subcommand", "Inspects how a value is stored.").subs(
                     read("encoding", 3, ObjectCommands::encoding).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output")
+                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("2.2.3", "O(1)", "Replies with the encoding of the value of a key."),
                     read("freq", 3, ObjectCommands::freq).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output")
+                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("4.0.0", "O(1)", "Replies with the logarithmic access counter of a key."),
                     help("6.2.0").of("generic"),
                     read("idletime", 3, ObjectCommands::idletime).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output")
+                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("2.2.3", "O(1)", "Replies with the seconds since a key was last accessed."),
                     read("refcount", 3, ObjectCommands::refcount).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output")
+                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("2.2.3", "O(1)", "Replies with the number of references to the value of a key.")));
 

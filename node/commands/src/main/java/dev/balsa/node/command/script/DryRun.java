@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.command.call.ValueCopies;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
@@ -240,14 +241,14 @@ public final class DryRun {
                 continue;
             }
             int freeBytes = Math.max(0, (trusted ? TRUSTED_COPY_MAX_BYTES : copyMaxBytes) - copiedBytes);
-            byte[] value = DumpPayload.dump(database, ref, freeBytes);
+            byte[] value = ValueCopies.encodeWithStatistics(call, database, ref, freeBytes);
             if (value == null || value.length > freeBytes) {
                 copiedBytes += freeBytes;
                 return false;
             }
             copiedBytes += value.length;
             Database scratch = call.state().scratch().keyspace().database(i);
-            if (DumpPayload.restore(value, 0, value.length, scratch, key, database.expireAtMillis(ref))
+            if (ValueCopies.restore(call, value, 0, value.length, scratch, key, database.expireAtMillis(ref))
                     != DumpPayload.Restored.DONE) {
                 return false;
             }
@@ -283,6 +284,17 @@ public final class DryRun {
             @Override
             public Scripting.Rights rights(String user, String rights) {
                 return real.rights(user, rights);
+            }
+
+            /** The real run has the same ID and call numbers, so it finds these replies in the log. */
+            @Override
+            public byte[] leaderReply(RunningScript script, long number, byte[] own) {
+                real.begins(script);
+                try {
+                    return real.leaderReply(script, number, own);
+                } finally {
+                    real.ended();
+                }
             }
 
             @Override

@@ -19,6 +19,9 @@ public interface RunningScript {
     /** Returns whether the script has started writing. */
     boolean wrote();
 
+    /** Returns whether the run cannot affect the replicated state, so that replicas need not agree on its course. */
+    boolean mayDiverge();
+
     /** The number of instructions used so far. It is the same on every replica at the same point in the script. */
     long used();
 

@@ -3,6 +3,7 @@ package dev.balsa.node.command.script;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Execution;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.lua.Arguments;
 import dev.balsa.node.lua.Budget;
@@ -268,6 +269,11 @@ final class ScriptRun implements RunningScript {
             return ReplyValues.refusal(x, line);
         }
         Call on = inner(command).next(database, Transaction.seedOf(call.seed(), calls));
+        boolean hidesLocalState = command.localState() != LocalState.NONE
+                && call.supports(Feature.REPRODUCIBLE_SCRIPTS) && !mayDiverge();
+        if (hidesLocalState && command.localState() == LocalState.EXPIRED_DATA) {
+            on.db().purgeExpired();
+        }
         x.budget().step(ScriptCall.cost(on, command));
         if (!wrote && command.spec().isWrite()) {
             scripting().surroundings().willWrite(this);
@@ -277,6 +283,11 @@ final class ScriptRun implements RunningScript {
         } else {
             Execution.runForScript(command, on);
             call.state().markReadyKeys();
+        }
+        if (hidesLocalState && command.localState().affectsReply(command, on)) {
+            byte[] agreed = scripting().surroundings().leaderReply(this, calls, reply.copy());
+            reply.reset();
+            reply.raw(agreed, 0, agreed.length);
         }
         scripting().surroundings().called(command, database, args, reply);
         if (command.spec().isWrite()) {
@@ -358,6 +369,11 @@ final class ScriptRun implements RunningScript {
     @Override
     public boolean wrote() {
         return wrote;
+    }
+
+    @Override
+    public boolean mayDiverge() {
+        return readOnly && scripting().dryRun() == null && call.supports(Feature.REPRODUCIBLE_SCRIPTS);
     }
 
     @Override

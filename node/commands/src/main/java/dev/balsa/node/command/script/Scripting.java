@@ -93,6 +93,11 @@ public final class Scripting implements CommandContext {
             reply.error("ERR This Redis command is not allowed from script");
         }
 
+        /** Returns the leader's reply to a call, given that of this replica. See {@link #ask}. */
+        default byte[] leaderReply(RunningScript script, long call, byte[] own) {
+            return own;
+        }
+
         /** Called when a script ends. */
         default void ended() {}
 

@@ -8,6 +8,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.command.call.ValueCopies;
 import dev.balsa.node.command.script.DryRun;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
@@ -84,7 +85,7 @@ final class CrossGroupExecution {
         List<Change> before = new ArrayList<>();
         takeOut(before);
         try {
-            put(args, commitRequest.valuesAt(), commitRequest.valuesEnd(), state);
+            put(call, commitRequest.valuesAt(), commitRequest.valuesEnd());
             state.keyspace().changes(noted);
             remoteKeys.begin();
             remoteKeys.limit(commitRequest.mostBytes());
@@ -102,7 +103,7 @@ final class CrossGroupExecution {
             remoteKeys.end();
             state.keyspace().changes(null);
             takeOut(null);
-            before.forEach(one -> put(state.keyspace().database(one.database()), one.key(), one.expireAtMillis(),
+            before.forEach(one -> put(call, state.keyspace().database(one.database()), one.key(), one.expireAtMillis(),
                     one.value()));
             state.slots().visited(new BitSet());
             state.keyspace().changes(noted);
@@ -188,7 +189,7 @@ final class CrossGroupExecution {
             byte[] key = place.key();
             Database database = state.keyspace().database(place.database());
             int ref = database.find(key, 0, key.length);
-            byte[] value = ref == Keyspace.MISSING ? NOTHING : DumpPayload.dump(database, ref, left);
+            byte[] value = ref == Keyspace.MISSING ? NOTHING : ValueCopies.encode(call, database, ref, left);
             if (value == null || value.length > left) {
                 call.reply().truncate(replyAt);
                 call.reply().error("ERR " + RemoteKeyRules.tooLarge(key, left)
@@ -212,7 +213,8 @@ final class CrossGroupExecution {
                 }
                 if (noted != null) {
                     long deadline = database.expireAtMillis(ref);
-                    noted.add(new Change(0, i, args.copy(at), deadline, DumpPayload.dump(database, ref)));
+                    noted.add(new Change(0, i, args.copy(at), deadline,
+                            ValueCopies.encodeWithStatistics(call, database, ref)));
                 }
                 database.remove(args.array(), args.offset(at), args.length(at));
             }
@@ -220,17 +222,19 @@ final class CrossGroupExecution {
     }
 
     /** Stores values under their keys. An empty value deletes the key. */
-    static void put(Args args, int from, int to, ReplicaState state) {
+    static void put(Call call, int from, int to) {
+        Args args = call.args();
+        ReplicaState state = call.state();
         for (int i = from; i < to; i += VALUE_WORDS) {
             Database database = state.keyspace().database((int) number(args, i, state.keyspace().databases() - 1L));
-            put(database, args.copy(i + 1), number(args, i + 2, Long.MAX_VALUE), args.copy(i + 3));
+            put(call, database, args.copy(i + 1), number(args, i + 2, Long.MAX_VALUE), args.copy(i + 3));
         }
     }
 
-    private static void put(Database database, byte[] key, long deadlineMillis, byte[] value) {
+    private static void put(Call call, Database database, byte[] key, long deadlineMillis, byte[] value) {
         if (value.length == 0) {
             database.remove(key, 0, key.length);
-        } else if (DumpPayload.restore(value, 0, value.length, database, key, deadlineMillis)
+        } else if (ValueCopies.restore(call, value, 0, value.length, database, key, deadlineMillis)
                 != DumpPayload.Restored.DONE) {
             throw new IllegalStateException("cannot restore the value of a remote key");
         }

@@ -21,6 +21,7 @@ import static dev.balsa.proto.command.CommandFlag.STALE;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.key.KeyCommands;
 import dev.balsa.node.command.script.ScriptCommands;
 import dev.balsa.node.command.search.SearchCommands;
@@ -152,6 +153,7 @@ public final class ServerCommands {
                             .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
                             .doc("4.0.0", "O(1)", "Returns memory usage statistics."),
                     read("usage", -3, ServerCommands::memoryUsage).of("server").key("RO", 2)
+                            .observes(LocalState.LARGE_VALUE_INTERNALS)
                             .syntax("key [SAMPLES count:integer]")
                             .doc("4.0.0", "O(1)", "Estimates the memory usage of a key and its value in bytes.")),
             elsewhere("role", 1, NOSCRIPT, LOADING, STALE, FAST).of("server").acl("dangerous", "admin")
@@ -253,6 +255,8 @@ public final class ServerCommands {
         int ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
+        } else if (call.isInReproducibleScript() && !call.db().isLarge(ref)) {
+            call.reply().integer(call.db().fittedMemoryBytes(ref));
         } else {
             call.reply().integer(call.db().memoryBytes(ref));
         }

@@ -9,6 +9,7 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
+import dev.balsa.node.command.call.ValueCopies;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
@@ -235,8 +236,8 @@ public final class SlotCommands {
                 database.remove(key, 0, key.length);
                 continue;
             }
-            DumpPayload.Restored restored = DumpPayload.restore(
-                    args.array(), args.offset(i + 3), args.length(i + 3), database, key, number(args, i + 2));
+            DumpPayload.Restored restored = ValueCopies.restore(
+                    call, args.array(), args.offset(i + 3), args.length(i + 3), database, key, number(args, i + 2));
             if (restored != DumpPayload.Restored.DONE) {
                 throw new IllegalStateException("cannot restore a migrated value: " + restored);
             }

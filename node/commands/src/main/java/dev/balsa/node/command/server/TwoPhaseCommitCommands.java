@@ -14,6 +14,7 @@ import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.command.call.ValueCopies;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
@@ -151,7 +152,7 @@ final class TwoPhaseCommitCommands {
                 if (ref == Keyspace.MISSING) {
                     continue;
                 }
-                byte[] value = DumpPayload.dump(database, ref, left);
+                byte[] value = ValueCopies.encodeWithStatistics(call, database, ref, left);
                 if (value == null || value.length > left) {
                     reply.truncate(mark);
                     reply.error(ErrorCode.TOO_LARGE.line(RemoteKeyRules.tooLarge(args.copy(i), left)));
@@ -205,13 +206,7 @@ final class TwoPhaseCommitCommands {
             repeat(call, (int) number(args, at, state.keyspace().databases() - 1L), args.copy(at + 3));
         }
         state.transactions().remoteKeys().begin();
-        CrossGroupExecution.put(args, at, args.count(), state);
-        state.transactions().remoteKeys().end();
-        if (state.transactions().takePassedOver()) {
-            state.waiters().recheckAll();
-        }
-        state.readers().recheckAll();
-        call.reply().integer(1);
+        CrossGroupExecution.put(call, at, args.count());
     }
 
     /** Repeats a command on whole databases that the coordinator has run, and discards its reply. */

@@ -33,9 +33,13 @@ public final class DumpPayload {
     /** As the other overload, but returns null, without buffering it all, if the payload exceeds {@code most} bytes. */
     public static byte @Nullable [] dump(Database database, int ref, int most) {
         EntryView entry = database.entry(ref);
+        int code = ValueFormat.code(entry, RdbDialect.REDIS_8_8);
+        return limited(code, most, out -> ValueFormat.write(entry, code, out));
+    }
+
+    static byte @Nullable [] limited(int code, int most, Body body) {
         try {
-            int code = ValueFormat.code(entry, RdbDialect.REDIS_8_8);
-            return payload(code, most, out -> ValueFormat.write(entry, code, out));
+            return payload(code, most, body);
         } catch (RdbOutput.TooLongException e) {
             return null;
         } catch (UncheckedIOException e) {
@@ -147,14 +151,20 @@ public final class DumpPayload {
      */
     public static Restored restore(
             byte[] payload, int offset, int length, Database database, byte[] key, long deadlineMillis) {
+        return restore(payload, offset, length, 0, new Target(database, key, deadlineMillis, null));
+    }
+
+    /** @param trailerBytes the bytes before the footer that are not part of the value */
+    static Restored restore(byte[] payload, int offset, int length, int trailerBytes, Target target) {
         if (!verify(payload, offset, length)) {
             return Restored.WRONG_VERSION_OR_CHECKSUM;
         }
-        RdbInput in = new RdbInput(payload, offset, length - FOOTER_BYTES);
+        RdbInput in = new RdbInput(payload, offset, length - FOOTER_BYTES - trailerBytes);
         try {
             int type = in.readByte();
             boolean valkey = version(payload, offset + length) >= RdbFormat.VERSION_VALKEY;
-            ValueFormat.read(valkey ? RdbFormat.ofValkey(type) : type, in, database, key, deadlineMillis, null);
+            ValueFormat.read(valkey ? RdbFormat.ofValkey(type) : type, in, target.database(), target.key(),
+                    target.deadlineMillis(), target.form());
         } catch (IOException e) {
             return Restored.BAD_FORMAT;
         }

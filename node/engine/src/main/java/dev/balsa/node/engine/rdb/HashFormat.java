@@ -79,6 +79,13 @@ final class HashFormat {
         return ((LargeHash) entry.large()).timed() > 0 ? TYPE_TIMED : TYPE_HASH;
     }
 
+    /** The type code for {@link #writeAt}. */
+    static int codeAt(EntryView entry, long millis) {
+        int code = code(entry);
+        return code == TYPE_TIMED && LiveFields.of((LargeHash) entry.large(), millis).firstExpiry == 0 ? TYPE_HASH
+                : code;
+    }
+
     /** The form hint that makes a reader keep the hash's encoding, or null. */
     static @Nullable String form(EntryView entry) {
         return entry.isLarge() ? Target.HASHTABLE : null;
@@ -87,22 +94,31 @@ final class HashFormat {
     static void write(EntryView entry, int code, RdbOutput out) throws IOException {
         if (code != code(entry)) {
             writeConverted(entry, code == TYPE_VALKEY_TIMED, out);
-            return;
+        } else {
+            writeAt(entry, 0, out);
         }
+    }
+
+    /** Writes a hash without the fields that have expired by {@code millis}. At least one field must be left. */
+    static void writeAt(EntryView entry, long millis, RdbOutput out) throws IOException {
         if (!entry.isLarge()) {
-            writePacked(entry, out);
+            writePacked(entry, millis, out);
             return;
         }
         LargeHash hash = (LargeHash) entry.large();
         StringView view = new StringView(entry.segment());
-        long first = hash.timed() == 0 ? 0 : firstExpiry(hash);
+        LiveFields live = LiveFields.of(hash, millis);
+        long first = live.firstExpiry;
         if (first != 0) {
             out.writeLong(first);
         }
-        out.writeLength(hash.size());
+        out.writeLength(live.count);
         hash.table().forEach(field -> {
+            long deadline = hash.expireAt(field);
+            if (isExpired(deadline, millis)) {
+                return;
+            }
             if (first != 0) {
-                long deadline = hash.expireAt(field);
                 out.putLength(deadline == 0 ? 0 : deadline - first + 1);
             }
             out.put(hash.name(field, view));
@@ -147,11 +163,14 @@ final class HashFormat {
         }
     }
 
-    private static void writePacked(EntryView entry, RdbOutput out) throws IOException {
+    private static void writePacked(EntryView entry, long millis, RdbOutput out) throws IOException {
         PackedFields fields = new PackedFields(entry.segment());
         long from = entry.valueOffset() + (entry.hasFieldExpiry() ? OWN_DEADLINE_BYTES : 0);
         long end = entry.valueOffset() + entry.valueLength();
         if (entry.hasFieldExpiry()) {
+            while (isExpired(fields.integer(fields.next(from, 2)), millis)) {
+                from = fields.next(from, 3);
+            }
             out.writeLong(fields.integer(fields.next(from, 2)));
         }
         int bytes = fields.listpackBytes(from, end);
@@ -160,13 +179,27 @@ final class HashFormat {
         out.writeValue(pack, 0, bytes);
     }
 
-    private static long firstExpiry(LargeHash hash) {
-        long[] first = {Long.MAX_VALUE};
-        hash.table().forEach(field -> {
-            long deadline = hash.expireAt(field);
-            first[0] = deadline == 0 ? first[0] : Math.min(first[0], deadline);
-        });
-        return first[0];
+    private static boolean isExpired(long deadlineMillis, long millis) {
+        return deadlineMillis != 0 && deadlineMillis <= millis;
+    }
+
+    /** @param firstExpiry 0 if none of the fields has a TTL */
+    private record LiveFields(long count, long firstExpiry) {
+        static LiveFields of(LargeHash hash, long millis) {
+            long[] count = {hash.size()};
+            long[] first = {0};
+            if (hash.timed() > 0) {
+                hash.table().forEach(field -> {
+                    long deadline = hash.expireAt(field);
+                    if (isExpired(deadline, millis)) {
+                        count[0]--;
+                    } else if (deadline != 0 && (first[0] == 0 || deadline < first[0])) {
+                        first[0] = deadline;
+                    }
+                });
+            }
+            return new LiveFields(count[0], first[0]);
+        }
     }
 
     static void read(int code, RdbInput in, Target target) throws IOException {

@@ -80,7 +80,8 @@ final class SortedSetFormat {
     /** Reads a set and puts it under {@code key}. Nothing has changed if it throws. */
     static void read(int code, RdbInput in, Database database, byte[] key, long deadlineMillis, @Nullable String form)
             throws IOException {
-        SortedSetBuilder builder = new SortedSetBuilder(database, LARGE.equals(form));
+        SortedSetBuilder builder =
+                new SortedSetBuilder(database, LARGE.equals(form), form != null && code == TYPE_LISTPACK);
         try {
             switch (code) {
                 case TYPE_LISTPACK -> {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class ValueFormat {
+    /** The form hint for a short string that was changed in place. */
+    private static final String RAW = "raw";
+
     private ValueFormat() {}
 
     /** The type code with which the value will be written. */
@@ -38,7 +41,8 @@ final class ValueFormat {
             case HASH -> HashFormat.form(entry);
             case ZSET -> SortedSetFormat.form(entry);
             case STREAM -> StreamFormat.form((Stream) entry.large());
-            case STRING, MODULE -> null;
+            case STRING -> entry.isShortRawString() ? RAW : null;
+            case MODULE -> null;
         };
     }
 
@@ -81,7 +85,10 @@ final class ValueFormat {
      */
     static void read(int code, RdbInput in, Database database, byte[] key, long deadlineMillis, @Nullable String form)
             throws IOException {
-        if (code == RdbFormat.TYPE_STRING) {
+        if (code == RdbFormat.TYPE_STRING && RAW.equals(form)) {
+            in.readString();
+            database.setRaw(key, 0, key.length, in.string(), in.stringOffset(), in.stringLength(), deadlineMillis);
+        } else if (code == RdbFormat.TYPE_STRING) {
             in.readString();
             database.setString(key, 0, key.length, in.string(), in.stringOffset(), in.stringLength(), deadlineMillis);
         } else if (ListFormat.isKnown(code)) {

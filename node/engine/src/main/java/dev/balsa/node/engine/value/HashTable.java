@@ -107,6 +107,11 @@ public final class HashTable {
         return 0;
     }
 
+    /** Returns a cursor that is equivalent to a nonzero result of {@link #scan}, and independent of the layout. */
+    public long canonicalCursor(long cursor) {
+        return Math.max(0, table.nextHash(0, cursor));
+    }
+
     /** An element picked uniformly by {@code seed}; the table must not be empty. */
     public int random(long seed) {
         return random(seed, table.size(), _ -> true);

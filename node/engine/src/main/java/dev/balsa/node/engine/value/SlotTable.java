@@ -1,7 +1,6 @@
 package dev.balsa.node.engine.value;
 
 import dev.balsa.node.engine.memory.Slabs;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -149,6 +148,22 @@ public final class SlotTable {
                 directories[slot] = null;
             }
         }
+    }
+
+    /** Returns the lowest hash of a slot's entries that is at least {@code from}, or -1. */
+    public long nextHash(int slot, long from) {
+        for (long hash = from; hash < 1L << 32; ) {
+            long[] leaf = leaf(slot, (int) hash);
+            if (leaf == null) {
+                break;
+            }
+            int first = lowerBound(leaf, hash);
+            if (first < end(leaf)) {
+                return hashAt(leaf, first);
+            }
+            hash = leafEnd(leaf, (int) hash);
+        }
+        return -1;
     }
 
     // -- find and change ----------------------------------------------------------------------------------------

@@ -1,0 +1,29 @@
+package dev.balsa.node.command.call;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.ValueType;
+
+/** The unreplicated state that a command depends on. A script that may write must not observe it. */
+public enum LocalState {
+    NONE,
+    /** Expired keys and fields that the replica has not removed yet. A script removes them before the command. */
+    EXPIRED_DATA,
+    /** The representation of a key, or its access statistics. A script gets the leader's reply through the log. */
+    KEY_INTERNALS,
+    /** As {@link #KEY_INTERNALS}, but only if the value of the first key is large or a sorted set. */
+    LARGE_VALUE_INTERNALS;
+
+    /** Returns whether the reply to a call may differ between replicas that have removed their expired data. */
+    public boolean affectsReply(Command command, Call call) {
+        return switch (this) {
+            case NONE, EXPIRED_DATA -> false;
+            case KEY_INTERNALS -> true;
+            case LARGE_VALUE_INTERNALS -> {
+                byte[] key = call.args().copy(command.spec().firstKey());
+                int ref = call.keyspace().atTime(call.nowMillis(), () -> call.db().find(key, 0, key.length));
+                // Older releases converted a sorted set on loading, so its encoding may differ between replicas.
+                yield ref != Keyspace.MISSING && (call.db().isLarge(ref) || call.db().type(ref) == ValueType.ZSET);
+            }
+        };
+    }
+}
