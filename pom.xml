@@ -370,29 +370,22 @@
         </plugins>
       </build>
     </profile>
-    <!-- Every test of every tier, with new seeds and longer runs. -->
+    <!-- Writes the class paths with which .ci/long starts JUnit. -->
     <profile>
-      <id>nightly</id>
-      <properties><unit.skip>true</unit.skip></properties>
+      <id>long</id>
+      <dependencies>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
+            <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <id>nightly</id>
-                <phase>integration-test</phase>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <forkCount>1</forkCount>
-                  <systemPropertyVariables>
-                    <balsa.seed>new</balsa.seed>
-                    <balsa.seeds>2000</balsa.seeds>
-                    <balsa.chaos.seconds>1200</balsa.chaos.seconds>
-                    <balsa.fuzz.seconds>300</balsa.fuzz.seconds>
-                  </systemPropertyVariables>
-                  <reportsDirectory>${project.build.directory}/surefire-reports/nightly</reportsDirectory>
-                </configuration>
+                <id>test-classpath</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/test-classpath</outputFile></configuration>
               </execution>
             </executions>
           </plugin>

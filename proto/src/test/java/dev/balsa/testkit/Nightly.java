@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A test that takes too long for every commit. Runs with {@code -Pnightly}. */
+/** A test that takes too long for every commit. Runs in the long tier, with {@code .ci/long}. */
 @Tag("nightly")
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -25,6 +25,11 @@ public final class NodePackages {
 
     private NodePackages() {}
 
+    /** Installs the packages ahead of tests that run without a network. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        install();
+    }
+
     /** Returns the path of a program after {@link #install}. */
     public static String program(String name) {
         return INSTALLED.resolve(name).toString();
