@@ -90,12 +90,13 @@
     <plugin.install.version>3.2.0</plugin.install.version>
     <plugin.deploy.version>3.2.0</plugin.deploy.version>
     <plugin.site.version>3.22.0</plugin.site.version>
-    <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xms1g -Xmx1g -XX:InlineSmallCode=600 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -XX:-PartialPeelLoop -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
+    <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xms1g -Xmx1g -XX:InlineSmallCode=600 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -XX:-PartialPeelLoop -Xlog:pagesize=off -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
     <!-- Extra JVM options for tests. Some modules set an unusual locale and time zone to expose dependence on the environment. -->
     <surefire.machine/>
     <!-- The number of JVMs that share a module's tests. The chaos tier always uses one. -->
     <surefire.forks>2</surefire.forks>
     <javac.fork>true</javac.fork>
+    <jvm.pages>-XX:-UseLargePages</jvm.pages>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
     <!-- Test tiers: see docs/development/testing.md. The profile of another tier turns the unit tier off. -->
@@ -259,6 +260,9 @@
               <!-- javac exits before the optimising compiler pays off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms768m</arg>
+              <arg>-J${jvm.pages}</arg>
+              <arg>-J-Xlog:pagesize=off</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -266,7 +270,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${plugin.surefire.version}</version>
           <configuration>
-            <argLine>@{argLine} ${surefire.jvm} ${surefire.machine}</argLine>
+            <argLine>@{argLine} ${jvm.pages} ${surefire.jvm} ${surefire.machine}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${surefire.forks}</forkCount>
             <systemPropertyVariables>
@@ -322,6 +326,12 @@
       <id>compile-in-process</id>
       <activation><jdk>[25,26)</jdk></activation>
       <properties><javac.fork>false</javac.fork></properties>
+    </profile>
+    <!-- Short-lived JVMs spend much of their time on the page faults of a new heap, above all in virtual machines. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
+      <properties><jvm.pages>-XX:+UseTransparentHugePages</jvm.pages></properties>
     </profile>
     <profile>
       <id>integration</id>
