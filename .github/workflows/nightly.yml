@@ -9,23 +9,27 @@ permissions:
   contents: read
 
 jobs:
-  nightly:
+  long:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3]
     steps:
       - uses: actions/checkout@v5
         with:
           # The upgrade test builds the released commit.
           fetch-depth: 0
       - uses: ./.github/actions/setup
-      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" mvn -B -ntp verify -Pnightly -fae
-      - if: always()
-        run: .ci/summary
+      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/long --shard ${{ matrix.shard }}/3
+      - if: failure()
+        run: sudo tar --sparse -czf long.tar.gz -C target long
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
-          path: "**/target/surefire-reports/"
+          name: long-${{ matrix.shard }}
+          path: long.tar.gz
 
   jepsen:
     runs-on: ubuntu-24.04

@@ -61,7 +61,6 @@ class ChaosRoundTest {
         assertHoldsThroughEach(light(), Faults.named(SLOW), Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
     }
 
-    @Nightly
     @Test
     void wrong_clocks_harm_nothing_but_time() throws Exception {
         Prerequisites.require(Clocks.available(), "libfaketime");

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Nightly;
+import dev.balsa.testkit.Chaos;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Damages a stopped node's files while clients write to the other nodes. A torn tail is truncated, any other damage is
  * reported and prevents startup, and a node whose directory was moved away rejoins as a full member automatically.
  */
-@Nightly
+@Chaos
 class DamageTest extends ThreeNodes {
     /** The records of a segment start after the header page. */
     private static final int RECORDS_START = 4096;

@@ -8,7 +8,6 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
 import dev.balsa.testkit.Chaos;
-import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Three processes, fifty clients that record acknowledged writes, and kill -9. */
 @Chaos
-@Nightly
 class FailoverTest extends ThreeNodes {
     /** The number of leader kills; use {@code -Dbalsa.kills=10} for a meaningful median. */
     private static final int KILLS = Integer.getInteger("balsa.kills", 3);

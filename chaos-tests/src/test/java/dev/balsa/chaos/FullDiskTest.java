@@ -9,7 +9,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.SmallDisk;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Nightly;
+import dev.balsa.testkit.Chaos;
 import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Each node has its own small disk, which is filled completely from outside while clients write. No node is restarted.
  */
-@Nightly
+@Chaos
 class FullDiskTest {
     private static final int DISK_MEBIBYTES = 96;
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.clients.NodePackages;
 import dev.balsa.testkit.GeneratedPage;
-import dev.balsa.testkit.Nightly;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.Prerequisites;
 import java.io.File;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clients must be exact. In the output of {@code ./balsa}, numbers, IDs, paths and spacing may differ, and a line
  * {@code ...} stands for any lines.
  */
-@Nightly
+@Integration
 class TutorialTest {
     private static final Pattern BLOCK =
             Pattern.compile("(?s)(?:as `([\\w.]+)`[^\n]*\n\n)?```(\\w*)\n(.*?)```");

@@ -22,6 +22,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SimulationTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final int SAMPLE = 20;
+    /** The optimizing compiler pays off only after about a hundred seeds, and only for the hottest methods. */
+    private static final List<String> SHORT = List.of("-XX:TieredStopAtLevel=1");
+    private static final List<String> LONG = List.of("-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=9",
+            "-XX:LoopOptsCount=5", "-XX:-PartialPeelLoop", "-XX:Tier4InvocationThreshold=50000",
+            "-XX:Tier4MinInvocationThreshold=6000", "-XX:Tier4CompileThreshold=150000",
+            "-XX:Tier4BackEdgeThreshold=400000");
 
     @TempDir
     Path directory;
@@ -30,12 +36,12 @@ class SimulationTest {
 
     @Test
     void a_fixed_sample_passes_and_its_last_seed_replays_exactly_in_another_process() throws Exception {
-        Result sample = run(SimulateCommand.class, "--from 1 --verbose --seeds " + SAMPLE);
+        Result sample = run(SimulateCommand.class, SHORT, "--from 1 --verbose --seeds " + SAMPLE);
         assertThat(sample.status).as(sample.output).isZero();
         Matcher last = Pattern.compile("seed " + SAMPLE + " passed: (.* trace .*)").matcher(sample.output);
         assertThat(last.find()).as(sample.output).isTrue();
 
-        assertThat(run(SimulateCommand.class, "--seed " + SAMPLE).output).contains(last.group(1));
+        assertThat(run(SimulateCommand.class, SHORT, "--seed " + SAMPLE).output).contains(last.group(1));
     }
 
     @Test
@@ -48,17 +54,17 @@ class SimulationTest {
 
     @Test
     @Nightly
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
     void new_seeds_pass() throws Exception {
-        Result result = run(SimulateCommand.class, "--time 20m --from " + Seed.of(SimulationTest.class));
+        Result result = run(SimulateCommand.class, LONG, "--seeds 1600 --from " + Seed.of(SimulationTest.class));
         assertThat(result.status).as(result.output).isZero();
     }
 
     @Test
     @Nightly
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
     void the_seeds_reach_most_branches_and_every_rare_state() throws Exception {
-        Result result = run(BranchCoverage.class, "--from 1 --seeds 2000");
+        Result result = run(BranchCoverage.class, LONG, "--from 1 --seeds 2000");
         System.out.println(result.output);
         assertThat(result.status).as(result.output).isZero();
         assertThat(result.output.lines().filter(line -> line.matches(" +0 .*"))).as("states never reached").isEmpty();
@@ -68,24 +74,33 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @MethodSource("bugs")
+    @MethodSource("bugsOfThisPart")
     @Nightly
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
     void a_planted_bug_is_found_within_a_thousand_seeds(String bug) throws Exception {
-        Result result = run(SimulateCommand.class, "--from 1 --seeds 1000 --bug " + bug);
+        Result result = run(SimulateCommand.class, LONG, "--from 1 --seeds 1000 --bug " + bug);
+        System.out.println(result.output);
         assertThat(result.output).containsPattern("seed \\d+ FAILED");
         assertThat(result.status).isOne();
     }
 
-    static List<String> bugs() throws IOException {
+    /** The long tier divides the bugs among several units. */
+    static List<String> bugsOfThisPart() throws IOException {
+        List<String> all = bugs();
+        int parts = Integer.getInteger("balsa.parts", 1);
+        return all.stream().filter(bug -> all.indexOf(bug) % parts + 1 == Integer.getInteger("balsa.part", 1)).toList();
+    }
+
+    private static List<String> bugs() throws IOException {
         return PlantedBug.all(CHECKOUT).stream().map(PlantedBug::name).toList();
     }
 
-    private Result run(Class<?> main, String arguments) throws IOException, InterruptedException {
+    private Result run(Class<?> main, List<String> compiler, String arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(SimulationLoader.JVM_OPTIONS);
-        // The optimizing compiler would take most of a small machine for minutes.
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=200m", "-XX:+UseSerialGC",
+        command.addAll(compiler);
+        command.addAll(List.of("-XX:ReservedCodeCacheSize=200m", "-XX:+UseSerialGC",
                 "-Xmx1g", "-Xmn128m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
                 "-Dbalsa.checkout=" + CHECKOUT, "-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments.split(" ", -1)));

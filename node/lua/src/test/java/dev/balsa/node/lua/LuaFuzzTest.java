@@ -25,9 +25,9 @@ class LuaFuzzTest {
 
     @Test
     void whatever_is_given_to_it_it_ends_as_it_should_and_the_same_way_compiled() {
-        long until = System.nanoTime() + SECONDS * 1_000_000_000L;
+        long until = cpuNanos() + SECONDS * 1_000_000_000L;
         long done = 0;
-        while (System.nanoTime() < until) {
+        while (cpuNanos() < until) {
             long first = SEED + done;
             LuaHost.onDeepStack(() -> {
                 for (int i = 0; i < PROGRAMS_A_THREAD; i++) {
@@ -38,6 +38,11 @@ class LuaFuzzTest {
             done += PROGRAMS_A_THREAD;
         }
         System.out.println("LuaFuzzTest " + done + " programs");
+    }
+
+    /** The duration is processor time, so that a busy machine checks as many programs as an idle one. */
+    private static long cpuNanos() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 
     private static void one(long seed) {

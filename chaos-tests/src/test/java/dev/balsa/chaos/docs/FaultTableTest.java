@@ -1,0 +1,41 @@
+package dev.balsa.chaos.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.commons.support.AnnotationSupport.isAnnotated;
+
+import dev.balsa.testkit.GeneratedPage;
+import dev.balsa.testkit.Nightly;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.commons.annotation.Testable;
+
+/** Each row of the fault table on the guarantees page names tests that run for every commit. */
+class FaultTableTest {
+    /** A class, optionally with the beginning of a method's name. */
+    private static final Pattern TEST = Pattern.compile("`(\\w+Test)#?(\\w*)\\*?`");
+
+    static List<String> rows() throws IOException {
+        return Files.readAllLines(GeneratedPage.root().resolve("docs/guarantees.md")).stream()
+                .dropWhile(line -> !line.startsWith("| Fault |")).takeWhile(line -> line.startsWith("|")).skip(2)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void the_tests_of_a_fault_are_not_left_to_the_long_tier(String row) throws ClassNotFoundException {
+        List<MatchResult> tests = TEST.matcher(row).results().toList();
+        assertThat(tests).as("the tests of %s", row).isNotEmpty();
+        for (MatchResult test : tests) {
+            Class<?> type = Class.forName("dev.balsa.chaos." + test.group(1), false, getClass().getClassLoader());
+            assertThat(isAnnotated(type, Nightly.class)).as("%s is nightly", test.group()).isFalse();
+            assertThat(type.getDeclaredMethods()).as("a test of %s that is not nightly", test.group())
+                    .anyMatch(method -> method.getName().startsWith(test.group(2))
+                            && isAnnotated(method, Testable.class) && !isAnnotated(method, Nightly.class));
+        }
+    }
+}
