@@ -431,6 +431,10 @@ final class NodeBuilder {
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));
         credentials.usersLoaded(made.users().links());
+        UserRefresh refresh = new UserRefresh(made.users(), routing.metadata, routing.ask);
+        node.onClose(refresh::close);
+        refresh.start(routing.routes.others());
+        every(TASK_MILLIS, "user refresh", refresh::poll);
         node.onClose(new ChannelLinks(made, routing.links, loops.next(), routing.routes::others)::close);
         return made;
     }

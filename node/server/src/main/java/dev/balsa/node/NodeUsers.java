@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Loads a node's ACL users, in increasing precedence: from the configuration, from the {@code users} file that the last
  * run saved in the data directory, and from the state of the metadata group. Stateless.
  *
- * <p>The file prevents a restarted node from falling back to its configuration until its log has been replayed.
+ * <p>The file prevents a restarted node from falling back to its configuration until {@link UserRefresh} has
+ * confirmed the users.
  */
 final class NodeUsers {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUsers.class);

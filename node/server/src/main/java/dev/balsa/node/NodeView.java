@@ -316,6 +316,11 @@ final class NodeView implements NodeState {
     }
 
     @Override
+    public boolean areUsersConfirmed() {
+        return frontend.get().users().areConfirmed();
+    }
+
+    @Override
     public Definition users() {
         return frontend.get().users().definition();
     }

@@ -73,6 +73,11 @@ public final class LinkLogin {
         return dedicated || keptOut || !proves(proof, password) ? null : account(password);
     }
 
+    /** Returns whether the account is that of a link whose login does not depend on the users. */
+    public boolean isTrusted(Account account) {
+        return account == trusted;
+    }
+
     private synchronized @Nullable Account account(String password) {
         return grantsAll(password) ? byPassword.computeIfAbsent(password, _ -> new Account(trusted.user())) : null;
     }

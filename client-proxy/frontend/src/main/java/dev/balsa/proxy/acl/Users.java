@@ -21,10 +21,21 @@ import org.jspecify.annotations.Nullable;
  * follow that definition afterwards. Thread-safe: changes are serialized, reads take no lock.
  */
 public final class Users {
+    /** How far a process can rely on its users. A starting node passes through the states in this order. */
+    public enum State {
+        /** No other node has been asked yet. */
+        UNKNOWN,
+        /** The users are the newest of the reachable nodes, but no quorum has confirmed them. */
+        PROVISIONAL,
+        /** The users include every change that was committed before the process started. */
+        CONFIRMED
+    }
+
     private final ConcurrentSkipListMap<String, Account> accounts = new ConcurrentSkipListMap<>();
     private final Account ofDefault;
     private volatile CommandIndex index;
     private volatile long version;
+    private volatile State state = State.CONFIRMED;
     private volatile boolean newUsersHaveAllChannels;
     private volatile String unsafe = "";
     private final LinkLogin links;
@@ -65,6 +76,14 @@ public final class Users {
     }
 
     // -- queries ------------------------------------------------------------------------------------------------
+
+    public State state() {
+        return state;
+    }
+
+    public boolean areConfirmed() {
+        return state == State.CONFIRMED;
+    }
 
     public Account defaultAccount() {
         return ofDefault;
@@ -162,6 +181,18 @@ public final class Users {
     }
 
     // -- users from the cluster ---------------------------------------------------------------------------------
+
+    /** Changes the state, and lets every connection review its login. */
+    public synchronized void enter(State next) {
+        state = next;
+        accounts.values().forEach(account -> listener.accept(account, account.user()));
+    }
+
+    /** Adopts a definition even if it is older than the current one. */
+    public synchronized void revertTo(Definition definition) {
+        version = definition.version();
+        put(definition);
+    }
 
     /** Adopts the cluster's definition if it is newer than the current one. */
     public synchronized void take(Definition newer) {

@@ -86,7 +86,7 @@ final class Login {
             client.frontend().denied(Denial.Reason.AUTH, "toplevel", command, user, client.info().strip());
             return false;
         }
-        client.session().login(account);
+        client.session().login(account, password);
         client.sessionChanged();
         return true;
     }

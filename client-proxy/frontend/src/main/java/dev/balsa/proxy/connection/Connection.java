@@ -65,6 +65,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private final Answers answers;
     private final RequestDispatcher execution;
     private final Input input;
+    private final StartupGate gate = new StartupGate(this);
 
     private long lastActiveNanos;
     /** The number of bytes that the client had read at the last sweep. */
@@ -410,6 +411,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return execution;
     }
 
+    StartupGate gate() {
+        return gate;
+    }
+
     Input input() {
         return input;
     }
@@ -455,13 +460,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     @Override
     public void userChanged(User before) {
         loop.loop().execute(() -> {
-            if (closed) {
+            if (closed || !gate.review()) {
                 return;
             }
-            if (session.account().isDeleted()) {
-                closeWhenAnswered();
-            } else if (execution.subscriptions().loseRight(before, session.account().user())) {
+            boolean deleted = session.account().isDeleted();
+            if (deleted && answers.waitingFor() != null || AccessCheck.hasLostStream(this)
+                    || execution.subscriptions().loseRight(before, session.account().user())) {
                 kill();
+            } else if (deleted) {
+                closeWhenAnswered();
             } else {
                 waitOnlyIfAllowed();
             }

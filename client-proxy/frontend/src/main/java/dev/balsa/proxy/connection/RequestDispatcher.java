@@ -81,6 +81,15 @@ final class RequestDispatcher implements Requests {
     boolean execute(Args args) {
         // Fast path: most clients are in no special state and skip the related checks.
         boolean usual = session.isUsual();
+        if (!usual && session.isProvisional()) {
+            StartupGate.Verdict verdict = client.gate().check(args);
+            if (verdict == StartupGate.Verdict.REFUSE) {
+                reject(frontend.commands().find(args), transactions.rejected(args, Refusal.CLUSTER_DOWN));
+            }
+            if (verdict != StartupGate.Verdict.PASS) {
+                return verdict == StartupGate.Verdict.REFUSE;
+            }
+        }
         if (!usual && rejectIfProtected(args)) {
             return true;
         }
@@ -270,7 +279,7 @@ final class RequestDispatcher implements Requests {
                 case USERS -> UserChanges.run(client, take(entry), args);
                 case PUBSUB -> subscriptions.execute(entry, args);
                 case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH, ADMIN ->
-                    crossGroup.submit(take(entry), Router.KEYLESS, args);
+                    crossGroup.submit(take(entry), Router.KEYLESS, AccessCheck.withoutSecrets(client, entry, args));
             }
         } finally {
             within = null;

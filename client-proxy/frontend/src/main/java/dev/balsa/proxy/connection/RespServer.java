@@ -1,5 +1,6 @@
 package dev.balsa.proxy.connection;
 
+import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.ClientIdentity;
 import dev.balsa.proxy.frontend.ClientRegistry;
@@ -170,7 +171,8 @@ public final class RespServer implements AutoCloseable {
         if (file.isEmpty()) {
             IoTransport.keepAlive(client, frontend.settings().keepaliveSeconds());
         }
-        boolean keptOut = file.isEmpty() && frontend.keepsOut(client);
+        boolean usersKnown = frontend.users().state() != Users.State.UNKNOWN;
+        boolean keptOut = usersKnown && file.isEmpty() && frontend.keepsOut(client);
         if (tls != null) {
             client.pipeline().addLast(tls.handler(client), new HandshakeWatch());
         }
@@ -184,6 +186,8 @@ public final class RespServer implements AutoCloseable {
         long id = frontend.clients().nextId();
         Connection connection = new Connection(frontend, mode, loop, file.isEmpty() ? ClientIdentity.of(id, client)
                 : new ClientIdentity(id, client, file, file, System.nanoTime()));
+        // StartupGate decides on a provisional session, but the users may have been confirmed in the meantime.
+        keptOut |= !usersKnown && !connection.session().isProvisional() && file.isEmpty() && frontend.keepsOut(client);
         if (full || keptOut) {
             connection.session().stranger(full ? TOO_MANY : ProtectedMode.DENIED);
         }

@@ -9,12 +9,16 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.acl.Account;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request against the ACL permissions of its user. Stateless; runs on the connection's event loop. */
 public final class AccessCheck {
+    private static final Args MONITOR = Args.of("MONITOR");
+
     private AccessCheck() {}
 
     /**
@@ -52,6 +56,30 @@ public final class AccessCheck {
         return denial.atExec();
     }
 
+    /** Returns the error for SYNC or PSYNC, or else null, and ties the stream to the permission for it. */
+    public static @Nullable String admitReplica(Client client, Args args) {
+        Args request = args.copy();
+        Account account = client.session().account();
+        Predicate<User> allowed = user -> {
+            CommandEntry entry = client.frontend().commands().find(request);
+            return !account.isDeleted() && entry != null && user.readsEveryKey(entry, request);
+        };
+        if (!allowed.test(account.user())) {
+            return "NOPERM User " + account.name()
+                    + " may not read every key, but a replica receives all keys. Grant it %R~*";
+        }
+        client.session().replicatesWhile(allowed);
+        return null;
+    }
+
+    /** Returns whether the client receives the output of MONITOR or PSYNC, and has lost the permission for it. */
+    public static boolean hasLostStream(Client client) {
+        Session session = client.session();
+        CommandEntry monitor = session.monitors() ? client.frontend().commands().find(MONITOR) : null;
+        return session.hasLostReplication()
+                || monitor != null && session.account().user().check(monitor, MONITOR) != null;
+    }
+
     private static @Nullable Denial check(User user, CommandEntry entry, Args args) {
         // These two commands can reveal the name or value of any key.
         boolean reveals = InternalCommand.SLOW.is(entry.name()) || InternalCommand.KEYS.is(entry.name());
@@ -60,11 +88,11 @@ public final class AccessCheck {
     }
 
     /**
-     * Marks the CONFIG GET of a restricted user, so that the node which answers leaves the secrets out. That node may
-     * see only the link of a proxy.
+     * Marks the CONFIG GET of a restricted or provisional user, so that the node which answers leaves the secrets out.
+     * That node may see only the link of a proxy.
      */
     public static Args withoutSecrets(Client client, CommandEntry entry, Args args) {
-        if (client.session().account().user().unrestricted()) {
+        if (client.session().account().user().unrestricted() && !client.session().isProvisional()) {
             return args;
         }
         CommandEntry served =

@@ -1,9 +1,11 @@
 package dev.balsa.proxy.frontend;
 
+import dev.balsa.proto.acl.User;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a connection. Owned by its event loop; CLIENT LIST on other loops may read stale values. */
@@ -16,6 +18,7 @@ public final class Session {
     private static final int MONITORS = 1 << 2;
     private static final int LISTENS = 1 << 3;
     private static final int IN_TRANSACTION = 1 << 4;
+    private static final int PROVISIONAL = 1 << 5;
 
     private final Mode mode;
     private final Users users;
@@ -34,6 +37,9 @@ public final class Session {
     private boolean probesReplicaMode;
     private Replies replies = Replies.ON;
     private @Nullable String strangersError;
+    /** The password of a provisional login. */
+    private byte @Nullable [] password;
+    private Predicate<User> mayReplicate = _ -> true;
 
     /** @param local true if the client is on this machine */
     public Session(Mode mode, boolean local, Users users) {
@@ -41,6 +47,7 @@ public final class Session {
         this.local = local;
         this.users = users;
         this.account = users.defaultAccount();
+        set(PROVISIONAL, !users.areConfirmed());
         set(ANONYMOUS, users.mustAuthenticate());
     }
 
@@ -71,6 +78,8 @@ public final class Session {
         database = 0;
         protocol = 2;
         account = users.defaultAccount();
+        password = null;
+        set(PROVISIONAL, !users.areConfirmed());
         set(ANONYMOUS, users.mustAuthenticate());
         readOnly = false;
         noEvict = false;
@@ -150,10 +159,47 @@ public final class Session {
     }
 
     /** Records a successful authentication as this user. */
-    public void login(Account as) {
+    public void login(Account as, byte[] given) {
         account = as;
         strangersError = null;
         set(ANONYMOUS | STRANGER, false);
+        set(PROVISIONAL, (isProvisional() || !users.areConfirmed()) && !users.links().isTrusted(as));
+        password = isProvisional() ? given : null;
+    }
+
+    /** True if the login, or the absence of one, has not been checked against confirmed users. */
+    public boolean isProvisional() {
+        return (unusual & PROVISIONAL) != 0;
+    }
+
+    /** Repeats a provisional login with the users in force. Returns false if they refuse it. */
+    public boolean reviewLogin() {
+        // Read first, because the users are replaced before they are confirmed.
+        boolean confirmed = users.areConfirmed();
+        if (password == null) {
+            set(ANONYMOUS, users.mustAuthenticate());
+        } else if (account.isDeleted() || !account.user().accepts(password)) {
+            return false;
+        }
+        if (confirmed) {
+            password = null;
+            set(PROVISIONAL, false);
+        }
+        return true;
+    }
+
+    /** True if the client has authenticated with a password that is still to be confirmed. */
+    public boolean hasProvisionalPassword() {
+        return password != null;
+    }
+
+    /** Records that the connection receives the replication stream, for as long as its user meets the condition. */
+    void replicatesWhile(Predicate<User> allowed) {
+        mayReplicate = allowed;
+    }
+
+    boolean hasLostReplication() {
+        return !mayReplicate.test(account.user());
     }
 
     /** READONLY: followers may serve reads. */

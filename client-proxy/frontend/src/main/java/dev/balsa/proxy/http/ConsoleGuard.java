@@ -1,6 +1,7 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proto.acl.User;
+import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.frontend.Frontend;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -62,6 +63,9 @@ final class ConsoleGuard {
         }
         if (!isOwnPage(headers)) {
             return Answer.of(403, "only the console's own page may connect");
+        }
+        if (frontend.users().state() == Users.State.UNKNOWN) {
+            return Pages.USERS_UNCONFIRMED;
         }
         boolean direct = local && isDirect(headers);
         User user = frontend.users().defaultAccount().user();

@@ -5,6 +5,7 @@ import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.acl.Account;
+import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.frontend.Frontend;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -24,6 +25,9 @@ final class MetricsAccess {
      * @param client the client's address, for ACL LOG
      */
     static @Nullable Answer refusal(Frontend frontend, @Nullable String authorization, String client) {
+        if (frontend.users().state() == Users.State.UNKNOWN) {
+            return Pages.USERS_UNCONFIRMED;
+        }
         if (authorization == null) {
             User user = frontend.users().defaultAccount().user();
             return user.enabled() && user.noPassword() ? refusal(frontend, user)

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps paths to responses. Owned by the port's event loop, except for {@link #serve} and {@link #leave}. */
 public final class Pages {
+    static final Answer USERS_UNCONFIRMED = Answer.of(503, "this node has not confirmed the ACL users yet");
     private static final Answer ALIVE = Answer.of(200, "alive");
     private static final Answer READY = Answer.of(200, "ready");
 
@@ -92,6 +93,9 @@ public final class Pages {
     private Answer ready() {
         Served now = served;
         String why = now == null ? absent : now.figures.unready();
+        if (why == null && now != null && !now.frontend.users().areConfirmed()) {
+            return USERS_UNCONFIRMED;
+        }
         return why == null ? READY : Answer.of(503, why);
     }
 

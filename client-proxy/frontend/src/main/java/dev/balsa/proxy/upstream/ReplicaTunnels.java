@@ -1,7 +1,5 @@
 package dev.balsa.proxy.upstream;
 
-import dev.balsa.proto.acl.User;
-import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
@@ -9,6 +7,7 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.buffer.ByteQueue;
+import dev.balsa.proxy.frontend.AccessCheck;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Frontend;
 import io.netty.buffer.ByteBuf;
@@ -46,15 +45,13 @@ public final class ReplicaTunnels {
     /** Called on the request's loop. */
     public void submit(Request request, Args args) {
         Client client = frontend.get().clients().find(request.clientId());
-        CommandEntry entry = frontend.get().commands().find(args);
-        if (client == null || entry == null) {
+        if (client == null) {
             fail(request, "ERR the connection is closed");
             return;
         }
-        User user = client.session().account().user();
-        if (!args.is(0, "REPLCONF") && !user.unrestricted() && !user.readsEveryKey(entry, args)) {
-            fail(request, "NOPERM User " + user.name()
-                    + " may not read every key, but a replica receives all keys. Grant it %R~*");
+        String denied = args.is(0, "REPLCONF") ? null : AccessCheck.admitReplica(client, args);
+        if (denied != null) {
+            fail(request, denied);
             return;
         }
         Channel channel = client.peer().channel();

@@ -58,8 +58,12 @@ record BalsaCommands(NodeState node, Settings settings) {
     }
 
     // BALSA USERS [version]: the local version of the users and, if it differs from the argument, their names and
-    // rules.
+    // rules. A process that sends its version enforces the reply, so it gets only confirmed users.
     private void users(AdminCall call) {
+        if (call.args().count() > 2 && !node.areUsersConfirmed()) {
+            call.reply().error("TRYAGAIN this node has not confirmed the ACL users yet");
+            return;
+        }
         Definition users = node.users();
         RespWriter reply = call.reply();
         boolean known = call.args().count() > 2 && users.version() > 0

@@ -168,6 +168,9 @@ public interface NodeState extends TopologyView {
     /** This node's copy of the ACL users. */
     Definition users();
 
+    /** False until a starting node has read the users from a quorum. */
+    boolean areUsersConfirmed();
+
     /** Resets the counters, for CONFIG RESETSTAT. */
     void resetCounts();
 

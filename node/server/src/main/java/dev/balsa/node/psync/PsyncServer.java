@@ -8,11 +8,11 @@ import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;
-import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.frontend.AccessCheck;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.FrontendSettings.OutputLimit;
@@ -332,11 +332,7 @@ public final class PsyncServer {
         if (!missing.isEmpty()) {
             return "ERR " + missing;
         }
-        CommandEntry entry = client.frontend().commands().find(call.args());
-        boolean all = client.session().account().user().unrestricted()
-                || entry != null && client.session().account().user().readsEveryKey(entry, call.args());
-        return all ? null : "NOPERM User " + client.session().account().name()
-                + " may not read every key, but a replica receives all keys. Grant it %R~*";
+        return AccessCheck.admitReplica(client, call.args());
     }
 
     // -- readers --------------------------------------------------------------------------------------------------
