@@ -137,8 +137,7 @@ public final class PlantedBug {
             case "ignores-locks dev/balsa/node/replica/SlotLockQueue" -> always("mustWait", 0);
             case "ignores-locks dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
             case "returns-early dev/balsa/proxy/twophase/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
-                    .aconst_null().invokevirtual(ClassDesc.ofInternalName(type), "release",
-                            MethodTypeDesc.ofDescriptor("(Ljava/util/List;)V")));
+                    .invokevirtual(ClassDesc.ofInternalName(type), "release", MethodTypeDesc.ofDescriptor("()V")));
             case "resumes-blind dev/balsa/node/state/SessionTable$Generation" ->
                     first("replay", CodeBuilder::return_);
             case "drops-changes dev/balsa/node/psync/GroupEffects" -> always("accepts", 0);

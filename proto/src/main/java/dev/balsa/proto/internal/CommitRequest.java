@@ -37,7 +37,21 @@ public final class CommitRequest {
 
     /** Returns whether the command with this name is a commit message. */
     public static boolean isOne(String name) {
-        return InternalCommand.TXN_COMMIT.is(name) || InternalCommand.TXN_COMMIT_FREE.is(name);
+        return InternalCommand.TXN_COMMIT.is(name) || InternalCommand.TXN_COMMIT_FREE.is(name)
+                || InternalCommand.BRANCH_COMMIT.is(name) || InternalCommand.BRANCH_COMMIT_FREE.is(name);
+    }
+
+    private static boolean hasBranches(Args args) {
+        return InternalCommand.BRANCH_COMMIT.is(args) || InternalCommand.BRANCH_COMMIT_FREE.is(args);
+    }
+
+    /** Returns whether a commit message has branches and no remote keys, so that it runs like a local transaction. */
+    public static boolean hasOnlyBranches(Args args) {
+        return hasBranches(args) && args.number(5) == 0;
+    }
+
+    private static int commandEnd(Args args) {
+        return args.count() - (hasBranches(args) ? 2 : 0);
     }
 
     /** The fixed arguments of the message. */
@@ -57,6 +71,14 @@ public final class CommitRequest {
                     protocol, names.size() / KEY_WORDS, values.size() / VALUE_WORDS, maxBytes,
                     wholeGroups.isEmpty() ? "-" : Slots.text(wholeGroups), names, values, command);
         }
+
+        /** Extends an encoded message for participants that have prepared branches. */
+        public List<byte[]> withBranches(List<byte[]> message, Set<Integer> participants, long watchesEndMillis) {
+            BitSet groups = new BitSet();
+            participants.forEach(groups::set);
+            return (needsMemory ? InternalCommand.BRANCH_COMMIT : InternalCommand.BRANCH_COMMIT_FREE)
+                    .words(message.subList(2, message.size()), Slots.text(groups), watchesEndMillis);
+        }
     }
 
     /**
@@ -69,7 +91,7 @@ public final class CommitRequest {
         long values = args.count() > KEYS_AT ? args.number(6) : -1;
         long valuesAt = KEYS_AT + keys * KEY_WORDS;
         long commandAt = valuesAt + values * VALUE_WORDS;
-        if (keys < 0 || values < 0 || keys > args.count() || values > args.count() || commandAt >= args.count()) {
+        if (keys < 0 || values < 0 || keys > args.count() || values > args.count() || commandAt >= commandEnd(args)) {
             throw new IllegalArgumentException("malformed command with keys of several groups");
         }
         for (long at = valuesAt; at < commandAt; at += VALUE_WORDS) {
@@ -91,6 +113,16 @@ public final class CommitRequest {
     /** Returns the groups that are locked as a whole. */
     public BitSet wholes() {
         return args.is(8, "-") ? new BitSet() : Slots.parse(args.text(8));
+    }
+
+    /** Returns the groups that have prepared a branch. */
+    public BitSet branches() {
+        return hasBranches(args) ? Slots.parse(args.text(args.count() - 2)) : new BitSet();
+    }
+
+    /** Returns the time at which expiry changes a key that is watched in a participant, or Long.MAX_VALUE. */
+    public long watchesEndMillis() {
+        return hasBranches(args) ? number(args, args.count() - 1, Long.MAX_VALUE) : Long.MAX_VALUE;
     }
 
     /** Returns the slots of the remote keys. */
@@ -119,6 +151,6 @@ public final class CommitRequest {
 
     /** Returns the enclosed command. */
     public Args command() {
-        return RequestBytes.slice(args, commandAt, args.count());
+        return RequestBytes.slice(args, commandAt, commandEnd(args));
     }
 }

@@ -7,6 +7,10 @@ import java.util.regex.Pattern;
 public enum ErrorCode {
     /** The group cannot take part in a two-phase commit, and nothing has happened. */
     NO_TRANSACTIONS("NOLOAN"),
+    /** The group is below the cluster version of transaction branches, and nothing has happened. */
+    NO_BRANCHES("NOBRANCH"),
+    /** A script of a branch may use keys that it does not declare, and nothing has happened. */
+    UNDECLARED_KEYS("UNDECLARED"),
     /** The values of a prepare exceed its limit. The slots are locked nevertheless. */
     TOO_LARGE("TOOLARGE"),
     /** The coordinator group has aborted the transaction. */

@@ -28,6 +28,8 @@ public enum InternalCommand {
     // Two-phase commit; see TransactionMessages.
     TXN_PREPARE("LEND"), TXN_READ("PEEK"), TXN_COMMIT("SETTLE"), TXN_COMMIT_FREE("SETTLEFREE"), TXN_RELEASE("RETURN"),
     TXN_OUTCOME("OUTCOME"), TXN_FORGET("SETTLED"),
+    BRANCH_PREPARE("PREPARE"), BRANCH_PREPARE_FREE("PREPAREFREE"), BRANCH_COMMIT("COMMIT"),
+    BRANCH_COMMIT_FREE("COMMITFREE"),
 
     // Client sessions; see SessionMessages.
     SESSION("SENDER"),

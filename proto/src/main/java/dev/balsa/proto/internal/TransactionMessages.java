@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /*
  *   to each participant   LEND id coordinator maxBytes timeout scope watched (database key mark)*watched key ...
@@ -22,6 +23,15 @@ import java.util.List;
  *                         SETTLED [UNHEARD] id ...     all participants have released their locks -> the log time
  *
  * `began` is the coordinator's log time from before the first prepare.
+ *
+ * A MULTI transaction extends the first three messages, so that each participant executes its own commands, its branch:
+ *
+ *   PREPARE(FREE)   as LEND, then: BALSA EXEC 0 commands ..., the number of those words, the protocol of the replies
+ *                     -> the time at which expiry changes a watched key, and the reply of LEND
+ *   COMMIT(FREE)    as SETTLE, then: the participants, the earliest of those times
+ *                     -> as SETTLE, with a last change for each participant that starts its branch;
+ *                        nil: a watched key has expired
+ *   RETURN          with that change     -> the replies of the branch; SETTLED to the participant discards them
  */
 /** The messages of the two-phase commit across groups. */
 public final class TransactionMessages {
@@ -48,6 +58,12 @@ public final class TransactionMessages {
         public static final int SCOPE_AT = 6;
         public static final int MARKS_AT = SCOPE_AT + 2;
 
+        /** Returns whether the command with this name locks slots. */
+        public static boolean isOne(String name) {
+            return InternalCommand.isInternal(name) && (InternalCommand.TXN_PREPARE.is(name)
+                    || InternalCommand.BRANCH_PREPARE.is(name) || InternalCommand.BRANCH_PREPARE_FREE.is(name));
+        }
+
         /** @param marks the number of watched keys, then the database, name and mark of each */
         public List<byte[]> encode(List<byte[]> marks, Collection<byte[]> keys) {
             return InternalCommand.TXN_PREPARE.words(id, coordinator, maxBytes, timeoutMillis, scope, marks, keys);
@@ -71,9 +87,40 @@ public final class TransactionMessages {
         }
     }
 
+    /**
+     * The parts of {@link InternalCommand#BRANCH_PREPARE}, as views of its arguments.
+     *
+     * @param prepare the arguments that it shares with {@link Prepare}
+     * @param commands a transaction without watched keys
+     */
+    public record BranchPrepare(Args prepare, Args commands, int protocol) {
+        public static List<byte[]> encode(List<byte[]> prepare, List<byte[]> commands, int protocol,
+                boolean needsMemory) {
+            return (needsMemory ? InternalCommand.BRANCH_PREPARE : InternalCommand.BRANCH_PREPARE_FREE)
+                    .words(prepare.subList(2, prepare.size()), commands, commands.size(), protocol);
+        }
+
+        /** Returns null if the message is malformed. */
+        public static @Nullable BranchPrepare decode(Args args) {
+            int end = args.count() - 2;
+            long words = args.number(end);
+            long protocol = args.number(end + 1);
+            if (words < 0 || words > end || protocol < 2 || protocol > 3) {
+                return null;
+            }
+            Args prepare = RequestBytes.slice(args, 0, end - (int) words);
+            Args commands = RequestBytes.slice(args, prepare.count(), end);
+            return Prepare.firstKey(prepare) == 0 || !InternalCommand.EXEC.is(commands) ? null
+                    : new BranchPrepare(prepare, commands, (int) protocol);
+        }
+    }
+
     /** The new state of a participant's key. An empty value stands for a deletion. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Change(int participant, int database, byte[] key, long expireAtMillis, byte[] value) {
+        /** The expiry time of the change that lets a participant execute its branch. */
+        public static final long RUN_BRANCH = -2;
+
         public static void encode(List<Change> changes, RespWriter to) {
             to.array((VALUE_WORDS + 1L) * changes.size());
             for (Change change : changes) {
@@ -130,6 +177,11 @@ public final class TransactionMessages {
         changes.stream().filter(change -> change.participant == participant).forEach(change ->
                 words.addAll(RequestBytes.words(change.database, change.key, change.expireAtMillis, change.value)));
         return words;
+    }
+
+    /** Returns whether the message is the release of a committed transaction with branches. */
+    public static boolean runsBranch(Args args) {
+        return InternalCommand.TXN_RELEASE.is(args) && args.number(args.count() - 2) == Change.RUN_BRANCH;
     }
 
     private static long number(byte[] word) {

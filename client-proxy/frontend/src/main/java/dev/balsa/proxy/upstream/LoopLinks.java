@@ -4,6 +4,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.LeaderSource;
@@ -96,7 +97,7 @@ final class LoopLinks {
         }
         // On a shared link, the reply could queue behind a command that waits for this transaction's locks.
         String name = request.spec().name();
-        boolean locks = InternalCommand.TXN_PREPARE.is(name) || CommitRequest.isOne(name);
+        boolean locks = TransactionMessages.Prepare.isOne(name) || CommitRequest.isOne(name);
         return !endsTransaction(request) && (locks || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
     }
 

@@ -27,7 +27,15 @@ public final class CrossGroupCommand {
     private final int stepsAt;
 
     /** The command, or one command of the transaction. */
-    public record Step(int database, CommandEntry entry, Args args) {}
+    public record Step(int database, CommandEntry entry, Args args) {
+        boolean runsScript() {
+            return entry.runsScript() || InternalCommand.AS_USER.is(args) || InternalCommand.AS_USER_READ.is(args);
+        }
+
+        boolean needsMemory() {
+            return entry.spec().has(CommandFlag.DENYOOM);
+        }
+    }
 
     /** @param args retained; must name an existing command */
     public CrossGroupCommand(CommandIndex commands, int database, Args args) {
@@ -79,6 +87,11 @@ public final class CrossGroupCommand {
                 .anyMatch(kind -> kind == CommandEntry.Kind.ALL_GROUPS || kind == CommandEntry.Kind.ONLY_GROUP);
     }
 
+    /** Returns whether the command may use keys that it does not name, other than through a script. */
+    boolean mayUseAnyKey() {
+        return needsAllGroups() || steps.stream().anyMatch(SortPatterns::hasAny);
+    }
+
     /** Returns what the participants must lock and return. */
     Scope scope() {
         return needsAllGroups() ? Scope.ALL : entry.name().equals("mset") ? Scope.NAMES : Scope.VALUES;
@@ -94,7 +107,7 @@ public final class CrossGroupCommand {
 
     /** Returns the coordinator group: the one with the highest id among those that the command may need. */
     public int coordinatorGroup(SlotMap slots) {
-        IntStream groups = needsAllGroups() || steps.stream().anyMatch(SortPatterns::hasAny)
+        IntStream groups = mayUseAnyKey()
                 ? IntStream.range(0, slots.count()).map(slots::group) : keys.stream().mapToInt(slots::groupOf);
         return groups.max().orElse(slots.count() == 0 ? SlotMap.NONE : slots.group(0));
     }
@@ -102,8 +115,7 @@ public final class CrossGroupCommand {
     /** Returns whether the coordinator group has all keys that the command names, and needs no other group for them. */
     public boolean fitsOneGroup(SlotMap slots) {
         int home = coordinatorGroup(slots);
-        return !needsAllGroups() && steps.stream().noneMatch(SortPatterns::hasAny)
-                && keys.stream().allMatch(key -> slots.groupOf(key) == home);
+        return !mayUseAnyKey() && keys.stream().allMatch(key -> slots.groupOf(key) == home);
     }
 
     /** Returns the number of watched keys that a group owns, followed by the database, key and mark of each. */
@@ -118,14 +130,22 @@ public final class CrossGroupCommand {
         return words;
     }
 
-    /** Returns the command in the form sent to the coordinator group. */
-    List<byte[]> words(SlotMap slots, int home) {
-        List<byte[]> words = new ArrayList<>();
-        if (isTransaction()) {
-            words.addAll(RequestBytes.words(InternalCommand.CONTAINER, args.text(1)));
-            words.addAll(marks(slots, home));
+    /** Returns the command in the form sent to the coordinator group, which executes these steps of a transaction. */
+    List<byte[]> words(SlotMap slots, int home, List<Step> own) {
+        return !isTransaction() ? RequestBytes.words(args)
+                : withSteps(RequestBytes.words(InternalCommand.CONTAINER, args.text(1), marks(slots, home)), own);
+    }
+
+    /** Encodes steps as a transaction without watched keys. */
+    static List<byte[]> branch(List<Step> own) {
+        return withSteps(InternalCommand.EXEC.words(0), own);
+    }
+
+    private static List<byte[]> withSteps(List<byte[]> words, List<Step> own) {
+        for (Step step : own) {
+            words.addAll(RequestBytes.words(step.database, step.args.count()));
+            words.addAll(RequestBytes.words(step.args));
         }
-        words.addAll(RequestBytes.words(RequestBytes.slice(args, stepsAt, args.count())));
         return words;
     }
 }

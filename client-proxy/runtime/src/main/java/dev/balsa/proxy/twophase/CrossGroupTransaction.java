@@ -5,6 +5,7 @@ import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.TransactionMessages;
+import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
 import dev.balsa.proto.internal.TransactionMessages.Change;
 import dev.balsa.proto.internal.TransactionMessages.MissingKeys;
 import dev.balsa.proto.internal.TransactionMessages.Prepare;
@@ -13,6 +14,7 @@ import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.twophase.CrossGroupCommand.Step;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * the commit gets no reply, the proxy asks the coordinator group for the outcome. If the proxy fails, the groups
  * recover the transaction themselves.
  *
+ * The participants of a MULTI transaction execute their own commands at the release (see TransactionPlan), so its
+ * client also waits for that step.
+ *
  * If a script needs keys that it has not declared, the coordinator names them instead of committing, and the
  * transaction starts again with them. Such repetitions run one at a time, because a concurrent script may change the
  * counter or the queue from which the names are derived.
@@ -54,6 +59,7 @@ final class CrossGroupTransaction {
     private final GroupClient client;
     private final CrossGroupCommand command;
     private final Consumer<TransactionResult> then;
+    /** The participants, each with the keys that are copied to the coordinator. */
     private final TreeMap<Integer, Set<byte[]>> participants = new TreeMap<>();
     private final List<byte[]> values = new ArrayList<>();
     /** The participants that may hold locks. */
@@ -61,6 +67,11 @@ final class CrossGroupTransaction {
     private long deadlineNanos;
     private SlotMap slots;
     private @Nullable WholeDatabases databases;
+    /** Null if the coordinator executes everything, with the messages that all cluster versions have. */
+    private @Nullable TransactionPlan plan;
+    private boolean scriptsMaySpan;
+    /** The time at which expiry changes a key that is watched in a participant. */
+    private long watchesEndMillis;
     private boolean large;
     private boolean hasTurn;
     /** The keys that the last dry run of a script has accessed. */
@@ -108,7 +119,7 @@ final class CrossGroupTransaction {
     }
 
     private void restartInTurn() {
-        release(null);
+        release();
         if (hasTurn) {
             start();
         } else {
@@ -141,10 +152,21 @@ final class CrossGroupTransaction {
             return;
         }
         participants.remove(coordinatorGroup);
+        boolean branches = command.isTransaction() && !participants.isEmpty();
+        plan = branches && coordinator.mayUseBranches(client.clock()) ? planBranches(keys) : null;
+        watchesEndMillis = Long.MAX_VALUE;
         coordinator.time(client, coordinatorGroup, millis -> {
             beganMillis = millis;
             provideScripts();
         }, this::failed);
+    }
+
+    /** @param keys the keys of the command, followed by those that its SORT patterns form */
+    private TransactionPlan planBranches(List<byte[]> keys) {
+        List<byte[]> needed = Stream.concat(keys.stream().skip(command.keys().size()), discovered.stream()).toList();
+        TransactionPlan planned = new TransactionPlan(command, slots, coordinatorGroup, needed, scriptsMaySpan);
+        participants.values().forEach(own -> own.removeIf(key -> !planned.isCopied(key)));
+        return planned;
     }
 
     private void provideScripts() {
@@ -182,11 +204,17 @@ final class CrossGroupTransaction {
     private void prepare(int participant, Set<byte[]> keys) {
         long limit = Math.min(client.limits().crossGroupMaxBytes(), large ? Long.MAX_VALUE : SMALL_BYTES);
         int left = (int) Math.max(0, limit - values.stream().mapToLong(word -> word.length).sum());
-        Prepare message =
+        Prepare terms =
                 new Prepare(id, coordinatorGroup, left, large ? LARGE_TIMEOUT_MILLIS : TIMEOUT_MILLIS, command.scope());
-        client.send(participant, message.encode(command.marks(slots, participant), keys), response -> {
+        List<byte[]> message = terms.encode(command.marks(slots, participant), keys);
+        if (plan != null) {
+            List<Step> steps = plan.steps(participant);
+            message = BranchPrepare.encode(message, CrossGroupCommand.branch(steps), client.protocol(),
+                    steps.stream().anyMatch(Step::needsMemory));
+        }
+        client.send(participant, message, response -> {
             switch (response) {
-                case Response.Reply(byte[] reply) -> onPrepared(reply);
+                case Response.Reply(byte[] reply) -> onPrepared(plan == null ? reply : takeWatchesEnd(reply));
                 case Response.Refused(Refusal why, _) -> {
                     prepared.removeLast();
                     onRefused(why);
@@ -194,6 +222,16 @@ final class CrossGroupTransaction {
                 case Response.Unknown _ -> retry(GroupClient.UNREACHABLE);
             }
         });
+    }
+
+    /** Returns the part of the reply to a branch's prepare that every prepare has. */
+    private byte[] takeWatchesEnd(byte[] reply) {
+        if (reply[0] == '-' || ReplyBytes.isNil(reply, 0)) {
+            return reply;
+        }
+        int at = ReplyBytes.lineEnd(reply, 0);
+        watchesEndMillis = Math.min(watchesEndMillis, ReplyBytes.number(reply, at));
+        return ReplyBytes.at(reply, ReplyBytes.lineEnd(reply, at));
     }
 
     private void onPrepared(byte[] reply) {
@@ -223,8 +261,14 @@ final class CrossGroupTransaction {
             restartAsLarge();
         } else if (aborted || ErrorCode.TRY_AGAIN.matches(line)) {
             retry(GroupClient.UNREACHABLE);
+        } else if (plan != null && (ErrorCode.NO_BRANCHES.matches(line) || ErrorCode.UNSUPPORTED.matches(line))) {
+            coordinator.onBranchRefused(client.clock());
+            retry(GroupClient.UNREACHABLE);
+        } else if (ErrorCode.UNDECLARED_KEYS.matches(line)) {
+            scriptsMaySpan = true;
+            retry(GroupClient.UNREACHABLE);
         } else if (ErrorCode.NO_TRANSACTIONS.matches(line) || ErrorCode.UNSUPPORTED.matches(line)) {
-            release(null);
+            release();
             // The caller may still send the command to that group alone.
             end(command.fitsOneGroup(slots) ? command.coordinatorGroup(slots) : SlotMap.NONE,
                     new TransactionResult.Unsupported());
@@ -257,26 +301,32 @@ final class CrossGroupTransaction {
         if (hasTimedOut()) {
             abort(new TransactionResult.Aborted(errorLine));
         } else {
-            release(null);
+            release();
             client.clock().schedule(RETRY_MILLIS, this::attempt);
         }
     }
 
     private void abort(TransactionResult result) {
-        release(null);
+        release();
         end(SlotMap.NONE, result);
     }
 
     // -- phase two --------------------------------------------------------------------------------------------------
 
     private void commit() {
-        List<byte[]> message = new CommitRequest.Header(id, beganMillis, client.protocol(),
-                client.limits().crossGroupMaxBytes(), command.needsMemory(), databases != null)
-                .encode(participants, values, command.words(slots, coordinatorGroup));
+        CommitRequest.Header header = new CommitRequest.Header(id, beganMillis, client.protocol(),
+                client.limits().crossGroupMaxBytes(), command.needsMemory(), databases != null);
+        List<Step> steps = plan == null ? command.steps() : plan.steps(coordinatorGroup);
+        List<byte[]> message = header.encode(participants, values, command.words(slots, coordinatorGroup, steps));
+        if (plan != null) {
+            message = header.withBranches(message, participants.keySet(), watchesEndMillis);
+        }
         values.clear();
         client.send(coordinatorGroup, message, response -> {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' -> failed(ReplyBytes.errorLine(reply));
+                case Response.Reply(byte[] reply) when ReplyBytes.isNil(reply, 0) ->
+                    abort(new TransactionResult.WatchFailed());
                 case Response.Reply(byte[] reply) when MissingKeys.isOne(reply) ->
                     onMissingKeys(MissingKeys.decode(reply));
                 case Response.Reply(byte[] reply) -> onCommitted(reply);
@@ -307,8 +357,24 @@ final class CrossGroupTransaction {
     private void onCommitted(byte[] reply) {
         int from = ReplyBytes.lineEnd(reply, 0);
         byte[] own = ReplyBytes.at(reply, from);
+        List<Change> changes = Change.decode(ReplyBytes.bulks(reply, from + own.length));
+        TransactionPlan executed = own[0] == '-' || ReplyBytes.isNil(own, 0) ? null : plan;
+        Set<Integer> branches = executed == null ? Set.of() : executed.branches();
+        long committed = id;
+        prepared.clear();
+        new CommittedTransaction(client, committed, changes, group -> coordinator.done(client, group, committed))
+                .release(coordinatorGroup, List.copyOf(participants.keySet()), branches, replies -> {
+                    if (replies.keySet().containsAll(branches)) {
+                        replies.put(coordinatorGroup, own);
+                        onExecuted(executed == null ? own : executed.merge(replies));
+                    } else {
+                        end(coordinatorGroup, new TransactionResult.Unknown("the replies of a participant are lost"));
+                    }
+                });
+    }
+
+    private void onExecuted(byte[] own) {
         String error = own[0] == '-' ? ReplyBytes.errorLine(own) : "";
-        release(Change.decode(ReplyBytes.bulks(reply, from + own.length)));
         if (ErrorCode.REPLY_DROPPED.matches(error)) {
             end(coordinatorGroup, new TransactionResult.Unknown("the reply was too large to be cached"));
         } else if (SortPatterns.isSort(command.entry()) && ErrorCode.TRY_AGAIN.matches(error)) {
@@ -318,25 +384,10 @@ final class CrossGroupTransaction {
         }
     }
 
-    /**
-     * Releases the locks. If a message is lost, the groups' transaction recovery releases them.
-     *
-     * @param changes the changes of a committed transaction, or null after an abort
-     */
-    private void release(@Nullable List<Change> changes) {
-        long released = id;
-        int group = coordinatorGroup;
-        int[] left = {prepared.size()};
-        if (prepared.isEmpty() && changes != null) {
-            coordinator.done(client, group, released);
-        }
+    /** Releases the locks of an aborted attempt. If a message is lost, the groups' transaction recovery does it. */
+    private void release() {
         for (int participant : List.copyOf(prepared)) {
-            var message = TransactionMessages.release(released, participant, changes == null ? List.of() : changes);
-            client.ask(participant, message, reply -> {
-                if (reply[0] == ':' && --left[0] == 0 && changes != null) {
-                    coordinator.done(client, group, released);
-                }
-            });
+            client.ask(participant, TransactionMessages.release(id, participant, List.of()), _ -> {});
         }
         prepared.clear();
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * State that the cross-group transactions of a frontend share: transaction ids, the log times of the groups, and the
@@ -18,6 +19,8 @@ import java.util.function.Consumer;
 public final class TransactionCoordinator {
     /** A sample of a log time expires well before the 30 minutes after which a group refuses to commit. */
     private static final long TIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** The time for which values are copied after a group has refused a branch. */
+    private static final long NO_BRANCHES_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int DONE_MILLIS = 50;
     private static final int DONE_MAX = 64;
 
@@ -26,6 +29,7 @@ public final class TransactionCoordinator {
     /** The commands that run one at a time; the head is running. */
     private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
     private long lastId;
+    private @Nullable Long branchRefusedNanos;
 
     private record ClockSample(long millis, long atNanos) {}
 
@@ -36,6 +40,15 @@ public final class TransactionCoordinator {
 
     long nextId() {
         return ++lastId;
+    }
+
+    /** Returns false if a group has recently been below the cluster version of transaction branches. */
+    boolean mayUseBranches(LoopClock clock) {
+        return branchRefusedNanos == null || clock.nanos() - branchRefusedNanos > NO_BRANCHES_NANOS;
+    }
+
+    void onBranchRefused(LoopClock clock) {
+        branchRefusedNanos = clock.nanos();
     }
 
     /** Supplies a recent sample of a group's log time, or an error line if the group cannot coordinate. */
@@ -68,7 +81,7 @@ public final class TransactionCoordinator {
         }
     }
 
-    /** Records that all participants of a transaction have released their locks. */
+    /** Lets a group discard its record of a transaction, with the next batch. */
     void done(GroupClient client, int group, long id) {
         List<Long> ids = done.computeIfAbsent(group, _ -> new ArrayList<>());
         ids.add(id);

@@ -22,6 +22,7 @@ public final class ReplicaState implements AutoCloseable {
     private final SlotStates slots = new SlotStates();
     private final SessionTable sessions = new SessionTable();
     private final TransactionTable transactions = new TransactionTable();
+    private final Branches branches = new Branches();
     private final SourcePosition source = new SourcePosition();
     private final Scripts scripts;
     private final UndeclaredKeyUses undeclaredKeyUses = new UndeclaredKeyUses();
@@ -73,6 +74,10 @@ public final class ReplicaState implements AutoCloseable {
 
     public TransactionTable transactions() {
         return transactions;
+    }
+
+    public Branches branches() {
+        return branches;
     }
 
     public SourcePosition source() {

@@ -1,6 +1,7 @@
 package dev.balsa.node.state;
 
 import dev.balsa.proto.internal.TransactionMessages.Change;
+import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,6 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /*
  * Two-phase commit (Gray 1978) with slot locks, and with the decision stored in a replicated log. A command whose keys
  * belong to several groups runs in one of them, the coordinator, on copies of the participants' keys. The coordinator's
- * log alone decides the outcome. The diagram uses the names on the wire:
+ * log alone decides the outcome. The other commands of a MULTI transaction run in their own groups; see Branches. The
+ * diagram uses the names on the wire:
  *
  *     participant   free ─ LEND ─ prepared ──────────────── RETURN ─ free     with the new values, or unchanged
  *     coordinator                      SETTLE ─ committed ───────── forgotten
@@ -89,6 +92,12 @@ public final class TransactionTable {
     @SuppressWarnings("ArrayRecordComponent") // only passed along, never compared
     public record Outcome(List<Integer> participants, List<Change> changes, byte @Nullable [] reply) {}
 
+    /** Returns a copy of the reply that starts at {@code from}, or null if it is too long to be cached. */
+    public static byte @Nullable [] replyToKeep(RespWriter reply, int from) {
+        return reply.isLost() || reply.length() - from > REPLY_MAX_BYTES ? null
+                : Arrays.copyOfRange(reply.array(), from, reply.length());
+    }
+
     /** Returns whether there has ever been a transaction, which implies that all members support them. */
     public boolean seen() {
         return seen;
@@ -136,6 +145,12 @@ public final class TransactionTable {
         slots.or(wanted);
         changes++;
         return true;
+    }
+
+    /** Returns the slots that a transaction has locked, or null if it is not prepared. Not to be modified. */
+    public @Nullable BitSet lockedBy(long id) {
+        Prepared transaction = prepared.get(id);
+        return transaction == null ? null : transaction.slots;
     }
 
     /** Releases the locks of a transaction. Returns false if it has none. */

@@ -167,6 +167,7 @@ final class FeatureGate {
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
             case TRANSACTIONS -> !leads ? "" : unsupported(feature,
                     lowestReported.supports(feature) ? "TRYAGAIN" : ErrorCode.NO_TRANSACTIONS.line());
+            case TRANSACTION_BRANCHES -> leads ? unsupported(feature, ErrorCode.NO_BRANCHES.line()) : "";
             case SESSIONS -> leads ? unsupported(feature, "ERR") : "";
             case FOLLOW, SLOT_MIGRATION -> finalized ? "TRYAGAIN " + cannot(feature.action())
                     : "ERR " + environment.version().unfinalizedReason();

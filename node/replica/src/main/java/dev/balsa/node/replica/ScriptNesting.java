@@ -1,5 +1,6 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.proto.internal.TransactionMessages;
 import dev.balsa.proto.log.EntryFormatException;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
@@ -58,6 +59,9 @@ final class ScriptNesting {
         EntryReader commands = new EntryReader().wrap(entry);
         Args args = new Args();
         while (commands.next(args)) {
+            if (TransactionMessages.runsBranch(args)) {
+                return true;
+            }
             for (int i = 0; i < args.count(); i++) {
                 for (String name : SCRIPT_COMMANDS) {
                     if (args.is(i, name)) {

@@ -91,7 +91,7 @@ public final class Effects implements ChangeRecorder {
 
     @Override
     public void run(Command command, Call call) {
-        if (runs || !command.spec().isWrite() || lent && !command.writesWithoutKeys()) {
+        if (runs || !command.spec().isWrite() || usesCopies(call) && !command.writesWithoutKeys()) {
             command.body().run(call);
             return;
         }
@@ -99,7 +99,8 @@ public final class Effects implements ChangeRecorder {
         try {
             if (isOrdinary(command)) {
                 runOne(command, call);
-            } else if (command.runsScript() || Transaction.isOne(command.spec())) {
+            } else if (command.runsScript() || Transaction.isOne(command.spec())
+                    || CommitRequest.hasOnlyBranches(call.args())) {
                 runWhole(command, call);
             } else if (CommitRequest.isOne(command.spec().name())
                     || InternalCommand.TXN_RELEASE.is(command.spec().name())) {
@@ -111,6 +112,11 @@ public final class Effects implements ChangeRecorder {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A branch runs after the copies of its release have been stored, and is recorded like any transaction. */
+    private boolean usesCopies(Call call) {
+        return lent && call.state().transactions().remoteKeys().areHere();
     }
 
     @SuppressWarnings("ReferenceEquality") // Commands are unique rows of one table.
@@ -126,7 +132,7 @@ public final class Effects implements ChangeRecorder {
     }
 
     private void runWhole(Command command, Call call) throws IOException {
-        if (whole) {
+        if (whole || lent) {
             command.body().run(call);
             return;
         }
@@ -140,7 +146,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    /** Redis has no cross-group transactions, so each group emits the final values of its own keys. */
+    /** No group can repeat a command that ran on copies, so each group emits the final values of its own keys. */
     private void runCrossGroup(Command command, Call call) throws IOException {
         Set<RemoteKeys.Place> changed = call.state().transactions().remoteKeys().changed();
         changed.clear(); // A late step changes nothing.

@@ -79,6 +79,7 @@ public final class EntryApplier {
     public void begin(long term, ByteBuffer data) {
         entry.wrap(data);
         logMillis = Math.max(logMillis, entry.leaderMillis());
+        state.branches().postponeExpiry(keyspace, logMillis);
         keyspace.time(logMillis, logMillis);
         state.raiseVersion(entry.version());
         state.longCommand().beginEntry(term);

@@ -6,6 +6,7 @@ import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
 import dev.balsa.proto.internal.TransactionMessages.Prepare;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
@@ -89,6 +90,24 @@ public final class CommandSlots {
         return all[0];
     }
 
+    /** Returns the slots of the keys that a command names. */
+    public static BitSet named(CommandTable commands, Args args) {
+        BitSet slots = new BitSet();
+        find(commands, args, new Sink() {
+            @Override
+            public void slot(int slot) {
+                slots.set(slot);
+            }
+
+            @Override
+            public void emptied() {}
+
+            @Override
+            public void read(int slot) {}
+        });
+        return slots;
+    }
+
     /** Reports every slot that a command needs to the sink. */
     public static void find(CommandTable commands, Args args, Sink to) {
         Command command = commands.find(args);
@@ -99,7 +118,8 @@ public final class CommandSlots {
             case WATCH -> ofKeys(args, 2, to);
             case WITHOUT_MEMORY, STREAM_IDS -> find(commands, RequestBytes.slice(args, 2, args.count()), to);
             case TXN_PREPARE -> ofPrepare(args, to);
-            case TXN_COMMIT, TXN_COMMIT_FREE -> ofCommit(commands, args, to);
+            case BRANCH_PREPARE, BRANCH_PREPARE_FREE -> ofBranch(commands, args, to);
+            case TXN_COMMIT, TXN_COMMIT_FREE, BRANCH_COMMIT, BRANCH_COMMIT_FREE -> ofCommit(commands, args, to);
             case SLOTS -> ofFence(args, to);
             case EXEC, EXEC_FREE, EXEC_READ -> ofTransaction(commands, args, to);
             case null, default -> ofClientCommand(command, args, to);
@@ -162,6 +182,17 @@ public final class CommandSlots {
             if (args.is(Prepare.SCOPE_AT, "ALL")) {
                 to.emptied();
             }
+        }
+    }
+
+    private static void ofBranch(CommandTable commands, Args args, Sink to) {
+        BranchPrepare message = BranchPrepare.decode(args);
+        if (message != null) {
+            ofPrepare(message.prepare(), to);
+            for (int at = Prepare.MARKS_AT, end = Prepare.firstKey(args); at < end; at += 3) {
+                to.slot(Slots.slot(args, at + 1));
+            }
+            ofTransaction(commands, message.commands(), to);
         }
     }
 

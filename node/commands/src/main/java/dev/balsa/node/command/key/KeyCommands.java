@@ -173,7 +173,10 @@ public final class KeyCommands {
             // The target of a migration may have its copy of a fenced key already.
             boolean fenced = call.supports(Feature.TIMED_HANDOVER)
                     && call.state().slots().isLeaving(Slots.slot(args, i + 1));
-            boolean there = !fenced
+            // A prepared branch relies on its watched keys.
+            boolean locked = call.supports(Feature.TRANSACTION_BRANCHES)
+                    && call.state().transactions().isLocked(Slots.slot(args, i + 1));
+            boolean there = !fenced && !locked
                     && call.keyspace().evict(database, args.array(), args.offset(i + 1), args.length(i + 1));
             evicted += there ? 1 : 0;
         }

@@ -90,6 +90,12 @@ public final class DryRun {
         return run;
     }
 
+    /** Returns whether a script of the command or transaction may use keys outside the slots of its declared keys. */
+    public static boolean isNeeded(Call call) {
+        DryRun run = new DryRun(call, 0);
+        return !run.scriptsThatMayLeaveSlot(run.steps()).isEmpty();
+    }
+
     /**
      * Replies with an error and returns true if a script outside a cross-group transaction would fail at a key of
      * another group, possibly after it has written.

@@ -45,6 +45,7 @@ final class CrossGroupExecution {
     private final ReplicaState state;
     private final RemoteKeys remoteKeys;
     private final BitSet wholes;
+    private final BitSet branches;
     private int replyAt;
     CrossGroupExecution(Call call, CommitRequest commitRequest) {
         this.call = call;
@@ -53,12 +54,14 @@ final class CrossGroupExecution {
         state = call.state();
         remoteKeys = state.transactions().remoteKeys();
         wholes = commitRequest.wholes();
+        branches = commitRequest.branches();
     }
 
     /** Writes the reply to the commit message. Returns null if the command has not run. */
     @Nullable Outcome run() {
         TreeSet<Integer> participants = new TreeSet<>();
         wholes.stream().forEach(participants::add);
+        branches.stream().forEach(participants::add);
         for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
             participants.add((int) args.number(at - 1));
             remoteKeys.add(args.copy(at), (int) args.number(at - 1));
@@ -68,8 +71,7 @@ final class CrossGroupExecution {
             return null;
         }
         RespWriter reply = call.reply();
-        boolean kept = !reply.isLost() && reply.length() - replyAt <= TransactionTable.REPLY_MAX_BYTES;
-        byte[] own = kept ? Arrays.copyOfRange(reply.array(), replyAt, reply.length()) : null;
+        byte[] own = TransactionTable.replyToKeep(reply, replyAt);
         Change.encode(changed, reply);
         return new Outcome(List.copyOf(participants), changed, own);
     }
@@ -96,8 +98,10 @@ final class CrossGroupExecution {
             replyAt = call.reply().length();
             noteExpired();
             List<Change> changed = repeated();
+            List<Change> starts = branchStarts();
             runInside(commitRequest.command());
             addChanged(changed);
+            changed.addAll(starts);
             return changed;
         } finally {
             remoteKeys.end();
@@ -148,6 +152,16 @@ final class CrossGroupExecution {
         }
         // Blocked clients are served after the remote keys are gone.
         state.markReadyKeys();
+    }
+
+    /** Returns the changes that start the branches; none if a key that is watched in this group has changed. */
+    private List<Change> branchStarts() {
+        Transaction own = new Transaction();
+        if (branches.isEmpty() || !own.open(commitRequest.command(), state.keyspace().databases())
+                || !own.isUnchanged(state)) {
+            return List.of();
+        }
+        return branches.stream().mapToObj(group -> new Change(group, 0, NOTHING, Change.RUN_BRANCH, NOTHING)).toList();
     }
 
     /** Records a command on whole databases or on scripts, which fully locked participants must repeat. */

@@ -220,6 +220,8 @@ public final class ServerCommands {
                             TwoPhaseCommitCommands.COMMITTED,
                     TwoPhaseCommitCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN,
                             SlotRunCommand.SLOTRUN,
+                    TwoPhaseCommitCommands.BRANCH_PREPARE, TwoPhaseCommitCommands.BRANCH_PREPARE_FREE,
+                    TwoPhaseCommitCommands.BRANCH_COMMIT, TwoPhaseCommitCommands.BRANCH_COMMIT_FREE,
                     SlotCommands.SLOTS, HistoryCommands.SLOW,
                     elsewhere("peer", -3, NOSCRIPT, NO_MULTI, LOADING, STALE, ALLOW_BUSY, SKIP_SLOWLOG, SKIP_MONITOR)
                             .of("server").internal()

@@ -32,8 +32,7 @@ public final class TransactionCommands {
             elsewhere("multi", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions").acl("transaction")
                     .doc("1.2.0", "O(1)", "Starts a transaction. Commands are queued until EXEC."),
             elsewhere("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).group("transactions").acl("transaction")
-                    .doc("1.2.0", "depends on the commands", "Runs the commands queued since MULTI atomically. If the"
-                            + " keys span groups, their values must fit the cross-group size limit."),
+                    .doc("1.2.0", "depends on the commands", "Runs the commands queued since MULTI atomically."),
             elsewhere("discard", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
                     .acl("transaction")
                     .doc("2.0.0", "O(N), N = commands queued", "Discards the commands queued since MULTI."),

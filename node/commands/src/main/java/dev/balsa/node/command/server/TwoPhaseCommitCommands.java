@@ -10,20 +10,25 @@ import static dev.balsa.proto.internal.TransactionMessages.number;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.command.call.ValueCopies;
+import dev.balsa.node.command.script.DryRun;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.state.Branches;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.internal.TransactionMessages;
+import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
 import dev.balsa.proto.internal.TransactionMessages.Change;
 import dev.balsa.proto.internal.TransactionMessages.Prepare;
 import dev.balsa.proto.internal.TransactionMessages.Scope;
@@ -32,8 +37,9 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the {@link TransactionMessages} in the state machine. {@link TransactionTable} explains the protocol. */
@@ -70,11 +76,26 @@ final class TwoPhaseCommitCommands {
             .of("server").internal().requires(Feature.TRANSACTIONS)
             .doc("7.2.0", "O(N), N = commands",
                     "Discards the records of transactions that all participants have released.");
+    static final Row BRANCH_PREPARE = withBranches("prepare", TwoPhaseCommitCommands::prepareBranch, DENYOOM)
+            .doc("7.4.0", "O(N), N = bytes", "Prepares like LEND, and stores the participant's own commands.");
+    static final Row BRANCH_PREPARE_FREE = withBranches("preparefree", TwoPhaseCommitCommands::prepareBranch)
+            .doc("7.4.0", "O(N), N = bytes", "Prepares like PREPARE, for commands that need no additional memory.");
+    static final Row BRANCH_COMMIT = withBranches("commit", TwoPhaseCommitCommands::commit, DENYOOM)
+            .doc("7.4.0", "depends on the commands", "Commits like SETTLE, for participants with their own commands.");
+    static final Row BRANCH_COMMIT_FREE = withBranches("commitfree", TwoPhaseCommitCommands::commit)
+            .doc("7.4.0", "depends on the commands",
+                    "Commits like COMMIT, for commands that need no additional memory.");
 
     private static final String FOLLOWING = ErrorCode.NO_TRANSACTIONS.line("the cluster follows another server");
     private static final byte[] PLACEHOLDER = DumpPayload.ofEmptyString();
 
     private TwoPhaseCommitCommands() {}
+
+    private static Row withBranches(String name, Command.Body body, CommandFlag... flags) {
+        CommandFlag[] all = Stream.concat(Stream.of(NOSCRIPT, NO_MULTI), Stream.of(flags)).toArray(CommandFlag[]::new);
+        return write(name, -13, call -> run(call, body), all).of("server").internal()
+                .requires(Feature.TRANSACTION_BRANCHES);
+    }
 
     private static void run(Call call, Command.Body body) {
         try {
@@ -91,34 +112,64 @@ final class TwoPhaseCommitCommands {
     // -- participant ----------------------------------------------------------------------------------------------
 
     private static void prepare(Call call) {
-        Args args = call.args();
-        ReplicaState state = call.state();
-        Prepare prepare = Prepare.decode(args);
-        int from = Prepare.firstKey(args);
+        Prepare prepare = Prepare.decode(call.args());
+        int from = Prepare.firstKey(call.args());
         if (from == 0) {
             throw new IllegalArgumentException("malformed loan");
         }
-        if (state.source().isFollowed()) {
-            call.reply().error(FOLLOWING);
+        if (!tryLock(call, prepare)) {
             return;
         }
-        if (!areUnchanged(args, from, state)) {
-            call.reply().nilArray();
-            return;
-        }
-        BitSet slots = new BitSet();
-        slots.set(0, TransactionTable.WHOLE + 1, prepare.scope() == Scope.ALL);
-        for (int i = from; i < args.count(); i++) {
-            slots.set(Slots.slot(args, i));
-        }
-        var terms = new TransactionTable.Terms(prepare.coordinator(), prepare.timeoutMillis());
-        if (!state.transactions().prepare(prepare.id(), terms, slots)) {
-            call.reply().error("TRYAGAIN the keys are lent");
-        } else if (prepare.scope() == Scope.NAMES) {
+        if (prepare.scope() == Scope.NAMES) {
             replyPlaceholders(call, from);
         } else {
             replyValues(call, from, prepare.maxBytes());
         }
+    }
+
+    private static void prepareBranch(Call call) {
+        BranchPrepare message = BranchPrepare.decode(call.args());
+        Transaction commands = new Transaction();
+        if (message == null || !commands.open(message.commands(), call.keyspace().databases())) {
+            throw new IllegalArgumentException("malformed transaction branch");
+        }
+        Prepare prepare = Prepare.decode(message.prepare());
+        if (DryRun.isNeeded(call.with(message.commands()))) {
+            call.reply().error(ErrorCode.UNDECLARED_KEYS.line("a script may need keys of other groups"));
+        } else if (tryLock(call, prepare)) {
+            List<Branches.ExpiringKey> watched = BranchExecution.expiringWatches(call);
+            if (commands.commands() > 0) {
+                call.state().branches().prepare(prepare.id(),
+                        new Branches.Branch(message.commands().laidOut(), message.protocol(), watched));
+            }
+            call.reply().array(2);
+            call.reply().integer(
+                    watched.stream().mapToLong(Branches.ExpiringKey::dueMillis).min().orElse(Long.MAX_VALUE));
+            replyValues(call.with(message.prepare()), Prepare.firstKey(message.prepare()), prepare.maxBytes());
+        }
+    }
+
+    /** Checks the watches of a prepare and locks its slots. Replies only if it returns false. */
+    private static boolean tryLock(Call call, Prepare prepare) {
+        ReplicaState state = call.state();
+        if (state.source().isFollowed()) {
+            call.reply().error(FOLLOWING);
+            return false;
+        }
+        if (!areUnchanged(call.args(), Prepare.firstKey(call.args()), state)) {
+            call.reply().nilArray();
+            return false;
+        }
+        BitSet slots = CommandSlots.named(call.context().commands(), call.args());
+        if (prepare.scope() == Scope.ALL) {
+            slots.set(0, TransactionTable.WHOLE + 1);
+        }
+        var terms = new TransactionTable.Terms(prepare.coordinator(), prepare.timeoutMillis());
+        if (!state.transactions().prepare(prepare.id(), terms, slots)) {
+            call.reply().error("TRYAGAIN the keys are lent");
+            return false;
+        }
+        return true;
     }
 
     /** The command overwrites the keys, but its keyspace events depend on which of them exist. */
@@ -197,16 +248,36 @@ final class TwoPhaseCommitCommands {
         if ((args.count() - 3) % VALUE_WORDS != 0) {
             throw new IllegalArgumentException("malformed return");
         }
-        if (!state.transactions().release(id(call))) {
-            call.reply().integer(0);
+        long id = id(call);
+        BitSet slots = state.transactions().lockedBy(id);
+        if (slots == null) {
+            BranchExecution.replyAgain(call, id);
             return;
         }
+        state.transactions().release(id);
+        Branches.Branch branch = state.branches().remove(id);
+        boolean runsBranch = TransactionMessages.runsBranch(args);
+        int end = args.count() - (runsBranch ? VALUE_WORDS : 0);
         int at = 3;
-        for (; at < args.count() && args.number(at + 2) == TransactionTable.COMMAND; at += VALUE_WORDS) {
+        for (; at < end && args.number(at + 2) == TransactionTable.COMMAND; at += VALUE_WORDS) {
             repeat(call, (int) number(args, at, state.keyspace().databases() - 1L), args.copy(at + 3));
         }
         state.transactions().remoteKeys().begin();
-        CrossGroupExecution.put(call, at, args.count());
+        CrossGroupExecution.put(call, at, end);
+        state.transactions().remoteKeys().end();
+        // A key that the command has created and deleted again has changed too.
+        for (; at < end && call.supports(Feature.TRANSACTION_BRANCHES); at += VALUE_WORDS) {
+            state.marks().changed((int) args.number(at), args.array(), args.offset(at + 1), args.length(at + 1));
+        }
+        if (runsBranch && branch != null) {
+            BranchExecution.run(call, id, branch, slots);
+        } else {
+            call.reply().integer(1);
+        }
+        if (state.transactions().takePassedOver()) {
+            state.waiters().recheckAll();
+        }
+        state.readers().recheckAll();
     }
 
     /** Repeats a command on whole databases that the coordinator has run, and discards its reply. */
@@ -240,6 +311,10 @@ final class TwoPhaseCommitCommands {
                 && state.slots().coming().intersects(commitRequest.slots());
         if (mixed || state.slots().isEnded() || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
             call.reply().error(ErrorCode.ABORTED.line("the keys were given back"));
+            return;
+        }
+        if (commitRequest.watchesEndMillis() <= state.keyspace().logMillis()) {
+            call.reply().nilArray();
             return;
         }
         call.reply().protocol(protocol);
@@ -279,7 +354,9 @@ final class TwoPhaseCommitCommands {
             transactions.keepReply(number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());
         } else {
             for (int i = 2; i < args.count(); i++) {
-                transactions.forget(number(args, i, Long.MAX_VALUE));
+                long id = number(args, i, Long.MAX_VALUE);
+                transactions.forget(id);
+                call.state().branches().forget(id);
             }
         }
         call.reply().integer(call.keyspace().logMillis());
