@@ -78,7 +78,7 @@ final class GroupOrder {
         return 2 * database + protocol - 2;
     }
 
-    private boolean hasOrderedReads(int group) {
+    boolean hasOrderedReads(int group) {
         return orderedReads.length > 0 && orderedReads[place(group)] > 0;
     }
 

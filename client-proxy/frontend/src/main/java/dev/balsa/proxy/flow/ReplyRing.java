@@ -55,9 +55,12 @@ public final class ReplyRing {
         return false;
     }
 
-    /** Has the reads in flight behind a refused read retried with it, so that they do not overtake it. */
+    /**
+     * Marks the reads in flight behind a refused request for repetition, so that they do not overtake it. A read that a
+     * write follows must keep its reply.
+     */
     void repeatAfter(Pending refused, long timeoutNanos) {
-        for (long i = tail - 1; i >= head && !at(i).includes(refused); i--) {
+        for (long i = tail - 1; i >= head && !at(i).includes(refused) && !at(i).writesTo(refused.group()); i--) {
             at(i).repeat(refused.group(), timeoutNanos);
         }
     }

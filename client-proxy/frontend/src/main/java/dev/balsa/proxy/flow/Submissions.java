@@ -93,10 +93,11 @@ public final class Submissions implements Split.Owner {
         if (!pending.entry().writes() && pending.group() >= 0 && !order.hasReads(pending.group())) {
             order.readsTake(pending.group(), router.path(pending.group()));
         }
+        boolean afterRead = order.hasReads(pending.group()) || order.hasOrderedReads(pending.group());
         pending.ordering(followerMayServe, order.hasWrites(pending.group()))
-                .readOrdering(order.hasReads(pending.group()), tryLease(pending));
+                .readOrdering(afterRead, tryLease(pending));
         order.submitted(pending);
-        if (pending.followsRead() && !pending.entry().writes()) {
+        if (pending.isPipelined() && !pending.entry().writes()) {
             pending.keepRequest(args);
         }
         if (session.isFrontend()) {
@@ -145,7 +146,7 @@ public final class Submissions implements Split.Owner {
     /** Stores a refused request for resubmission, after {@link #answered} was called for it. */
     public void keep(Pending pending, Refusal why, Args args) {
         if (!closed) {
-            if (!pending.isRepeated() && order.hasReads(pending.group())) {
+            if (!pending.isRepeated() && order.hasRequests(pending.group())) {
                 ring.repeatAfter(pending, TimeUnit.MILLISECONDS.toNanos(router.limits().routeTimeoutMillis()));
             }
             pending.keepRefused(why, args);

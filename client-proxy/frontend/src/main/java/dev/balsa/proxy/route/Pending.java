@@ -29,7 +29,7 @@ public final class Pending implements Request {
     private static final byte[] EMPTY = {};
     private static final byte[] NOBODY_HEARD = {':', '0', '\r', '\n'};
     private static final Refusal NO_REFUSAL = new Refusal.Unavailable("");
-    private static final Refusal REPEATED = new Refusal.Busy("An earlier read of this connection is being retried");
+    private static final Refusal REPEATED = new Refusal.Busy("An earlier command of this connection is being retried");
 
     // The requester.
     private @Nullable ReplySink sink;
@@ -354,7 +354,7 @@ public final class Pending implements Request {
         keptLength = 0;
     }
 
-    /** Turns the future reply of a stored read of that group into a refusal, because an earlier read must run first. */
+    /** Turns the future reply of a stored read of that group into a refusal, so that the read runs again. */
     public void repeat(int inGroup, long timeoutNanos) {
         for (int i = 0; split != null && i < split.size(); i++) {
             split.part(i).repeat(inGroup, timeoutNanos);
@@ -366,6 +366,16 @@ public final class Pending implements Request {
 
     public boolean isRepeated() {
         return repeatNanos != 0;
+    }
+
+    /** Returns whether the request, or a part of it, is a write for that group. */
+    public boolean writesTo(int inGroup) {
+        for (int i = 0; split != null && i < split.size(); i++) {
+            if (split.part(i).writesTo(inGroup)) {
+                return true;
+            }
+        }
+        return group == inGroup && entry().writes();
     }
 
     /** Returns whether {@code other} is this request or a part of it. */

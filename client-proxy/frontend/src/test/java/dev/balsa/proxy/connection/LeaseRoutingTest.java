@@ -114,6 +114,19 @@ class LeaseRoutingTest {
         assertThat(client.replies(4)).containsExactly("+follower", "+leader", "+leader", "+leader");
     }
 
+    @Test
+    void a_write_behind_a_read_is_marked_and_keeps_that_read_from_being_repeated() throws Exception {
+        send("SET a 1", "GET migrating", "GET b", "SET b 1", "GET c");
+        List<Held> sent = List.of(next(), next(), next(), next(), next());
+        assertThat(sent.get(3).request.followsRead()).isTrue();
+
+        sent.getFirst().answer();
+        sent.get(1).request.notExecuted(new Request.Refusal.Migrating(0), sent.get(1).args);
+        sent.subList(2, 5).forEach(Held::answer);
+
+        assertThat(List.of(next(), next())).map(read -> read.args.text(1)).containsExactly("migrating", "c");
+    }
+
     @ParameterizedTest
     @CsvSource({"SET a 1, SELECT 1, GET a", "GET a, SELECT 1, GET a", "SET a 1, HELLO 3, SET a 2"})
     void a_request_waits_for_the_earlier_ones_on_another_link(String first, String change, String second)

@@ -54,6 +54,11 @@ public interface RequestContext {
         return false;
     }
 
+    /** True if any earlier request of the connection to this group may be in flight. */
+    default boolean isPipelined() {
+        return followsWrite() || followsRead();
+    }
+
     /** True if a quorum has confirmed the local leader of the group after the request arrived. */
     default boolean isConfirmed() {
         return false;

@@ -15,7 +15,7 @@ final class Admission {
     private final ReadPath reads;
     private final Housekeeping housekeeping;
     private final SlotLockQueue locks;
-    private final BiConsumer<Request, Args> readmit = this::accept;
+    private final BiConsumer<Request, Args> readmit = this::admit;
 
     Admission(GroupContext group, FeatureGate features, WaitingClients blocked, Eviction eviction,
             ProposalQueue proposals, Housekeeping housekeeping) {
@@ -34,6 +34,12 @@ final class Admission {
     }
 
     void accept(Request request, Args args) {
+        if (!group.scripts.tryDeferBehindOthers(request, args, readmit)) {
+            admit(request, args);
+        }
+    }
+
+    private void admit(Request request, Args args) {
         // A follower's view of the locks may be stale, so a request for the leader does not wait here.
         boolean served = group.leads() || request.followerMayServe();
         if (group.scripts.tryIntercept(request, args, readmit) || served && locks.tryIntercept(request, args)) {

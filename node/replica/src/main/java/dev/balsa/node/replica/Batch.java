@@ -11,6 +11,8 @@ import dev.balsa.proxy.backend.Request;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,9 @@ final class Batch {
     private final EntryWriter entry = new EntryWriter();
     private final RespWriter reads = new RespWriter(256);
     private final RespDecoder decoder = new RespDecoder(ANY_SIZE);
+    /** The connections with a read that waits here for an eviction. */
+    final Set<Long> evictionReaders = new HashSet<>();
+
     private Request[] requests = new Request[64];
     /** The end offset of each read in {@link #reads}, or -1 for a command that is in the entry. */
     private int[] readEnds = new int[64];
@@ -188,6 +193,7 @@ final class Batch {
         costly = 0;
         tick = false;
         longWrite = null;
+        evictionReaders.clear();
         entry.reset();
         reads.reset();
     }

@@ -7,13 +7,14 @@ import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -30,7 +31,7 @@ final class InFlightProposals {
     private final EventLoop loop;
     private final Executor applied;
     private final LongSupplier nanos;
-    private final BiConsumer<List<ReadRound>, RaftFailure> onAbandoned;
+    private final Consumer<RaftFailure> onAbandoned;
     private final BiConsumer<Entry, RaftFailure> onFailed;
     private final ArrayDeque<Entry> inFlight = new ArrayDeque<>();
     /** Entries for which Raft has reported an unknown outcome. */
@@ -44,8 +45,7 @@ final class InFlightProposals {
         final long millis;
         /** Reads that arrived before the proposal. Its commit confirms those that no ReadIndex round has confirmed. */
         List<ReadRound> readsBefore;
-        /** True once the entry is the next one to be applied. */
-        boolean committed;
+
         private final RaftGroup log;
         private final long term;
         /** True if the entry may take effect without being delivered to this replica. */
@@ -63,11 +63,6 @@ final class InFlightProposals {
             this.readsBefore = readsBefore;
         }
 
-        void answerBefore(ReadRound round) {
-            readsBefore = new ArrayList<>(readsBefore);
-            readsBefore.add(round);
-        }
-
         @Override
         public void failed(RaftFailure failure) {
             applied.execute(() -> abandon(this, failure));
@@ -75,10 +70,10 @@ final class InFlightProposals {
     }
 
     /**
-     * @param onAbandoned called when Raft has abandoned an entry, which then confirms none of these reads
+     * @param onAbandoned called when Raft has abandoned an entry, which then confirms no read
      * @param onFailed called when the requests of an entry must be failed
      */
-    InFlightProposals(GroupContext group, BiConsumer<List<ReadRound>, RaftFailure> onAbandoned,
+    InFlightProposals(GroupContext group, Consumer<RaftFailure> onAbandoned,
             BiConsumer<Entry, RaftFailure> onFailed) {
         this.loop = group.loop;
         this.applied = group.applied;
@@ -101,8 +96,13 @@ final class InFlightProposals {
         return inFlight.isEmpty();
     }
 
-    @Nullable Entry first() {
-        return inFlight.peekFirst();
+    /** Returns whether an entry in flight advances the log time to {@code millis}. */
+    boolean reaches(long millis) {
+        return !inFlight.isEmpty() && inFlight.getLast().millis >= millis;
+    }
+
+    boolean anyBatch(Predicate<Batch> test) {
+        return inFlight.stream().anyMatch(entry -> test.test(entry.batch));
     }
 
     /** Removes and returns the local proposal that matches a committed log entry, or returns null if there is none. */
@@ -138,7 +138,7 @@ final class InFlightProposals {
         }
         boolean mayLearn = failure instanceof RaftFailure.OutcomeUnknown && !entry.outOfSight;
         long timeout = mayLearn ? entry.batch.outcomeTimeoutMillis() : 0;
-        onAbandoned.accept(entry.readsBefore, failure);
+        onAbandoned.accept(failure);
         entry.readsBefore = List.of();
         if (timeout == 0) {
             onFailed.accept(entry, failure);

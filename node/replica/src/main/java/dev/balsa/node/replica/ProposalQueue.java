@@ -6,8 +6,8 @@ import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,7 @@ final class ProposalQueue {
     ProposalQueue(GroupContext group, FeatureGate features) {
         this.group = group;
         this.features = features;
-        reader = new ReadRunner(group, this::retryAfterTick);
+        reader = new ReadRunner(group, this::advanceLogTime);
         reads = new ReadRounds(group, reader, this::scheduleFlushIfNeeded);
         inFlight = new InFlightProposals(group, this::onAbandoned, this::onFailed);
         pacer = new Pacer(group, this::scheduleFlushIfNeeded);
@@ -77,8 +77,18 @@ final class ProposalQueue {
 
     /** Adds a read that must run after the writes which are queued now. */
     void addRead(Request request, Args args) {
-        openBatch(args.end() - args.start()).addRead(request, args);
+        Batch batch = openBatch(args.end() - args.start());
+        batch.addRead(request, args);
+        if (!request.followsWrite()) {
+            batch.evictionReaders.add(request.clientId());
+        }
         scheduleFlush();
+    }
+
+    /** Returns whether a read of the connection waits in a batch for an eviction. */
+    boolean hasEvictionReader(long clientId) {
+        Predicate<Batch> has = batch -> batch.evictionReaders.contains(clientId);
+        return waiting.stream().anyMatch(has) || inFlight.anyBatch(has);
     }
 
     /** Adds the command that executes a long write whose parts are in the log. */
@@ -155,25 +165,14 @@ final class ProposalQueue {
         }
         features.mark(batch, group.log());
         long millis = group.clock.nowMillis();
-        inFlight.propose(group.log(), batch, batch.finish(millis, group.seeds.next()), millis, reads.unanswered());
+        inFlight.propose(group.log(), batch, batch.finish(millis, group.seeds.next()), millis, reads.unanswered(millis));
     }
 
-    /**
-     * Retries a read that found a key which has expired by the clock but not by the log time. The log time must advance
-     * first, so that the key stays expired after a failover to a node with a slow clock. The read runs again before the
-     * entry in flight if that entry's time is late enough, or else after a tick at the head of the queue. A read from
-     * between the writes of its connection always runs before the entry in flight, which may hold the next write.
-     */
-    private void retryAfterTick(Request request, Args args) {
-        Batch again = group.batches.take();
-        again.addRead(request, args);
-        InFlightProposals.Entry next = inFlight.first();
-        if (next == null || !request.followsWrite() && !next.committed && next.millis < group.clock.nowMillis()) {
-            again.tick();
-            waiting.addFirst(again);
+    /** Ensures that an entry with at least this time follows. Any entry that is proposed from now on has one. */
+    private void advanceLogTime(long millis) {
+        if (!inFlight.reaches(millis)) {
+            (waiting.isEmpty() ? openBatch(0) : waiting.getFirst()).tick();
             scheduleFlush();
-        } else {
-            next.answerBefore(new ReadRound(again, true));
         }
     }
 
@@ -185,7 +184,6 @@ final class ProposalQueue {
         if (!(committed instanceof InFlightProposals.Entry entry)) {
             return false;
         }
-        entry.committed = true;
         int answered = reads.answerUntilCostly(entry.readsBefore);
         if (answered > 0) {
             entry.readsBefore = entry.readsBefore.subList(answered, entry.readsBefore.size());
@@ -198,6 +196,7 @@ final class ProposalQueue {
         InFlightProposals.Entry own = inFlight.take(data, proposal);
         if (own != null) {
             group.runner.beginEntry(term, data);
+            reader.beforeEntry();
             reads.answer(own.readsBefore);
             long began = own.batch.costly() == 0 ? 0 : group.runner.nanos();
             group.runner.apply(index, own.batch);
@@ -205,6 +204,7 @@ final class ProposalQueue {
                 costlyNanos += ((group.runner.nanos() - began) / own.batch.costly() - costlyNanos) / 8;
             }
             onAnswered(own.batch);
+            reader.afterEntry();
         } else {
             group.runner.apply(index, term, data);
             if (proposal instanceof LongWrites.Part part) {
@@ -214,8 +214,8 @@ final class ProposalQueue {
         }
     }
 
-    private void onAbandoned(List<ReadRound> readsBefore, RaftFailure failure) {
-        readsBefore.stream().filter(round -> round.leftToEntry).forEach(round -> reads.refuse(round, failure));
+    private void onAbandoned(RaftFailure failure) {
+        reader.refusePostponed(failure);
         signalIfIdle();
         scheduleFlushIfNeeded();
     }
@@ -254,6 +254,7 @@ final class ProposalQueue {
 
     /** Refuses the commands that have not been proposed. */
     void refuseAll(RaftFailure why) {
+        reader.refusePostponed(why);
         while (!waiting.isEmpty()) {
             Batch batch = waiting.remove();
             waitingBytes -= batch.writeBytes();

@@ -17,11 +17,11 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
         if (leads && request.spec().killsScript()) {
             // No script is running, and the wait for a barrier could end behind the next one.
             runNow(request, args);
-        } else if (leads && (request.followsWrite() || eviction.isAwaited(request)
-                || group.log().leadsAlone() && ScriptReach.mayTakeLong(request.spec()))) {
+        } else if (leads && (request.followsWrite() || awaitsEviction(request))) {
             proposals.addRead(request, args);
         } else if (leads && group.log().leadsAlone()) {
             // In a group of one, every acknowledged write has been applied.
+            coverEarlierReads(group.runner.appliedIndex());
             acceptAt(group.runner.appliedIndex(), request, args);
         } else if (!leads && !request.followerMayServe()) {
             group.refuseNotLeader(request, args);
@@ -30,6 +30,11 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
         } else {
             acceptAt(leads ? leaderIndex(request) : followerIndex(request, args), request, args);
         }
+    }
+
+    private boolean awaitsEviction(Request request) {
+        return eviction.isAwaited(request)
+                || request.tracksKeys() && request.followsRead() && proposals.hasEvictionReader(request.clientId());
     }
 
     private void acceptAt(long index, Request request, Args args) {
@@ -80,9 +85,13 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
                 ? log.leaseTerm(asLeader) : 0;
     }
 
-    /** A lease also covers the reads that wait for a round, which must not be overtaken. */
     private void onLeased(long index) {
         group.runner.times.reads().countLeased();
+        coverEarlierReads(index);
+    }
+
+    /** An index that is valid now also covers the reads that wait for a round, which must not be overtaken. */
+    private void coverEarlierReads(long index) {
         if (index != ReadRound.NO_INDEX && proposals.reads().hasUnindexed()) {
             proposals.reads().setIndex(index);
         }

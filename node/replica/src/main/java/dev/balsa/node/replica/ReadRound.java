@@ -8,10 +8,11 @@ package dev.balsa.node.replica;
  */
 final class ReadRound {
     static final long NO_INDEX = Long.MAX_VALUE;
+    static final long NO_ENTRY = Long.MAX_VALUE;
 
     final Batch reads;
-    /** True if no ReadIndex round is pending for these reads, so that only an entry in flight can confirm them. */
-    final boolean leftToEntry;
+    /** The time of the first entry that was proposed after the reads had arrived. */
+    long entryMillis = NO_ENTRY;
     /** The position in the order of arrival. */
     long number;
     /** The read index, if a lease or a forwarding follower has provided it without a round. */
@@ -20,8 +21,7 @@ final class ReadRound {
     boolean costly;
     boolean answered;
 
-    ReadRound(Batch reads, boolean leftToEntry) {
+    ReadRound(Batch reads) {
         this.reads = reads;
-        this.leftToEntry = leftToEntry;
     }
 }

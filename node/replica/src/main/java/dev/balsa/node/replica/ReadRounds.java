@@ -66,20 +66,17 @@ final class ReadRounds {
         for (int i = 0; i < batch.size(); i++) {
             at = batch.readFrom(at, i, args);
             Request request = batch.request(i);
-            if (!group.log().leadsAlone()) {
-                add(request, args);
-            } else if (hasIndexed() || request.spec().has(CommandFlag.COSTLY)) {
+            if (group.log().leadsAlone()) {
                 add(request, args, group.runner.appliedIndex());
             } else {
-                reader.begin();
-                reader.answer(request, args, true);
+                add(request, args);
             }
         }
         group.batches.giveBack(batch);
     }
 
     long waitingBytes() {
-        return waiting.bytes() + indexedBytes;
+        return waiting.bytes() + indexedBytes + reader.postponedBytes();
     }
 
     boolean wantsRound() {
@@ -101,7 +98,8 @@ final class ReadRounds {
     void add(Request request, Args args, long index) {
         ReadRound last = pending.peekLast();
         long effective = hasIndexed() ? Math.max(index, lastIndex) : index;
-        if (last == null || last.costly || last.index != effective || last.number <= covered) {
+        if (last == null || last.costly || last.index != effective || last.number <= covered
+                || last.entryMillis != ReadRound.NO_ENTRY) {
             last = append(group.batches.take());
             setIndex(last, effective);
         }
@@ -193,7 +191,7 @@ final class ReadRounds {
     }
 
     private ReadRound append(Batch reads) {
-        ReadRound part = new ReadRound(reads, false);
+        ReadRound part = new ReadRound(reads);
         part.number = ++numbered;
         pending.add(part);
         return part;
@@ -246,9 +244,12 @@ final class ReadRounds {
 
     // -- confirmation by an entry -----------------------------------------------------------------------------------
 
-    /** Returns all unanswered reads. The commit of an entry that is proposed now can confirm them. */
-    List<ReadRound> unanswered() {
+    /** Returns all unanswered reads. The commit of an entry that is proposed now, at that time, confirms them. */
+    List<ReadRound> unanswered(long entryMillis) {
         seal();
+        for (ReadRound part : pending) {
+            part.entryMillis = Math.min(part.entryMillis, entryMillis);
+        }
         return pending.isEmpty() ? List.of() : List.copyOf(pending);
     }
 
@@ -273,11 +274,11 @@ final class ReadRounds {
 
     private void answer(ReadRound part, boolean all) {
         if (tryEnd(part)) {
-            reader.run(part.reads, all);
+            reader.run(part, all);
         }
     }
 
-    void refuse(ReadRound part, RaftFailure failure) {
+    private void refuse(ReadRound part, RaftFailure failure) {
         if (tryEnd(part)) {
             group.refusals.all(part.reads, null, failure);
             group.batches.giveBack(part.reads);

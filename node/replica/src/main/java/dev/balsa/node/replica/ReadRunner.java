@@ -4,26 +4,30 @@ import dev.balsa.node.command.call.Lookahead;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.LeasePolicy;
-import java.util.function.BiConsumer;
+import dev.balsa.raft.RaftFailure;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes reads whose barrier has been passed. Owned by the group's loop. */
+/**
+ * Executes reads whose barrier has been passed. A leader postpones a read that finds a key which has expired by the
+ * clock but not by the log time: the log time must advance first, so that the key stays expired after a failover to a
+ * node with a slow clock. Owned by the group's loop.
+ */
 final class ReadRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ReadRunner.class);
 
     private final GroupContext group;
     private final EntryRunner runner;
-    private final BiConsumer<Request, Args> onExpiredKey;
-    private final BiConsumer<Request, Args> redirect;
+    private final LongConsumer advanceLogTime;
+    private final PostponedReads postponed = new PostponedReads();
     private final Lookahead lookahead = new Lookahead();
 
-    /** @param onExpiredKey receives a leader's read of a key which has expired by the clock but not by the log time */
-    ReadRunner(GroupContext group, BiConsumer<Request, Args> onExpiredKey) {
+    /** @param advanceLogTime ensures that an entry with at least the given time will be applied */
+    ReadRunner(GroupContext group, LongConsumer advanceLogTime) {
         this.group = group;
         this.runner = group.runner;
-        this.onExpiredKey = onExpiredKey;
-        this.redirect = group::refuseNotLeader;
+        this.advanceLogTime = advanceLogTime;
     }
 
     /** Sets the time for the following reads. */
@@ -45,25 +49,19 @@ final class ReadRunner {
     void runNow(Request request, Args args) {
         long nanos = runner.starts(request.readNanos());
         runner.beginReads(group.leads() ? group.clock.recentMillis(nanos) : followerMillis());
-        answer(request, args, group.leads());
+        answer(request, args, group.leads(), ReadRound.NO_ENTRY);
     }
 
     /** @param all false to execute only the reads that a follower may serve */
-    void run(Batch reads, boolean all) {
+    void run(ReadRound part, boolean all) {
+        Batch reads = part.reads;
         lookAhead(reads);
         runner.starts(0);
         Args args = runner.args();
         int at = 0;
         for (int i = 0; i < reads.size(); i++) {
             at = reads.readFrom(at, i, args);
-            Request request = reads.request(i);
-            try {
-                answer(request, args, all);
-            } catch (RuntimeException | Error bug) {
-                // The remaining reads must still be answered.
-                LOG.error("a read failed: {}", request.spec().name(), bug);
-                giveUp(request);
-            }
+            answerOrFail(reads.request(i), args, all, part.entryMillis);
         }
         group.batches.giveBack(reads);
     }
@@ -79,12 +77,70 @@ final class ReadRunner {
         }
     }
 
-    void answer(Request request, Args args, boolean all) {
+    /**
+     * Runs the postponed reads that the time of the current entry permits, before its commands. They run at the log
+     * time, so no further expiry can postpone them.
+     */
+    void beforeEntry() {
+        resume(runner.logMillis());
+    }
+
+    /** Retries the other postponed reads, which may only have waited for those. */
+    void afterEntry() {
+        if (!postponed.isEmpty()) {
+            group.applied.execute(() -> {
+                begin();
+                resume(Long.MAX_VALUE);
+            });
+        }
+    }
+
+    private void resume(long upToMillis) {
+        for (PostponedReads.Read read : postponed.takeUpTo(upToMillis)) {
+            runner.starts(0);
+            answerOrFail(read.request(), read.args(), true, read.millis());
+        }
+    }
+
+    void refusePostponed(RaftFailure why) {
+        postponed.takeUpTo(Long.MAX_VALUE).forEach(read -> group.refusals.one(read.request(), read.args(), why));
+    }
+
+    long postponedBytes() {
+        return postponed.bytes();
+    }
+
+    private void answerOrFail(Request request, Args args, boolean all, long latestMillis) {
+        try {
+            answer(request, args, all, latestMillis);
+        } catch (RuntimeException | Error bug) {
+            // The remaining reads must still be answered.
+            LOG.error("a read failed: {}", request.spec().name(), bug);
+            giveUp(request);
+        }
+    }
+
+    /** @param latestMillis the read must run before the commands of an entry with this time */
+    private void answer(Request request, Args args, boolean all, long latestMillis) {
         if (!all && !request.followerMayServe()) {
             group.refuseNotLeader(request, args);
+        } else if (postponed.precede(request, latestMillis)) {
+            postpone(request, args, latestMillis);
         } else if (!runner.read(request, args, group.seeds.next())) {
-            (all ? onExpiredKey : redirect).accept(request, args);
+            runner.beginReads(runner.keyspace().nowMillis()); // The next read has found no expired key yet.
+            if (group.leads()) {
+                advanceLogTime.accept(postpone(request, args, latestMillis));
+            } else {
+                group.refuseNotLeader(request, args);
+            }
         }
+    }
+
+    /** Returns the log time at which the read runs at the latest. */
+    private long postpone(Request request, Args args, long latestMillis) {
+        long millis = Math.min(latestMillis, group.clock.nowMillis());
+        postponed.add(new PostponedReads.Read(request, args.keep(), millis));
+        return millis;
     }
 
     private static void giveUp(Request request) {

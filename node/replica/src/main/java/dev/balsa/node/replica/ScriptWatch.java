@@ -316,16 +316,29 @@ final class ScriptWatch {
         } else if (busy) {
             refuse(running, request);
         } else {
-            Waiting one = new Waiting(request, args.keep());
-            waiting.add(one);
-            applied.execute(() -> {
-                // Otherwise it has been rejected, along with all earlier ones.
-                if (waiting.peek() == one) {
-                    later.accept(request, waiting.remove().args);
-                }
-            });
+            defer(request, args, later);
         }
         return true;
+    }
+
+    /** Defers a request that arrives after a script, while earlier ones of its connection may still be deferred. */
+    boolean tryDeferBehindOthers(Request request, Args args, BiConsumer<Request, Args> later) {
+        boolean defers = !waiting.isEmpty() && script == null && request.isPipelined();
+        if (defers) {
+            defer(request, args, later);
+        }
+        return defers;
+    }
+
+    private void defer(Request request, Args args, BiConsumer<Request, Args> later) {
+        Waiting one = new Waiting(request, args.keep());
+        waiting.add(one);
+        applied.execute(() -> {
+            // Otherwise it has been rejected, along with all earlier ones.
+            if (waiting.peek() == one) {
+                later.accept(request, waiting.remove().args);
+            }
+        });
     }
 
     private static void refuse(RunningScript running, Request request) {

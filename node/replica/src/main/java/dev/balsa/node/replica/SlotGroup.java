@@ -238,6 +238,7 @@ public final class SlotGroup implements Backend {
         group.scripts.close();
         housekeeping.close();
         blocked.close();
+        proposals.reader().refusePostponed(new RaftFailure.NotLeader(null));
         proposals.loseSight();
         locks().refuseAll();
         runner.listeners().closed();

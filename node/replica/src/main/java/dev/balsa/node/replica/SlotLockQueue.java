@@ -12,15 +12,17 @@ import dev.balsa.proxy.backend.Request.Refusal;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
  * The lock wait queue of a leader. Commands on slots that a cross-group transaction has locked wait here before they
- * are proposed, so no log entry meets a lock. A later command on a contended slot queues behind the earlier ones, which
- * preserves the order of each client's commands. Owned by the group's loop.
+ * are proposed, so no log entry meets a lock. A later command on a contended slot, or of a connection with a waiting
+ * command, queues behind the earlier ones. Owned by the group's loop.
  */
 final class SlotLockQueue {
     /** The reason for refusing a request that has waited too long for a lock. */
@@ -36,6 +38,8 @@ final class SlotLockQueue {
     private final IdentityHashMap<Request, Needs> underWay = new IdentityHashMap<>();
     /** The slots that queued commands and proposed prepares need. */
     private final BitSet taken = new BitSet();
+    /** The connections of the queued commands. */
+    private final Set<Long> clients = new HashSet<>();
     private boolean allTaken;
     private long bytes;
     private long changes;
@@ -92,7 +96,7 @@ final class SlotLockQueue {
         Needs needs = new Needs();
         CommandSlots.find(Commands.TABLE, args, needs);
         needs.commits = CommitRequest.isOne(request.spec().name());
-        if (mustWait(needs)) {
+        if (mustWait(request, needs)) {
             hold(request, args, needs);
             return true;
         }
@@ -117,9 +121,9 @@ final class SlotLockQueue {
         admit.accept(tracked, args);
     }
 
-    private boolean mustWait(Needs needs) {
+    private boolean mustWait(Request request, Needs needs) {
         TransactionTable now = group.runner.state().transactions();
-        if (needs.commits && commitsWait) {
+        if (needs.commits && commitsWait || wouldOvertake(request, needs)) {
             return true;
         }
         if (needs.all) {
@@ -131,6 +135,18 @@ final class SlotLockQueue {
             }
         }
         return false;
+    }
+
+    /** An internal message without slots may pass, because it may be the one that releases the lock. */
+    private boolean wouldOvertake(Request request, Needs needs) {
+        return request.isPipelined() && clients.contains(request.clientId())
+                && (needs.count > 0 || !InternalCommand.isInternal(request.spec().name()));
+    }
+
+    private void enqueue(Waiting one) {
+        waiting.add(one);
+        clients.add(one.request.clientId());
+        take(one.needs);
     }
 
     private void take(Needs needs) {
@@ -154,8 +170,7 @@ final class SlotLockQueue {
             return;
         }
         bytes += length;
-        take(needs);
-        waiting.add(new Waiting(request, args.keep(), needs, group.environment.nanos()));
+        enqueue(new Waiting(request, args.keep(), needs, group.environment.nanos()));
         setTimer();
     }
 
@@ -188,14 +203,18 @@ final class SlotLockQueue {
         if (waiting.isEmpty()) {
             return;
         }
+        if (group.scripts.isRunning()) {
+            setTimer(); // The requests would be deferred behind those that have arrived during the script.
+            return;
+        }
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();
+        clients.clear();
         readmit();
         for (Waiting one : all) {
             boolean late = group.environment.nanos() - one.sinceNanos > WAIT_MAX_NANOS;
-            if (!late && mustWait(one.needs)) {
-                waiting.add(one);
-                take(one.needs);
+            if (!late && mustWait(one.request, one.needs)) {
+                enqueue(one);
                 continue;
             }
             bytes -= one.args.end() - one.args.start();
@@ -214,6 +233,7 @@ final class SlotLockQueue {
     void refuseAll() {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();
+        clients.clear();
         bytes = 0;
         readmit();
         all.forEach(one -> one.request.notExecuted(new Refusal.NotLeader(""), one.args));

@@ -250,6 +250,30 @@ class ScriptWatchTest extends LoopSteps {
         assertThat(told.getLast()).contains("killed by user");
     }
 
+    @Test
+    void a_write_that_arrives_just_after_a_script_does_not_overtake_one_that_has_waited_for_it() {
+        busyMillis = 600_000;
+        ask("EVAL_RO", "while true do end", "0");
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        raft.rounds.remove().ready(index);
+        awaitOnLoop(() -> leader.scripts().isRunning());
+
+        onLoop(() -> {
+            leader.applied().execute(() -> ask(true, "SET", "k", "second"));
+            ask("SET", "k", "first");
+            ask("SCRIPT", "KILL");
+        });
+        awaitOnLoop(() -> {
+            ScriptedRaft.Proposed next = raft.proposed.poll();
+            if (next != null) {
+                leader.apply(++index, term, next.entry(), next.proposal());
+            }
+            return told.size() == 4;
+        });
+
+        assertThat(value(leader)).isEqualTo("second");
+    }
+
     // -- steps ----------------------------------------------------------------------------------------------------
 
     private SlotGroupStateMachine machine(SlotGroup group) {
@@ -322,8 +346,17 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     private void ask(String... words) {
+        ask(false, words);
+    }
+
+    private void ask(boolean afterWrite, String... words) {
         Args args = Args.of(words);
         leader.submit(new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+            @Override
+            public boolean followsWrite() {
+                return afterWrite;
+            }
+
             @Override
             protected void ended(String outcome) {
                 told.add(outcome);
