@@ -51,7 +51,11 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule what_replicas_ask_has_no_hash_order = noClasses()
             .that()
-            .resideInAnyPackage("dev.balsa.proto.acl", "dev.balsa.proto.command")
+            .resideInAnyPackage("dev.balsa.proto.acl", "dev.balsa.proto.command", "dev.balsa.proto.search")
+            .and().doNotHaveSimpleName("Functions") // It only looks up functions.
+            .and().doNotHaveSimpleName("TimeFormat") // It only looks up patterns.
+            .and().doNotHaveSimpleName("IndexInfo") // It sorts its Map.of.
+            .and().doNotHaveSimpleName("IndexDefinition") // It collects into a LinkedHashSet.
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|SplittableRandom|UUID|Date)"
@@ -66,5 +70,5 @@ final class ArchitectureTest {
             .orShould()
             .accessTargetWhere(
                     target(owner(equivalentTo(Map.class))).and(target(nameMatching("of|copyOf|ofEntries|entry"))))
-            .because("replicas ask what a script's user may do while they apply: each must get the same answer");
+            .because("a logged script checks permissions and searches: each replica must get the same answer");
 }

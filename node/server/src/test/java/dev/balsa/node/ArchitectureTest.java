@@ -28,6 +28,10 @@ class ArchitectureTest {
     /** The results of these methods of Math may differ between platforms. StrictMath has reproducible ones. */
     private static final String INEXACT_MATH =
             "random|a?(sin|cos|tan)h?|atan2|exp|expm1|log|log10|log1p|pow|cbrt|hypot";
+    private static final String HASH_ORDER_AND_THREADS =
+            "java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|Random|SplittableRandom|UUID|Date)"
+                    + "|java\\.util\\.concurrent\\..*|java\\.time\\..*|java\\.util\\.stream\\.Collectors"
+                    + "|java\\.lang\\.Thread";
 
     @ArchTest
     static final ArchRule the_engine_knows_only_the_jdk = classes()
@@ -98,8 +102,7 @@ class ArchitectureTest {
                     "..node.lua..")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|Random|SplittableRandom|UUID|Date)"
-                    + "|java\\.util\\.concurrent\\..*|java\\.time\\..*|java\\.util\\.stream\\.Collectors|java\\.lang\\.Thread");
+            .haveNameMatching(HASH_ORDER_AND_THREADS);
 
     @ArchTest
     static final ArchRule module_types_know_the_engine_and_two_deterministic_libraries_only = classes()
@@ -117,6 +120,23 @@ class ArchitectureTest {
             .orShould()
             .accessTargetWhere(target(owner(equivalentTo(Math.class))).and(target(nameMatching(INEXACT_MATH))))
             .because("a script can store the result of a search");
+
+    @ArchTest
+    static final ArchRule search_has_no_hash_order = noClasses()
+            .that().resideInAPackage("..node.search..")
+            .and().doNotHaveSimpleName("Matcher") // It only looks up conditions and distances.
+            .and().doNotHaveSimpleName("Plan") // It sorts the nearest documents by distance and key.
+            .should().dependOnClassesThat().haveNameMatching(HASH_ORDER_AND_THREADS)
+            .because("a script can store the result of a search");
+
+    @ArchTest
+    static final ArchRule search_has_no_randomly_ordered_collections = noClasses()
+            .that().resideInAPackage("..node.search..")
+            .and().doNotHaveSimpleName("FieldParser") // It only looks up units.
+            .and().doNotHaveSimpleName("Index") // Partial.Counts.sum sorts the figures of FT.INFO.
+            .should().accessTargetWhere(target(owner(equivalentTo(Set.class).or(equivalentTo(Map.class))))
+                    .and(target(nameMatching("of|copyOf|ofEntries"))))
+            .because("the order of Set.of and Map.of differs between processes");
 
     @ArchTest
     static final ArchRule the_engine_has_no_streams = noClasses()

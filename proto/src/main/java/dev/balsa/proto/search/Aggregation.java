@@ -2,7 +2,6 @@ package dev.balsa.proto.search;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +24,7 @@ public final class Aggregation {
     /** The fields that the steps read from the documents. */
     private final Set<String> inputs = new LinkedHashSet<>();
     /** The fields that the steps so far have produced. */
-    private final Set<String> produced = new HashSet<>();
+    private final Set<String> produced = new LinkedHashSet<>();
     private boolean grouped;
 
     private sealed interface Step {}

@@ -1,6 +1,7 @@
 package dev.balsa.proto.search;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +53,8 @@ final class Grouping {
     List<ResultRow> states() {
         List<ResultRow> rows = new ArrayList<>();
         groups.forEach((key, accumulators) -> rows.add(new ResultRow("", 0, 0, new Value.Items(Stream.concat(
-                Stream.of(key), accumulators.stream().map(Reducer.Accumulator::state)).toList()), Map.of())));
+                Stream.of(key), accumulators.stream().map(Reducer.Accumulator::state)).toList()),
+                Collections.emptyMap())));
         return rows;
     }
 

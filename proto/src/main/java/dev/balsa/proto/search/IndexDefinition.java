@@ -1,7 +1,7 @@
 package dev.balsa.proto.search;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +24,7 @@ public final class IndexDefinition {
 
     private final List<String> words;
     private final List<Field> fields = new ArrayList<>();
-    private final Map<String, Integer> numbers = new HashMap<>();
+    private final Map<String, Integer> numbers = new LinkedHashMap<>();
     private final List<String> options = new ArrayList<>();
     private boolean ofJson;
     private List<String> prefixes = List.of("");

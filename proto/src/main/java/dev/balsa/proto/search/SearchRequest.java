@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +21,7 @@ public final class SearchRequest {
     private final String index;
     private final String query;
     private final @Nullable Aggregation aggregation;
-    private final Map<String, String> parameters = new HashMap<>();
+    private final Map<String, String> parameters = new LinkedHashMap<>();
     /** The query syntax of the conditions that FILTER and GEOFILTER add. */
     private final List<String> conditions = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();

@@ -2,7 +2,7 @@ package dev.balsa.node.search;
 
 import dev.balsa.proto.search.Letters;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.tartarus.snowball.SnowballStemmer;
@@ -12,7 +12,7 @@ final class Analyzer {
     private static final String SEPARATORS = ",./(){}[]:;~!@#$%^&*-=+|'`\"<>?";
     private static final int STEMMED_LENGTH_MIN = 4;
 
-    private final Map<String, SnowballStemmer> stemmers = new HashMap<>();
+    private final Map<String, SnowballStemmer> stemmers = new LinkedHashMap<>();
 
     static boolean isSeparator(char c) {
         return c <= ' ' || c < 'A' ? c < '0' || c > '9' : c > 'Z' && SEPARATORS.indexOf(c) >= 0 || c == Byte.MAX_VALUE;

@@ -1,6 +1,6 @@
 package dev.balsa.node.search;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,7 +13,7 @@ import java.util.Map;
 record Document(String key, double score, long length, List<Term> terms) {
     /** Returns how often each term occurs. The positions in the result are 0. */
     Map<Term, Integer> frequencies() {
-        Map<Term, Integer> frequencies = new HashMap<>();
+        Map<Term, Integer> frequencies = new LinkedHashMap<>();
         terms.forEach(term -> frequencies.merge(new Term(term.field(), term.text(), 0), 1, Integer::sum));
         return frequencies;
     }

@@ -10,7 +10,7 @@ import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.Value;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +24,7 @@ final class Extractor {
     private final Analyzer analyzer;
     private final Source source;
     private final List<Term> terms = new ArrayList<>();
-    private final Map<Integer, List<float[]>> vectors = new HashMap<>();
+    private final Map<Integer, List<float[]>> vectors = new LinkedHashMap<>();
     private final String language;
     private int position;
     private double length;

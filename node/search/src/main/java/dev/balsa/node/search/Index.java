@@ -17,7 +17,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -288,7 +288,8 @@ public final class Index {
             return;
         }
         int number = old == OrderedMap.ABSENT ? documents.freeNumber() : old;
-        Map<Term, Integer> before = old == OrderedMap.ABSENT ? new HashMap<>() : documents.get(old).frequencies();
+        Map<Term, Integer> before =
+                old == OrderedMap.ABSENT ? new LinkedHashMap<>() : documents.get(old).frequencies();
         if (document == null) {
             documents.remove(number);
             entries.remove(Term.prefix(Term.KEY, key));

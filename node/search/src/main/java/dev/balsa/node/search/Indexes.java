@@ -8,7 +8,7 @@ import dev.balsa.proto.slot.Slots;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,7 +100,7 @@ public final class Indexes {
     public void catalog(Catalog changed) {
         catalog = changed;
         keyspace.indexDefinitions(changed.toBytes());
-        Set<IndexDefinition> kept = new HashSet<>(changed.indexes());
+        Set<IndexDefinition> kept = new LinkedHashSet<>(changed.indexes());
         contents.values().stream().filter(index -> !kept.contains(index.definition())).toList().forEach(this::drop);
         started = contents.size() == kept.size();
     }

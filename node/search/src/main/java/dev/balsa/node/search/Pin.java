@@ -2,7 +2,7 @@ package dev.balsa.node.search;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.search.HeapBudget;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ final class Pin {
     private final Keyspace keyspace;
     private final long millis;
     private final Source.Paths paths = new Source.Paths();
-    private final Map<String, Source> copies = new HashMap<>();
+    private final Map<String, Source> copies = new LinkedHashMap<>();
     private long heapBytes;
 
     Pin(Keyspace keyspace) {

@@ -7,6 +7,7 @@ import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.TopRows;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -61,7 +62,7 @@ final class Plan {
         BitSet matches = matches();
         if (usesScores()) {
             scores = ranking.scores(matches, statistics != null ? statistics : needsStatistics() ? statistics()
-                    : new Partial.Counts(Map.of(), List.of()));
+                    : new Partial.Counts(Collections.emptyMap(), List.of()));
         }
         Map<Integer, Float> distances = new HashMap<>();
         if (query instanceof Condition.Neighbors neighbors) {

@@ -4,7 +4,7 @@ import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchRequest;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -159,7 +159,7 @@ final class Ranking {
     }
 
     private double highestFrequency(int document) {
-        Map<String, Double> frequencies = new HashMap<>();
+        Map<String, Double> frequencies = new LinkedHashMap<>();
         index.documents().get(document).terms().stream().filter(term -> textFields.contains(term.field()))
                 .forEach(term -> frequencies.merge(term.text(), index.definition().fields().get(term.field()).weight(),
                 Double::sum));

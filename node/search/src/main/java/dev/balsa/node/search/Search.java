@@ -6,9 +6,9 @@ import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -64,7 +64,7 @@ public final class Search {
         HeapBudget budget = new HeapBudget();
         new Matcher(index, search.agenda, index.definition().language()).distinctTerms(
                 index.definition().numberOf(name), "", tag -> budget.spend(tags.add(tag) ? 100L + tag.length() : 0));
-        search.agenda.then(() -> search.end(new Partial.Counts(Map.of(), List.copyOf(tags))));
+        search.agenda.then(() -> search.end(new Partial.Counts(Collections.emptyMap(), List.copyOf(tags))));
         return search;
     }
 

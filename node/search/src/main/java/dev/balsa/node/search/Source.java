@@ -18,7 +18,6 @@ import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.Value;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ sealed interface Source {
 
     /** The JSON paths that have been parsed. */
     final class Paths {
-        private final Map<String, JsonPath> parsed = new HashMap<>();
+        private final Map<String, JsonPath> parsed = new LinkedHashMap<>();
 
         JsonPath get(String text) {
             return parsed.computeIfAbsent(text, _ -> JsonPath.parse(Letters.bytes(text), 0, text.length()));
