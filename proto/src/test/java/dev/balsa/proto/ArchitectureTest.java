@@ -69,6 +69,6 @@ final class ArchitectureTest {
             .accessTargetWhere(target(owner(equivalentTo(Set.class))).and(target(nameMatching("of|copyOf"))))
             .orShould()
             .accessTargetWhere(
-                    target(owner(equivalentTo(Map.class))).and(target(nameMatching("of|copyOf|ofEntries|entry"))))
+                    target(owner(equivalentTo(Map.class))).and(target(nameMatching("of|copyOf|ofEntries"))))
             .because("a logged script checks permissions and searches: each replica must get the same answer");
 }

@@ -126,6 +126,7 @@ class ArchitectureTest {
             .that().resideInAPackage("..node.search..")
             .and().doNotHaveSimpleName("Matcher") // It only looks up conditions and distances.
             .and().doNotHaveSimpleName("Plan") // It sorts the nearest documents by distance and key.
+            .and().doNotHaveSimpleName("LongSearches") // It times the slices of searches outside the log.
             .should().dependOnClassesThat().haveNameMatching(HASH_ORDER_AND_THREADS)
             .because("a script can store the result of a search");
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,7 +34,7 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
         String name = words.keyword("REDUCE");
         List<String> given = words.counted(SearchException.shown(name));
         String alias = words.take("AS") ? words.next("AS") : ("__generated_alias" + name
-                + given.stream().map(Aggregation::fieldName).collect(Collectors.joining(","))).toLowerCase(Locale.ROOT);
+                + String.join(",", given.stream().map(Aggregation::fieldName).toList())).toLowerCase(Locale.ROOT);
         Words in = new Words(given, 0);
         List<String> fields = new ArrayList<>(name.equals("COUNT") ? List.of()
                 : List.of(Aggregation.fieldName(in.next(name))));

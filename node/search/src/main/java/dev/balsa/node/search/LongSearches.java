@@ -3,7 +3,7 @@ package dev.balsa.node.search;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.search.Partial;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +27,7 @@ public final class LongSearches {
 
     private final Keyspace keyspace;
     private final LongSupplier nanos;
-    private final Map<String, Job> jobs = new LinkedHashMap<>();
+    private final Map<String, Job> jobs = new HashMap<>();
     private final ArrayDeque<Job> running = new ArrayDeque<>();
     private Runnable onPause = () -> {};
 

@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A hash or a JSON document as an index reads it. Valid until the keyspace changes. */
@@ -116,7 +115,7 @@ sealed interface Source {
                 return Value.NIL;
             }
             if (all) {
-                return Value.of(matches.stream().map(Json::text).collect(Collectors.joining(",", "[", "]")));
+                return Value.of("[" + String.join(",", matches.stream().map(Json::text).toList()) + "]");
             }
             JsonValue first = matches.getFirst();
             return switch (first.type()) {
