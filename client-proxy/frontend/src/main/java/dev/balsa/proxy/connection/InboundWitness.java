@@ -3,22 +3,16 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.ReadQuorum;
-import dev.balsa.proxy.route.Router;
 import io.netty.util.collection.IntObjectHashMap;
 
 /** The statements with which a follower confirms the reads that it forwards on a link. Owned by the link's loop. */
 final class InboundWitness {
+    /** The read is confirmed, but would overtake earlier reads that wait for a ReadIndex round. */
+    static final long WAIT = -1;
+
     private final IntObjectHashMap<Statement> statements = new IntObjectHashMap<>(2);
     /** An earlier release checks only the group to which it assigns a key, which need not be the group that has it. */
     private boolean checksAllGroups;
-
-    /** The treatment of a read. */
-    enum Verdict {
-        UNCONFIRMED,
-        CONFIRMED,
-        /** The read is confirmed, but would overtake earlier reads that wait for a ReadIndex round. */
-        WAIT
-    }
 
     private static final class Statement {
         private final ReadQuorum.Witness witness;
@@ -39,14 +33,18 @@ final class InboundWitness {
         }
     }
 
-    /** @param idle whether all earlier requests of the link are answered */
-    Verdict check(int group, Router router, boolean idle) {
+    /**
+     * Returns the term in which a read of the group is confirmed, 0 if it is not, or {@link #WAIT}.
+     *
+     * @param idle whether all earlier requests of the link are answered
+     */
+    long check(int group, ReadQuorum quorum, boolean idle) {
         Statement statement = statements.get(group);
         if (statement == null) {
-            return Verdict.UNCONFIRMED;
+            return 0;
         }
-        boolean valid = router.readQuorum(group).isConfirmedBy(statement.witness);
+        boolean valid = quorum.isConfirmedBy(statement.witness);
         statement.accepted = valid && (statement.accepted || idle);
-        return statement.accepted ? Verdict.CONFIRMED : valid ? Verdict.WAIT : Verdict.UNCONFIRMED;
+        return statement.accepted ? statement.witness.term() : valid ? WAIT : 0;
     }
 }

@@ -450,13 +450,12 @@ final class RequestDispatcher implements Requests {
         if (submissions.mustWait(entry, group) || (waits || isLong) && answers.unanswered() > 0) {
             return false;
         }
-        InboundWitness.Verdict verdict = witness == null || entry.writes() ? InboundWitness.Verdict.UNCONFIRMED
-                : witness.check(group, router, answers.unanswered() == 0);
-        if (verdict == InboundWitness.Verdict.WAIT) {
+        long confirmedTerm = witness == null || entry.writes() ? 0
+                : witness.check(group, router.readQuorum(group), answers.unanswered() == 0);
+        if (confirmedTerm == InboundWitness.WAIT) {
             return false;
         }
-        Pending pending = take(entry, counted(entry, sink)).target(group, slot)
-                .confirmed(verdict == InboundWitness.Verdict.CONFIRMED);
+        Pending pending = take(entry, counted(entry, sink)).target(group, slot).confirmedTerm(confirmedTerm);
         if (entry.runsScript()) {
             pending.script(scripts.takeSent());
             if (!frontend.monitors().none()) {

@@ -51,7 +51,7 @@ public final class Pending implements Request {
     private boolean followerMayServe;
     private boolean followsWrite;
     private boolean followsRead;
-    private boolean confirmed;
+    private long confirmedTerm;
     private boolean leased;
 
     private boolean passedOn;
@@ -92,7 +92,7 @@ public final class Pending implements Request {
         followerMayServe = false;
         followsWrite = false;
         followsRead = false;
-        confirmed = false;
+        confirmedTerm = 0;
         leased = false;
         passedOn = false;
         split = null;
@@ -155,13 +155,13 @@ public final class Pending implements Request {
     public Pending target(int group, int slot) {
         this.group = group;
         this.slot = slot;
-        confirmed = false;
+        confirmedTerm = 0;
         return this;
     }
 
-    /** Sets {@link #isConfirmed()}, which holds only for the current target. */
-    public Pending confirmed(boolean value) {
-        confirmed = value;
+    /** Sets {@link #confirmedTerm()}, which holds only for the current target. */
+    public Pending confirmedTerm(long term) {
+        confirmedTerm = term;
         return this;
     }
 
@@ -488,8 +488,8 @@ public final class Pending implements Request {
     }
 
     @Override
-    public boolean isConfirmed() {
-        return confirmed;
+    public long confirmedTerm() {
+        return confirmedTerm;
     }
 
     @Override

@@ -59,9 +59,9 @@ public interface RequestContext {
         return followsWrite() || followsRead();
     }
 
-    /** True if a quorum has confirmed the local leader of the group after the request arrived. */
-    default boolean isConfirmed() {
-        return false;
+    /** Returns the term in which a quorum has confirmed the group's local leader after the request arrived, or 0. */
+    default long confirmedTerm() {
+        return 0;
     }
 
     /** True if the client has enabled CLIENT TRACKING. */

@@ -62,11 +62,16 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             onLeased(index);
             return index;
         }
-        if (request.isConfirmed()) {
+        if (isConfirmed(request)) {
             group.runner.times.reads().countWitnessed();
             return log.commitIndex();
         }
         return ReadRound.NO_INDEX;
+    }
+
+    /** The term may have changed while the request was queued. */
+    private boolean isConfirmed(Request request) {
+        return request.confirmedTerm() != 0 && request.confirmedTerm() == group.log().leadership().term();
     }
 
     private long followerIndex(Request request, Args args) {

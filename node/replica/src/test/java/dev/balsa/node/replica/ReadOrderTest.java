@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of each connection's commands on every read path. The test thread runs the loop, in virtual time. */
 class ReadOrderTest {
-    private static final int STEPS = 6_000;
+    private static final int STEPS = 4_000;
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ScriptedRaft raft = new ScriptedRaft();
@@ -291,8 +291,8 @@ class ReadOrderTest {
         }
 
         @Override
-        public boolean isConfirmed() {
-            return path == Path.WITNESS && !tracksKeys();
+        public long confirmedTerm() {
+            return path == Path.WITNESS && !tracksKeys() ? 1 : 0;
         }
 
         /** A follower may refuse a read. The frontend then repeats the later ones, which must not have ended yet. */

@@ -126,6 +126,18 @@ class ReadPathTest extends LoopSteps {
     }
 
     @Test
+    void a_confirmation_of_another_term_does_not_count() {
+        onLoop(group::leaderStart);
+        term = raft.leadership().term() + 1;
+
+        submit("GET a", Trait.CONFIRMED);
+        assertThat(answers).isEmpty();
+        roundReady();
+
+        assertThat(answers).containsExactly("$3 old");
+    }
+
+    @Test
     void a_lease_first_answers_the_reads_that_wait_for_a_round() {
         onLoop(group::leaderStart);
         submit("STRLEN a");
@@ -307,8 +319,8 @@ class ReadPathTest extends LoopSteps {
         }
 
         @Override
-        public boolean isConfirmed() {
-            return traits.contains(Trait.CONFIRMED);
+        public long confirmedTerm() {
+            return traits.contains(Trait.CONFIRMED) ? term : 0;
         }
 
         @Override
