@@ -10,14 +10,15 @@ import tempfile
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from harness import cold, compare, cost, datatypes, first, idle, large, loops, machine, memory, moving, network, paced, ramp, report, resident, scripts, soak, spanning, zones
+from harness import (branches, cold, compare, cost, datatypes, first, idle, large, loops, machine, memory, moving, network, paced, ramp, report, resident,
+                     scripts, soak, spanning, zones)
 from harness.targets import RedisTarget, TargetError
 from harness.tls import Certificate
 
 ROOT = Path(__file__).resolve().parents[3]
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
-OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving, "resident": resident, "loops": loops,
+OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "branches": branches, "cost": cost, "move": moving, "resident": resident, "loops": loops,
               "first": first}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
 KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
@@ -51,6 +52,7 @@ examples:
   bench --zones                          4 ms between the servers and slower disks (needs root)
   bench --zones --workloads get,ycsb-b --clients 20 --rate 0,2000 --rounds 1   a subset, in a closed and an open loop
   bench --two-groups                     commands with keys in two groups
+  bench --branches                       a transaction over three groups, with small and large values
   bench --move 100000 --rounds 100 --valkey valkey-server   slot migration under load, compared with Valkey 9
   bench --scenario b --groups 9 --against-groups 1   the overhead of several groups
   bench --valkey valkey-server           also compare with Valkey
@@ -144,6 +146,7 @@ def arguments():
     parser.add_argument("--loops", action="store_true", help="measure a CPU-bound script on two event loops against one")
     parser.add_argument("--first", action="store_true", help="measure the first seconds of load, 30 s after a start, against the warm throughput")
     parser.add_argument("--two-groups", action="store_true", help="measure the latency of commands whose keys are in two groups")
+    parser.add_argument("--branches", action="store_true", help="measure a transaction over three groups, with values of 1 KB and 100 MB")
     parser.add_argument("--move", type=int, metavar="RATE",
                         help="measure client latency while 48 MB of slots are migrated --rounds times, with RATE SETs per second to their group")
     parser.add_argument("--cost", action="append", default=[], metavar="'NAME VALUE'",

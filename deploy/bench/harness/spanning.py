@@ -26,7 +26,7 @@ PAUSES = {"uncontended": 0.003, "back to back": 0.0}
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     """A row for each command. One connection to the proxy sends each in turn."""
     with BalsaCluster(directory, given.balsa, groups=given.groups or 3) as target, Client(target.front_port()) as client:
-        first, second = tags(target)
+        first, second = tags(target)[:2]
         value = "x" * given.value_bytes
         places = {"one": {"a": first + "a", "b": first + "b"}, "two": {"a": first + "c", "b": second + "d"}}
         for keys in places.values():
@@ -49,10 +49,10 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
 
 
 def tags(target: BalsaCluster) -> list[str]:
-    """Hash tags of the first two groups."""
+    """A hash tag for each group."""
     with Client(target.port + 101) as client:
         return [next(tag for tag in (f"{{{i}}}" for i in itertools.count()) if first <= client.call("CLUSTER", "KEYSLOT", tag) <= last)
-                for first, last, *_ in sorted(client.call("CLUSTER", "SLOTS"))[:2]]
+                for first, last, *_ in sorted(client.call("CLUSTER", "SLOTS"))]
 
 
 def millis(client: Client, words: list[str], count: int, pause: float) -> float:

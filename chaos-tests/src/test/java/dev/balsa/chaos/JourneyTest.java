@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Starts a cluster of the released commit, then upgrades, grows, reshards and shrinks it under faults. No client may
- * see an error. The released commit is built from the Git history, so a shallow clone is not enough.
+ * Starts a cluster of the released commit, then upgrades, rolls back, grows, reshards and shrinks it under faults. No
+ * client may see an error. The released commit is built from the Git history, so a shallow clone is not enough.
  */
 @Nightly
 class JourneyTest {
-    private static final String RELEASED = System.getProperty("balsa.released", "76dff068");
+    private static final String RELEASED = System.getProperty("balsa.released", "90ed52e9");
     private static final int SECONDS = Integer.getInteger("balsa.journey.seconds", 900);
     private static final List<String> WORKLOADS = List.of("register", "counter", "append", "bank", "set", "queue",
             "stream", "append-groups", "bank-groups", "pair-groups");

@@ -3,15 +3,17 @@ package dev.balsa.chaos.nemesis;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster's life cycle in a few minutes. The cluster is upgraded, gains two nodes and doubles its groups, has every
- * node replaced, and shrinks to its original size. Meanwhile one node at a time is killed, paused or partitioned, so a
- * quorum always remains. Owned by the nemesis' thread.
+ * A cluster's life cycle in a few minutes. The cluster is upgraded, rolled back and upgraded again, gains two nodes and
+ * doubles its groups, has every node replaced, and shrinks to its original size. Meanwhile one node at a time is
+ * killed, paused or partitioned, so a quorum always remains. Owned by the nemesis' thread.
  */
 public final class Journey {
     /** The number of nodes that are added temporarily. */
@@ -75,15 +77,23 @@ public final class Journey {
      *
      * @param seconds the maximum time for injecting faults at migration steps; this phase ends earlier once every fault
      *     has hit every step
+     * @param from the launcher of the release that the nodes run at first, or null for this build
      * @throws IllegalStateException if a step does not complete
      */
-    public void play(int groups, int seconds) throws IOException, InterruptedException {
+    public void play(int groups, int seconds, @Nullable Path from) throws IOException, InterruptedException {
         int nodes = arena.size();
-        roll();
+        roll(null);
+        if (from != null) {
+            suffer(atLeader);
+            roll(from);
+            stage.did("all nodes are rolled back");
+            roll(null);
+        }
         for (int i = 0; i < MORE_NODES; i++) {
             NodeProcess _ = join();
             suffer(atLeader);
         }
+        insist("finalize-upgrade");
         change(atLeader, "replicas", "3");
         change(atSteps, "groups", Integer.toString(2 * groups));
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -100,15 +110,15 @@ public final class Journey {
             insist("remove", leaving.ports().clusterAddress(), "--wait", "60");
         }
         change(atLeader, "replicas", "all");
-        roll();
+        roll(null);
     }
 
-    /** Performs a rolling restart onto this build, stopping each node when that is safe. */
-    private void roll() throws IOException, InterruptedException {
+    /** Performs a rolling restart onto a release, or onto this build if null, stopping each node when that is safe. */
+    private void roll(@Nullable Path launcher) throws IOException, InterruptedException {
         for (NodeProcess node : arena.shuffled(random)) {
             insist("may-stop", node.ports().clusterAddress(), "--wait", "60");
             node.stop();
-            node.launcher(null);
+            node.launcher(launcher);
             node.start();
             awaitWhole();
         }

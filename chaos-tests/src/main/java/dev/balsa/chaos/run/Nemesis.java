@@ -140,10 +140,10 @@ final class Nemesis implements Runnable, Journey.Stage {
     }
 
     /** Runs a {@link Journey}; an alternative to {@link #run}. */
-    void travel(int groups, int seconds) {
+    void travel(int groups, int seconds, Plan.Travel travel) {
         calm.ends(Instant.now());
         try {
-            new Journey(arena, random, this).play(groups, seconds);
+            new Journey(arena, random, this).play(groups, seconds, travel.from());
         } catch (IOException | IllegalStateException e) {
             trouble("journey", e);
         } catch (InterruptedException e) {

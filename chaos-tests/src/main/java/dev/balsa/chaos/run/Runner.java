@@ -31,6 +31,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -228,7 +229,8 @@ public final class Runner {
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
         Thread breaking = Thread.ofPlatform().daemon().name("nemesis")
-                .start(plan.travel() == null ? nemesis : () -> nemesis.travel(plan.groups(), plan.seconds()));
+                .start(plan.travel() == null ? nemesis
+                        : () -> nemesis.travel(plan.groups(), plan.seconds(), Objects.requireNonNull(plan.travel())));
         Pressure pressure = new Pressure();
         work(all, pressure, second -> plan.travel() != null ? breaking.isAlive()
                 : second <= plan.seconds() || breaking.isAlive() && (backups.isPending()

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -157,6 +158,33 @@ class CrossGroupTransactionTest {
             assertThat(client.call(command)).as(command).isEqualTo("+QUEUED");
         }
         return client.call("EXEC");
+    }
+
+    @Test
+    void committed_branch_survives_frontend_crash() throws IOException {
+        String branch = " VALUES 0 BALSA EXEC 0 0 2 INCR " + lent + " 7 2";
+        assertThat(frontend.call("BALSA GROUP 0 BALSA PREPARE 1 1 1000 100" + branch)).startsWith("*2");
+        assertThat(value()).as("after the abort").isEqualTo("$1 1");
+        assertThat(frontend.call("BALSA GROUP 0 BALSA PREPARE 2 1 1000 60000" + branch)).startsWith("*2");
+        assertThat(frontend.call("BALSA GROUP 1 BALSA COMMIT 2 " + LATER + " 2 0 0 1000 - BALSA EXEC 0 0 2 INCR " + own
+                + " 0 " + LATER)).startsWith("*2 *1 :3");
+        assertThat(value()).isEqualTo("$1 2");
+        assertThat(frontend.call("BALSA GROUP 0 BALSA RETURN 2")).isEqualTo("*1 :2");
+    }
+
+    @Test
+    void transaction_copies_no_value_between_groups_or_into_the_change_feed() throws IOException {
+        assertThat(client.call("CONFIG SET cross-group-max-bytes 0 feed-max-bytes 1mb")).isEqualTo("+OK");
+        await().atMost(TIMEOUT).until(() -> client.call("BALSA FEEDS GROUPS").startsWith("*"));
+        List<String> positions = Pattern.compile("\\d+-\\d+").matcher(client.call("BALSA FEEDS GROUPS")).results()
+                .map(position -> position.group()).toList();
+        assertThat(client.call("WATCH " + lent)).isEqualTo("+OK");
+        assertThat(transaction("APPEND " + lent + " x", "APPEND " + own + " y", "MGET " + own + " " + lent))
+                .isEqualTo("*3 :2 :2 *2 $2 2y $2 1x");
+        for (int group = 0; group < GROUPS; group++) {
+            assertThat(client.call("XREAD BLOCK 30000 STREAMS balsa:feed:group:" + group + " " + positions.get(group)))
+                    .contains("APPEND");
+        }
     }
 
     @Test

@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.node.cli.remote.Joining;
+import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.files.ReleasedDirectory;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.log.LogRecord;
 import dev.balsa.raft.log.RecordType;
@@ -18,11 +21,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A data directory of the first release stays readable by that release until the upgrade is finalized. */
+/** A data directory of an earlier release stays readable by that release until the upgrade is finalized. */
 @Integration
 class LevelTest {
     /** The only entry flag that the first release knows. */
@@ -97,6 +103,36 @@ class LevelTest {
         assertSeedsClusterClients(node);
         assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("all nodes are at cluster version 4");
         assertThat(Tool.at(node.port(), "status")).doesNotContain("upgrade", "cluster version");
+        node.stop();
+    }
+
+    /** The digests are those that 90ed52e9 computes for the directories. */
+    @ParameterizedTest
+    @CsvSource({"2, e83d1800205af262532140d7ddfd918600000000", "3, b8e28be54417e55910f032027fc2b50a00000000"})
+    void released_directory_keeps_its_data_through_the_finalization(int version, String digest) throws Exception {
+        ReleasedDirectory.atVersion(version, directory);
+        for (int expected : new int[] {version, ClusterVersion.NEWEST.number()}) {
+            LocalNode node = LocalNode.start(directory, "--enable-debug-command", "yes");
+            try (RawClient client = RawClient.connect(node.port())) {
+                await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+                assertThat(client.call("DEBUG DIGEST")).contains(digest);
+                assertThat(client.call("BALSA STATUS")).contains("level :" + expected);
+                assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("at cluster version 4");
+                assertThat(client.call("DEL missing")).isEqualTo(":0");
+            }
+            node.stop();
+        }
+    }
+
+    @Test
+    void joining_node_takes_the_version_of_an_upgrade_that_is_not_finalized(@TempDir Path joiner) throws Exception {
+        Files.writeString(directory.resolve("level"), "3\n");
+        LocalNode node = startAndWrite();
+        Joining.of(NodeConfig.load(null, List.of("--dir", joiner.toString(), "--bind", "127.0.0.1", "--port",
+                "" + Ports.free(), "--cluster-port", "" + Ports.free(), "--raft-port", "" + Ports.free(), "--join",
+                "127.0.0.1:" + ports[3]))).announce();
+
+        assertThat(VersionFile.of(joiner).get()).isEqualTo(ClusterVersion.V3);
         node.stop();
     }
 

@@ -5,6 +5,7 @@ import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
@@ -85,7 +86,7 @@ final class SlotLockQueue {
 
     /** Returns true if the queue has taken over the request, which it will admit again itself. */
     boolean tryIntercept(Request request, Args args) {
-        boolean prepares = InternalCommand.TXN_PREPARE.is(request.spec().name());
+        boolean prepares = TransactionMessages.Prepare.isOne(request.spec().name());
         if (!prepares && !commitsWait && group.runner.state().transactions().isEmpty() && waiting.isEmpty()
                 && underWay.isEmpty()) {
             return false;

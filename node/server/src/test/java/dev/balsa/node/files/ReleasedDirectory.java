@@ -10,15 +10,20 @@ import java.util.Arrays;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Data directories written by the first release. Stateless. */
+/** Data directories written by earlier releases. Stateless. */
 public final class ReleasedDirectory {
     private static final int CHUNK_BYTES = 1 << 16;
 
     private ReleasedDirectory() {}
 
-    /** Unpacks a directory of {@code balsa server}, killed after a snapshot and further writes. */
+    /** Unpacks a directory of the first release's {@code balsa server}, killed after a snapshot and further writes. */
     public static Path oneGroup(Path into) throws IOException {
         return unpack("/released/one-group.zip", into);
+    }
+
+    /** Like {@link #oneGroup}, for the release whose newest cluster version is 2 (76dff068) or 3 (90ed52e9). */
+    public static Path atVersion(int version, Path into) throws IOException {
+        return unpack("/released/version-" + version + ".zip", into);
     }
 
     /** Unpacks the directory of the first node of {@code balsa up --groups 3}, stopped cleanly. */
