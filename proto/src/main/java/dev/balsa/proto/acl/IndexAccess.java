@@ -2,7 +2,7 @@ package dev.balsa.proto.acl;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** The ACL check for search indexes, whose keys cannot be derived from a request. Stateless. */
 public final class IndexAccess {
@@ -10,8 +10,16 @@ public final class IndexAccess {
 
     private IndexAccess() {}
 
-    /** Returns the error for a search in a transaction or a script, which needs the right to read all keys; or null. */
-    public static @Nullable String deniedInline(User user, CommandEntry entry, Args args) {
-        return entry.kind() == CommandEntry.Kind.SEARCH && !user.readsEveryKey(entry, args) ? DENIED : null;
+    /** Returns whether the request is an FT command whose permission depends on the definitions of the indexes. */
+    public static boolean dependsOnIndex(User user, CommandEntry entry, Args args) {
+        return entry.kind() == CommandEntry.Kind.SEARCH && !user.readsEveryKey(entry, args);
+    }
+
+    /** Returns whether each prefix has a selector that allows both the request and all keys with that prefix. */
+    public static boolean allows(User user, CommandEntry entry, Args args, List<String> prefixes) {
+        boolean deletes = entry.name().equals("ft.dropindex") && args.count() > 2 && args.is(2, "DD");
+        int access = deletes ? Pattern.BOTH : Pattern.READ;
+        return user.unrestricted() || prefixes.stream().allMatch(prefix -> user.selectors().stream().anyMatch(
+                one -> one.allowsPrefix(prefix, access) && one.check(entry, args, new KeysUsed(true)) == null));
     }
 }

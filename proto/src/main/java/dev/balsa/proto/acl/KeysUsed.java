@@ -14,8 +14,14 @@ final class KeysUsed {
     private int count = -1;
     private int access;
     private final KeySink sink = this::add;
+    private final boolean exact;
 
-    /** Finds the keys on the first call. Finds none if the arguments are invalid; the command reports that error. */
+    /** @param exact false to rely on the key specs alone, as logged scripts do below cluster version 4 */
+    KeysUsed(boolean exact) {
+        this.exact = exact;
+    }
+
+    /** Finds the keys on the first call. The command itself reports invalid arguments. */
     void find(CommandSpec spec, Args args) {
         if (count >= 0) {
             return;
@@ -28,13 +34,34 @@ final class KeysUsed {
             }
             return;
         }
+        if (exact && spec.name().equals("sort")) {
+            var _ = KeyPositions.find(spec, args, at -> {
+                access = at == 1 ? Pattern.READ : Pattern.WRITE;
+                add(at);
+            });
+            return;
+        }
         for (KeySpec keys : spec.keySpecs()) {
+            if (exact && keys.flags().contains("NOT_KEY")) {
+                continue;
+            }
             access = access(spec, keys, args);
-            if (KeyPositions.find(keys, args, sink) < 0) {
-                count = 0;
+            boolean hasGroup = exact && spec.name().equals("xreadgroup");
+            if (KeyPositions.find(hasGroup ? behindOptions(keys, args) : keys, args, sink) < 0) {
+                // A merge may open its destination even so. ZUNIONSTORE and its like report the syntax first.
+                count = exact && !spec.categories().contains("sortedset") ? count : 0;
                 return;
             }
         }
+    }
+
+    /** The group or the consumer of XREADGROUP may be called STREAMS. */
+    private static KeySpec behindOptions(KeySpec keys, Args args) {
+        int at = 1;
+        while (at < args.count() && !args.is(at, "STREAMS")) {
+            at += args.is(at, "GROUP") ? 3 : 1;
+        }
+        return new KeySpec(keys.flags(), keys.keyword(), at, keys.find());
     }
 
     int count() {

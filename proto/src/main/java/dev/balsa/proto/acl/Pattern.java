@@ -13,6 +13,9 @@ final class Pattern {
     static final int WRITE = 2;
     static final int BOTH = READ | WRITE;
 
+    /** Matches a pattern that does not end within an escape or a character class. */
+    private static final String COMPLETE = "(?s)(?:[^\\\\\\[]|\\\\.|\\[[^\\]\\\\]*[^\\]\\\\-]\\])*+";
+
     private final byte[] text;
     private final int access;
 
@@ -37,6 +40,13 @@ final class Pattern {
 
     boolean matches(byte[] name) {
         return Glob.matches(text, 0, text.length, name, 0, name.length);
+    }
+
+    /** Returns whether every name with the prefix matches: the prefix does, and a final star takes the rest. */
+    boolean covers(String prefix) {
+        String shown = shownText();
+        return shown.equals("*") || shown.endsWith("*") && matches(prefix.getBytes(StandardCharsets.ISO_8859_1))
+                && shown.substring(0, shown.length() - 1).matches(COMPLETE);
     }
 
     /** Returns whether the name equals this pattern literally. */

@@ -115,14 +115,8 @@ record Selector(
                 key -> (key.access() & Pattern.READ) != 0 && key.shownText().equals("*"));
     }
 
-    /** Only a pattern of plain characters and a final star is known to match all keys with a prefix. */
     boolean allowsPrefix(String prefix, int access) {
-        return allKeys || keys.stream().anyMatch(key -> {
-            String text = key.shownText();
-            long plain = text.chars().takeWhile(c -> "*?[\\".indexOf(c) < 0).count();
-            return (key.access() & access) == access && plain == text.length() - 1 && text.endsWith("*")
-                    && prefix.startsWith(text.substring(0, (int) plain));
-        });
+        return allKeys || keys.stream().anyMatch(key -> (key.access() & access) == access && key.covers(prefix));
     }
 
     /** All command rules, including the first, as ACL GETUSER shows them. */

@@ -46,10 +46,15 @@ public record User(
 
     /** Returns the denial, or null if the user may run the request. */
     public @Nullable Denial check(CommandEntry entry, Args args) {
+        return check(entry, args, true);
+    }
+
+    /** @param exactKeys false in a logged script below cluster version 4 */
+    public @Nullable Denial check(CommandEntry entry, Args args, boolean exactKeys) {
         if (unrestricted) {
             return null;
         }
-        KeysUsed used = new KeysUsed();
+        KeysUsed used = new KeysUsed(exactKeys);
         Denial worst = null;
         for (Selector selector : selectors) {
             Denial denial = selector.check(entry, args, used);
@@ -63,7 +68,11 @@ public record User(
 
     /** Returns whether one selector allows both the command with its named keys and reading all keys. */
     public boolean readsEveryKey(CommandEntry entry, Args args) {
-        KeysUsed used = new KeysUsed();
+        return readsEveryKey(entry, args, true);
+    }
+
+    boolean readsEveryKey(CommandEntry entry, Args args, boolean exactKeys) {
+        KeysUsed used = new KeysUsed(exactKeys);
         for (Selector selector : selectors) {
             if (selector.readsEveryKey() && selector.check(entry, args, used) == null) {
                 return true;
@@ -72,11 +81,10 @@ public record User(
         return false;
     }
 
-    /** Returns whether the user may read, or also write, every key that begins with one of the prefixes. */
-    public boolean allowsPrefixes(List<String> prefixes, boolean writes) {
-        int access = writes ? Pattern.READ | Pattern.WRITE : Pattern.READ;
-        return prefixes.stream().allMatch(prefix ->
-                selectors.stream().anyMatch(selector -> selector.allowsPrefix(prefix, access)));
+    /** Returns whether any selector has a pattern for the key, so that the user may learn of its changes. */
+    public boolean seesKey(byte[] key) {
+        return selectors.stream().anyMatch(
+                selector -> selector.allKeys() || selector.keys().stream().anyMatch(pattern -> pattern.matches(key)));
     }
 
     /** Returns whether the user may subscribe to the channel, or to the pattern, which is compared literally. */

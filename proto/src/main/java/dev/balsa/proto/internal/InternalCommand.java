@@ -45,6 +45,7 @@ public enum InternalCommand {
 
     // Search; see Partial and Catalog.
     SEARCH, GET_INDEXES("GETINDEXES"), SET_INDEXES("SETINDEXES"),
+    AS_INDEX_USER("ASINDEX"), AS_INDEX_USER_READ("ASINDEXREAD"),
 
     // Replication from and to Redis.
     FOLLOW, APPLY, PAUSE_WRITES("HOLD"),

@@ -39,6 +39,8 @@ public enum Feature {
     REPRODUCIBLE_SCRIPTS(V4, "hide the local state of replicas from scripts"),
     /** DUMP payloads and internal copies keep the properties of a value that its RDB type cannot express. */
     LOSSLESS_COPIES(V4, "copy values with their encodings"),
+    /** The ACL check of a logged command finds the exact keys of a request, and the prefixes of an index. */
+    EXACT_ACCESS(V4, "check the permissions for an index in a transaction"),
     /** Each group executes its own commands of a cross-group transaction. */
     TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies");
 

@@ -95,6 +95,17 @@ public final class Catalog {
         return index;
     }
 
+    /** Returns the key prefixes of all indexes that an FT command would read or change. */
+    public List<String> prefixesUsedBy(Args command) {
+        if (command.is(0, "FT.CREATE")) {
+            return new IndexDefinition(Words.of(command, 1)).prefixes();
+        }
+        // An alias command concerns both the index that has the alias and the one that gets it.
+        int names = command.is(0, "FT.ALIASADD") || command.is(0, "FT.ALIASUPDATE") ? 2 : 1;
+        return Words.of(command, 1).stream().limit(names).filter(this::has)
+                .flatMap(name -> index(name).prefixes().stream()).toList();
+    }
+
     public Catalog create(IndexDefinition index) {
         SearchException.require(!has(index.name()), "Index already exists");
         return with(index);

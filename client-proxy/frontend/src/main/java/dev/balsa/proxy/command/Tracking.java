@@ -1,5 +1,6 @@
 package dev.balsa.proxy.command;
 
+import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -110,6 +111,8 @@ public final class Tracking implements Tracker {
     private volatile boolean brokenRedirect;
     private boolean caching;
     private boolean frontend;
+    /** The rules of the user at a time when the client's cache was empty. */
+    private @Nullable User emptyUnder;
 
     public Tracking(Client client) {
         this.client = client;
@@ -155,6 +158,7 @@ public final class Tracking implements Tracker {
         boolean remembered = remembers();
         options = wanted;
         brokenRedirect = false;
+        emptyUnder = on ? emptyUnder : client.session().account().user();
         on = true;
         table.add(this);
         if (!wanted.bcast() && !remembered) {
@@ -454,8 +458,25 @@ public final class Tracking implements Tracker {
         }
     }
 
-    /** @param keys null for all keys */
+    /** Leaves out the keys that the user may not access; null stands for all keys. */
+    @SuppressWarnings("ReferenceEquality") // Equal rules may have been wider in between.
     private void invalidate(@Nullable List<byte[]> keys) {
+        User user = client.session().account().user();
+        if (keys == null || user.unrestricted()) {
+            send(keys);
+            return;
+        }
+        List<byte[]> visible = keys.stream().filter(user::seesKey).toList();
+        if (visible.size() < keys.size() && user != emptyUnder) {
+            // The client may have cached such a key under earlier rules.
+            emptyUnder = user;
+            send(null);
+        } else if (!visible.isEmpty()) {
+            send(visible);
+        }
+    }
+
+    private void send(@Nullable List<byte[]> keys) {
         long redirect = options.redirect();
         if (client.frontend().clients().isForeign(redirect)) {
             // The target cannot be told of a lost invalidation, so the client that caches is disconnected.

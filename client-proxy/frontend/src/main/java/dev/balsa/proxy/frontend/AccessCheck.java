@@ -2,7 +2,6 @@ package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.acl.Denial.Reason;
-import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.SortAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
@@ -36,21 +35,28 @@ public final class AccessCheck {
             note(client, denial, entry, args, client.session().isInTransaction());
             return "NOPERM " + denial.message(user.name(), entry.name());
         }
+        return deniedByArguments(user, client, entry, args);
+    }
+
+    /** Checks the commands and the key patterns among the arguments of an allowed command. */
+    private static @Nullable String deniedByArguments(User user, Client client, CommandEntry entry, Args args) {
         if (InternalCommand.AT.is(entry.name())) {
             Args inner = GroupEnvelope.inner(args);
             CommandEntry there = client.frontend().commands().find(inner);
             // A nested BALSA AT is rejected by its handler.
             return there == null || there.name().equals(entry.name()) ? null : deniedTo(user, client, there, inner);
         }
-        String inline = client.session().isInTransaction() ? IndexAccess.deniedInline(user, entry, args) : null;
-        return inline != null ? inline : SortAccess.denied(user, entry, args);
+        return SortAccess.denied(user, entry, args);
     }
 
     /** Rechecks a queued command at EXEC, as the user's rules may have changed. Returns null if it is allowed. */
     public static @Nullable String deniedAtExec(Client client, User user, CommandEntry entry, Args args) {
-        Denial denial = user.unrestricted() ? null : check(user, entry, args);
-        if (denial == null) {
+        if (user.unrestricted()) {
             return null;
+        }
+        Denial denial = check(user, entry, args);
+        if (denial == null) {
+            return deniedByArguments(user, client, entry, args);
         }
         note(client, denial, entry, args, true);
         return denial.atExec();

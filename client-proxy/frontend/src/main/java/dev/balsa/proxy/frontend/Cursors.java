@@ -1,5 +1,7 @@
 package dev.balsa.proxy.frontend;
 
+import dev.balsa.proto.acl.IndexAccess;
+import dev.balsa.proto.acl.User;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.ResultRow;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The open cursors of FT.AGGREGATE in one process. A cursor holds the rest of a finished result, and belongs to the
@@ -22,19 +25,22 @@ public final class Cursors {
     private final Map<Long, Cursor> open = new HashMap<>();
     private final SecureRandom ids = new SecureRandom();
 
-    private record Cursor(SearchResult result, String user, int position, long bytes, long usedNanos) {
+    /** @param mayRead whether the user's rules still allow the aggregation */
+    public record Owner(String name, Predicate<User> mayRead) {}
+
+    private record Cursor(SearchResult result, Owner owner, int position, long bytes, long usedNanos) {
         boolean hasExpired() {
             return System.nanoTime() - usedNanos > TimeUnit.MILLISECONDS.toNanos(result.request().cursorIdleMillis());
         }
     }
 
     /** Replies with the first rows of a result, and keeps the others. */
-    public synchronized void open(SearchResult result, String user, RespWriter out) {
+    public synchronized void open(SearchResult result, Owner owner, RespWriter out) {
         open.values().removeIf(Cursor::hasExpired);
         long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
         SearchException.require(bytes + open.values().stream().mapToLong(Cursor::bytes).sum() <= MAX_BYTES,
                 "ERR the open cursors would exceed " + (MAX_BYTES >> 20) + " MB: read or delete some");
-        read(ids.nextLong(1, 1L << 53), new Cursor(result, user, 0, bytes, 0), result.request().cursorCount(), out);
+        read(ids.nextLong(1, 1L << 53), new Cursor(result, owner, 0, bytes, 0), result.request().cursorCount(), out);
     }
 
     public synchronized int count() {
@@ -43,7 +49,7 @@ public final class Cursors {
     }
 
     /** Executes FT.CURSOR. */
-    public synchronized void execute(List<String> command, String user, RespWriter out) {
+    public synchronized void execute(List<String> command, User user, RespWriter out) {
         open.values().removeIf(Cursor::hasExpired);
         Words words = new Words(command, 3);
         long id = words.integer("the cursor", 0, Long.MAX_VALUE);
@@ -52,9 +58,10 @@ public final class Cursors {
         SearchException.require(!words.hasNext() && (deletes || command.get(1).equalsIgnoreCase("READ")),
                 "Unknown subcommand: use READ or DEL");
         Cursor cursor = open.get(id);
-        if (cursor == null || !cursor.user.equals(user)) {
+        if (cursor == null || !cursor.owner.name.equals(user.name())) {
             throw new SearchException(deletes ? "Cursor does not exist" : "Cursor not found, id: " + id);
         }
+        SearchException.require(deletes || cursor.owner.mayRead.test(user), IndexAccess.DENIED);
         open.remove(id);
         if (deletes) {
             out.ok();
@@ -69,7 +76,7 @@ public final class Cursors {
         // As in Redis, only a page that is not full closes the cursor.
         boolean full = end - cursor.position == count;
         if (full) {
-            open.put(id, new Cursor(cursor.result, cursor.user, end, cursor.bytes, System.nanoTime()));
+            open.put(id, new Cursor(cursor.result, cursor.owner, end, cursor.bytes, System.nanoTime()));
         }
         out.array(2);
         cursor.result.page(cursor.position, end).reply(out);

@@ -1,6 +1,5 @@
 package dev.balsa.proxy.search;
 
-import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.search.Partial;
@@ -133,7 +132,7 @@ final class Scatter {
     }
 
     private void onAnswers(int[] groups, List<Partial> parts) {
-        SearchException.require(call.user().allowsPrefixes(parts.getFirst().prefixes(), false), IndexAccess.DENIED);
+        call.requireAccess(parts.getFirst().prefixes());
         for (Partial part : parts) {
             if (part.outcome() instanceof Partial.Refused(String line)) {
                 throw new SearchException(line);

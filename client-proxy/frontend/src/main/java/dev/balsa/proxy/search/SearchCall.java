@@ -3,12 +3,12 @@ package dev.balsa.proxy.search;
 import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.search.Catalog;
-import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
@@ -16,6 +16,7 @@ import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
 import dev.balsa.proto.search.Words;
+import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
@@ -27,19 +28,22 @@ import dev.balsa.proxy.route.Router;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A client's FT command, and the requests to the groups on its behalf. Owned by the client's event loop. */
 public final class SearchCall {
     private final Router router;
     private final Pending whole;
-    private final User user;
+    private final Account account;
+    private final Args args;
     private final Cursors cursors;
     private final List<String> words;
 
     private SearchCall(Client client, Pending whole, Args args) {
         this.router = client.loop().router(Mode.PLAIN);
         this.whole = whole;
-        this.user = client.session().account().user();
+        this.account = client.session().account();
+        this.args = args.copy();
         this.cursors = client.frontend().cursors();
         this.words = Words.of(args, 0);
     }
@@ -56,19 +60,23 @@ public final class SearchCall {
             case "ft.info" -> query(words, 0,
                     parts -> reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
             case "ft.tagvals" -> query(words, 0, parts -> reply(out -> IndexInfo.replyTags(counts(parts), out)));
-            case "ft.cursor" -> reply(out -> cursors.execute(words, user.name(), out));
+            case "ft.cursor" -> reply(out -> cursors.execute(words, account.user(), out));
             case "ft._list" -> send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));
             case "ft.dropindex" -> drop();
-            case "ft.create" -> {
-                require(user.allowsPrefixes(new IndexDefinition(words.subList(1, words.size())).prefixes(), false));
-                change(words);
-            }
-            default -> changeExisting();
+            default -> changeIfAllowed();
         }
     }
 
-    private static void require(boolean allowed) {
-        SearchException.require(allowed, IndexAccess.DENIED);
+    /** Refuses the command unless the user's current rules allow it on all keys with these prefixes. */
+    void requireAccess(List<String> prefixes) {
+        SearchException.require(permission(prefixes).test(account.user()), IndexAccess.DENIED);
+    }
+
+    /** The result does not refer to this call, which a cursor outlives. */
+    private Predicate<User> permission(List<String> prefixes) {
+        CommandEntry entry = whole.entry();
+        Args request = args;
+        return user -> IndexAccess.allows(user, entry, request, prefixes);
     }
 
     private void search(SearchRequest request) {
@@ -76,7 +84,8 @@ public final class SearchCall {
             SearchResult result = merge(request, parts);
             reply(out -> {
                 if (request.has(SearchRequest.Flag.WITHCURSOR)) {
-                    cursors.open(result, user.name(), out);
+                    cursors.open(result, new Cursors.Owner(account.name(), permission(parts.getFirst().prefixes())),
+                            out);
                 } else {
                     result.reply(out);
                 }
@@ -98,14 +107,15 @@ public final class SearchCall {
 
     // -- definitions ------------------------------------------------------------------------------------------------
 
-    /** Checks the user's right to the index, or to the one behind the alias. */
-    private void changeExisting() {
-        String name = whole.entry().name().equals("ft.alter") ? words.get(1) : words.getLast();
-        if (user.unrestricted()) {
+    private void changeIfAllowed() {
+        if (!IndexAccess.dependsOnIndex(account.user(), whole.entry(), args)) {
             change(words);
-        } else {
-            query(List.of("FT.INFO", name), 0, _ -> change(words));
+            return;
         }
+        send(Catalog.GROUP, InternalCommand.GET_INDEXES.words(), reply -> {
+            requireAccess(Catalog.of(ReplyBytes.bulk(reply, 0)).prefixesUsedBy(args));
+            change(words);
+        });
     }
 
     private void change(List<String> command) {
@@ -142,9 +152,8 @@ public final class SearchCall {
         SearchException.require(deletes || words.size() == 2 || words.size() == 3 && words.getLast().isEmpty(),
                 "Unknown argument: FT.DROPINDEX accepts only DD");
         List<String> drop = words.subList(0, 2);
-        query(List.of("FT.INFO", words.get(1)), 0, parts -> {
+        query(List.of("FT.INFO", words.get(1)), 0, _ -> {
             if (deletes) {
-                require(user.allowsPrefixes(parts.getFirst().prefixes(), true));
                 new DocumentDeletion(this, words.get(1), () -> change(drop)).start();
             } else {
                 change(drop);
@@ -156,10 +165,6 @@ public final class SearchCall {
 
     Router router() {
         return router;
-    }
-
-    User user() {
-        return user;
     }
 
     Pending whole() {

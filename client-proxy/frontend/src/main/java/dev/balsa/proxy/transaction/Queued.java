@@ -10,16 +10,21 @@ import java.util.List;
 /**
  * A command queued for EXEC. Immutable.
  *
+ * @param user the user whose permissions a script gets
  * @param own true if the connection answers it instead of a group
  * @param denied the error to reply with; empty if the command runs
  */
-record Queued(CommandEntry entry, Args args, int database, boolean own, String denied) {
+record Queued(CommandEntry entry, Args args, int database, User user, boolean own, String denied) {
     Queued deny(String line) {
-        return new Queued(entry, args, database, true, line);
+        return new Queued(entry, args, database, user, true, line);
+    }
+
+    Queued as(User other) {
+        return new Queued(entry, args, database, other, own, denied);
     }
 
     /** Appends the commands that groups execute. Returns whether any of them is rejected when memory is full. */
-    static boolean append(List<Queued> queue, User user, RequestBuilder words) {
+    static boolean append(List<Queued> queue, RequestBuilder words) {
         boolean denied = false;
         for (Queued one : queue) {
             if (one.own) {
@@ -27,7 +32,7 @@ record Queued(CommandEntry entry, Args args, int database, boolean own, String d
             }
             denied |= one.entry.spec().has(CommandFlag.DENYOOM);
             words.add(Integer.toString(one.database));
-            Args sent = ScriptRights.along(user, one.entry, one.args);
+            Args sent = ScriptRights.along(one.user, one.entry, one.args);
             words.add(Integer.toString(sent.count()));
             words.addAll(sent);
         }

@@ -237,7 +237,7 @@ public final class Transactions implements ReplySink {
 
     private void queue(CommandEntry entry, Args args, boolean own) {
         Args kept = RequestBytes.copy(args);
-        queue.add(new Queued(entry, kept, database, own, ""));
+        queue.add(new Queued(entry, kept, database, session.account().user(), own, ""));
         queuedBytes += LongCommands.bytes(kept) + EACH_BYTES;
         if (entry.name().equals("select")) {
             long index = args.number(1);
@@ -374,9 +374,7 @@ public final class Transactions implements ReplySink {
             Queued one = queue.get(i);
             String denied = one.denied().isEmpty()
                     ? AccessCheck.deniedAtExec(client, as.user(), one.entry(), one.args()) : null;
-            if (denied != null) {
-                queue.set(i, one.deny(denied));
-            }
+            queue.set(i, denied == null ? one.as(as.user()) : one.deny(denied));
             as = InTransaction.accountAfter(one.args(), as, client.frontend().users());
         }
     }
@@ -387,7 +385,7 @@ public final class Transactions implements ReplySink {
         boolean reads = watched.isEmpty()
                 && queue.stream().allMatch(one -> one.own() || one.entry().spec().isReadOnly());
         watched.appendTo(words);
-        boolean denied = Queued.append(queue, session.account().user(), words);
+        boolean denied = Queued.append(queue, words);
         return words.request(reads ? InternalCommand.EXEC_READ : denied ? InternalCommand.EXEC
                 : InternalCommand.EXEC_FREE);
     }

@@ -3,6 +3,7 @@ package dev.balsa.node.command.apply;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.SortAccess;
@@ -82,13 +83,13 @@ public final class UserRights {
         @Override
         public boolean allows(Args args, ClusterVersion version) {
             CommandEntry entry = find(args, version);
-            return entry == null || user.check(entry, args) == null;
+            return entry == null || user.check(entry, args, version.supports(Feature.EXACT_ACCESS)) == null;
         }
 
         @Override
         public @Nullable String denied(Args args, ClusterVersion version) {
             CommandEntry entry = find(args, version);
-            Denial denial = entry == null ? null : user.check(entry, args);
+            Denial denial = entry == null ? null : user.check(entry, args, version.supports(Feature.EXACT_ACCESS));
             if (entry == null || denial == null) {
                 return null;
             }
@@ -98,10 +99,17 @@ public final class UserRights {
         }
 
         @Override
-        public @Nullable String problem(Args args) {
+        public @Nullable String problem(Args args, ReplicaState state, ClusterVersion version) {
             CommandEntry entry = INDEX.find(args);
-            String denied = entry == null ? null : IndexAccess.deniedInline(user, entry, args);
-            return entry == null || denied != null ? denied : SortAccess.denied(user, entry, args);
+            if (entry == null) {
+                return null;
+            }
+            boolean exact = version.supports(Feature.EXACT_ACCESS);
+            if (IndexAccess.dependsOnIndex(user, entry, args)) {
+                return exact && IndexAccess.allows(user, entry, args, state.indexes().catalog().prefixesUsedBy(args))
+                        ? null : IndexAccess.DENIED;
+            }
+            return SortAccess.denied(user, entry, args, exact);
         }
     }
 }

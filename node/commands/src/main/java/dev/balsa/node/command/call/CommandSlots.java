@@ -132,7 +132,7 @@ public final class CommandSlots {
                     : Slots.ofCursor(Scan.cursor(args, 1)));
             case "sort", "sort_ro" -> ofSort(command, args, to);
             case "keys", "dbsize", "randomkey", "balsa|search", "ft.search", "ft.aggregate",
-                    "ft.tagvals" -> to.read(HERE);
+                    "ft.tagvals", "balsa|asindexread" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
             default -> ofCommand(command, args, to);
         }

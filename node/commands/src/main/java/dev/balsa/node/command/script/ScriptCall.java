@@ -101,7 +101,7 @@ final class ScriptCall {
             return command.spec().name() + " command is not allowed with BLOCK option from scripts";
         }
         Scripting.Rights rights = run.scripting().rights();
-        String denied = rights == null ? null : denied(rights, args, run.scripting());
+        String denied = rights == null ? null : denied(rights, args, run);
         if (denied != null) {
             return denied;
         }
@@ -119,7 +119,8 @@ final class ScriptCall {
         return key == null ? null : run.nonLocal(key);
     }
 
-    private static @Nullable String denied(Scripting.Rights rights, Args args, Scripting scripting) {
+    private static @Nullable String denied(Scripting.Rights rights, Args args, ScriptRun run) {
+        Scripting scripting = run.scripting();
         ClusterVersion version = scripting.version();
         // A dry run must not write to the ACL log.
         String why = scripting.dryRun() == null ? rights.denied(args, version)
@@ -127,7 +128,7 @@ final class ScriptCall {
         if (why != null) {
             return "ACL failure in script: " + why;
         }
-        String problem = rights.problem(args);
+        String problem = rights.problem(args, run.state(), version);
         return problem == null ? null : "-" + problem;
     }
 

@@ -5,6 +5,7 @@ import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.log.ClusterVersion;
@@ -120,7 +121,7 @@ public final class Scripting implements CommandContext {
         @Nullable String denied(Args args, ClusterVersion version);
 
         /** Returns the error line if a command is denied for the keys that its options refer to, otherwise null. */
-        @Nullable String problem(Args args);
+        @Nullable String problem(Args args, ReplicaState state, ClusterVersion version);
     }
 
     public Scripting(CommandTable commands, Surroundings surroundings) {
@@ -132,6 +133,11 @@ public final class Scripting implements CommandContext {
     /** Returns the instance of the replica that runs the call. This class is the only implementation of the context. */
     static Scripting of(Call call) {
         return (Scripting) call.context();
+    }
+
+    /** Returns the permissions that a frontend has sent with a command. */
+    public static Rights rightsOf(Call call, String user, String rights) {
+        return of(call).surroundings.rights(user, rights);
     }
 
     @Override

@@ -7,15 +7,20 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
+import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.search.Index;
 import dev.balsa.node.search.Indexes;
 import dev.balsa.node.search.Search;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
@@ -88,6 +93,13 @@ public final class SearchCommands {
             changing((_, args) -> Catalog.of(args.copy(2))), NOSCRIPT, NO_MULTI)).silent()
             .doc("7.4.0", "O(1)", "Replaces a group's copy of the definitions of the search indexes.");
 
+    public static final Row AS_USER = Row.write("asindex", -5, refusing(call -> asUser(call, false)), NOSCRIPT,
+            NO_MULTI).of("server").internal().requires(Feature.EXACT_ACCESS).silent()
+            .doc("7.4.0", "O(1)", "Changes an index with the ACL permissions of a user.");
+    public static final Row AS_USER_READ = Row.read("asindexread", -5, refusing(call -> asUser(call, true)), NOSCRIPT,
+            NO_MULTI).of("server").internal().requires(Feature.EXACT_ACCESS)
+            .doc("7.4.0", "O(N), N = matches", "Queries an index with the ACL permissions of a user.");
+
     private SearchCommands() {}
 
     private static Row internal(Row row) {
@@ -111,6 +123,22 @@ public final class SearchCommands {
                 call.reply().error(refusal.line());
             }
         };
+    }
+
+    // BALSA ASINDEX user rights command [arg ...]
+    private static void asUser(Call call, boolean reads) {
+        Args args = call.args();
+        Args words = RequestBytes.slice(args, 4, args.count());
+        Command command = Transaction.find(call.context().commands(), words, reads);
+        if (command == null || !command.spec().name().startsWith("ft.")) {
+            throw new SearchException(CommandError.SYNTAX);
+        }
+        String denied = Scripting.rightsOf(call, args.text(2), args.text(3))
+                .problem(words, call.state(), ClusterVersion.NEWEST);
+        if (denied != null) {
+            throw new SearchException(denied);
+        }
+        command.run(call.with(words));
     }
 
     // -- definitions ------------------------------------------------------------------------------------------------

@@ -178,7 +178,8 @@ public final class ServerCommands {
             container("balsa", -2).of("server")
                     .doc("7.2.0", "depends on the subcommand", "Provides Balsa's administrative commands and the"
                             + " internal commands of nodes and proxies.").subs(
-                    ScriptCommands.AS, ScriptCommands.ASREAD, WaitingCommands.AWAIT,
+                    ScriptCommands.AS, SearchCommands.AS_USER, SearchCommands.AS_USER_READ,
+                    ScriptCommands.ASREAD, WaitingCommands.AWAIT,
                     HistoryCommands.BACKUP, HistoryCommands.BACKUPS,
                     elsewhere("config", -3, ADMIN, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).of("server")
                             .doc("7.4.0", "O(N), N = settings",
