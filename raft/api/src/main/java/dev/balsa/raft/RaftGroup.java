@@ -71,7 +71,7 @@ public interface RaftGroup extends AutoCloseable {
     /** Adds one replica; completes when the new configuration is committed. */
     CompletableFuture<Void> addPeer(String peer);
 
-    /** Removes one replica; completes when the new configuration is committed. */
+    /** Removes one replica other than the leader; completes when the new configuration is committed. */
     CompletableFuture<Void> removePeer(String peer);
 
     /**

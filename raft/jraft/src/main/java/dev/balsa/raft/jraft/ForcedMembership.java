@@ -32,7 +32,8 @@ public final class ForcedMembership {
         return Files.exists(directory.resolve(FILE_NAME));
     }
 
-    static void complete(Path directory) throws IOException {
+    /** Removes the request, which has been carried out or is withdrawn. */
+    public static void clear(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(FILE_NAME));
         DiskSync.directory(directory);
     }

@@ -17,6 +17,9 @@ final class HostLeases implements LeaseEndpoint {
     private static final long PROCESS_START_NANOS =
             -TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime()) + System.nanoTime();
 
+    /** The promise of each member in the last host that had it. A node can restart within its process. */
+    private static final Map<String, Promise> OF_PROCESS = new ConcurrentHashMap<>();
+
     private final Function<String, @Nullable JRaftGroup> groups;
     private final Map<String, Promise> promises = new ConcurrentHashMap<>();
     private volatile LeasePolicy policy = LeasePolicy.NONE;
@@ -33,8 +36,9 @@ final class HostLeases implements LeaseEndpoint {
         policy = next;
     }
 
-    Promise promise(String group) {
-        return promises.computeIfAbsent(group, _ -> new Promise(PROCESS_START_NANOS));
+    Promise promise(String group, String member) {
+        return promises.computeIfAbsent(group, _ -> OF_PROCESS.compute(group + " " + member,
+                (_, before) -> before == null ? new Promise(PROCESS_START_NANOS) : before.afterRestart()));
     }
 
     @Override

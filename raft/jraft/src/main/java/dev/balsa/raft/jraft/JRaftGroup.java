@@ -225,7 +225,8 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         String stopped = closed;
         if (stopped != null) {
             done.failed(new RaftFailure.Closed(stopped));
-        } else if (node == null) {
+        } else if (node == null || replica.isForced()) {
+            // For a single voter, JRaft's ReadIndex does not wait until the leader has committed an entry of its term.
             done.failed(new RaftFailure.NotLeader(seen.leader()));
         } else if (alone && seen.isLeader() && node.isLeader(false)) {
             // The only voter remains leader while it runs, so no other replica can have acknowledged a write. Every

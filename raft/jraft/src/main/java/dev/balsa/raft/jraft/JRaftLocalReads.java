@@ -42,7 +42,7 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
         this.log = log;
         this.rounds = rounds;
         this.timer = host.port().rpc().timer();
-        this.leases = new Leases(this, host.leases().promise(group.name()), group.name(), group.self());
+        this.leases = new Leases(this, host.leases().promise(group.name(), group.self()), group.name(), group.self());
     }
 
     Leases leases() {

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Performs leadership transfers and single-server membership changes. Members change one at a time because, under joint
- * consensus, a ReadIndex round counts only the new members. JRaft's calls may block on a connection while holding its
- * write lock, so they run on the host's workers.
+ * Performs leadership transfers and membership changes. JRaft uses joint consensus for every change, but its ReadIndex
+ * counts only the new members and the leader. That is safe because one member changes at a time, and never the leader.
+ * JRaft's calls may block on a connection while holding its write lock, so they run on the host's workers.
  *
  * <p>Thread-safe.
  */
@@ -192,6 +192,9 @@ final class Membership {
         return change(peer, node -> {
             if (!group.members().contains(peer)) {
                 throw new IllegalStateException(peer + " is not a member");
+            }
+            if (peer.equals(config.self())) {
+                throw new IllegalStateException("the leader cannot remove itself: transfer the leadership first");
             }
         }, Node::removePeer);
     }

@@ -230,6 +230,8 @@ final class MembershipTest {
                 assertThat(f.peer()).isEqualTo(added.address);
                 assertThat(f.alive()).isTrue();
             });
+            assertThatThrownBy(() -> leader.group().removePeer(leader.address).get(30, TimeUnit.SECONDS))
+                    .hasMessageContaining("cannot remove itself");
             leader.group().removePeer(added.address).get(30, TimeUnit.SECONDS);
             assertThat(leader.group().peers()).containsExactly(leader.address);
             added.close();

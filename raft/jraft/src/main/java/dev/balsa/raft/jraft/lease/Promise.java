@@ -20,6 +20,11 @@ public final class Promise {
         untilNanos = processStartNanos + NANOS_MAX;
     }
 
+    /** Returns a promise with the same end and without a term, because a recovery can move the term back. */
+    public synchronized Promise afterRestart() {
+        return new Promise(untilNanos - NANOS_MAX);
+    }
+
     /** Returns whether the promise was made. Its leader has committed an entry, so earlier promises are void. */
     boolean make(LeaseContext context, long forTerm, long nanos) {
         if (!context.isTerm(forTerm)) {
