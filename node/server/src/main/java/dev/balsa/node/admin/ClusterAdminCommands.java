@@ -1,7 +1,9 @@
 package dev.balsa.node.admin;
 
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ReplicaHealth;
 import dev.balsa.node.cluster.ClusterCommands;
-import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.MapChange;
 import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.controller.NodeStatusClient;
@@ -87,7 +89,6 @@ public record ClusterAdminCommands(TopologyView view, MetadataStore metadata, No
     }
 
     private void forget(String id) throws IOException, InterruptedException {
-        Map<String, NodeReport> answers = answers();
         for (int i = 0; i < TRIES; i++) {
             ClusterMetadata now = metadata.readRetrying();
             ClusterMap map = metadata.map(now);
@@ -95,31 +96,28 @@ public record ClusterAdminCommands(TopologyView view, MetadataStore metadata, No
             if (node == null) {
                 return;
             }
-            if (!now.groups().policy().drained().contains(id) && answers.containsKey(node.id())) {
-                long replicas = map.groups().stream().filter(group -> group.members().contains(id)).count();
-                throw new IllegalStateException(map.name(node) + " is alive and has replicas of " + replicas
-                        + (replicas == 1 ? " group" : " groups") + ". Drain it first: balsa cluster drain "
-                        + map.name(node) + ". Or remove it immediately: balsa cluster remove " + map.name(node));
-            }
-            requireMajority(map, id, answers);
-            if (metadata.compareAndSetMap(Placement.left(map, id, now.groups().policy().spread(), Map.of()))) {
+            ClusterReport report = ClusterReport.of(map, nodes.status(map.nodes()));
+            if (metadata.compareAndSetMap(without(report, node, now.groups().policy()))) {
                 return;
             }
         }
         throw new IOException("the cluster is being changed concurrently: try again");
     }
 
-    private void requireMajority(ClusterMap map, String leaving, Map<String, NodeReport> answers) {
-        for (ClusterMap.Group group : map.groups()) {
-            long left = map.nodes().stream()
-                    .filter(node -> group.members().contains(node.id()) && !node.id().equals(leaving))
-                    .filter(node -> node.id().equals(view.nodeId()) || answers.containsKey(node.id()))
-                    .count();
-            if (left <= group.members().size() / 2) {
-                throw new IllegalStateException("group " + group.id() + " would lose its quorum: first start the nodes"
-                        + " that are down, or add a node");
-            }
+    /** Returns the map without a node that is drained or down, by the rules of {@code balsa cluster remove}. */
+    static ClusterMap without(ClusterReport report, ClusterMap.Node node, PlacementPolicy policy) {
+        ClusterMap map = report.map();
+        if (!policy.drained().contains(node.id()) && report.statusOf(node.id()) != null) {
+            long replicas = map.groups().stream().filter(group -> group.members().contains(node.id())).count();
+            throw new IllegalStateException(map.name(node) + " is alive and has replicas of " + replicas
+                    + (replicas == 1 ? " group" : " groups") + ". Drain it first: balsa cluster drain "
+                    + map.name(node) + ". Or remove it immediately: balsa cluster remove " + map.name(node));
         }
+        String objection = ReplicaHealth.objection(report, node);
+        if (objection != null) {
+            throw new IllegalStateException(objection);
+        }
+        return new MapChange.RemoveNode(node.id(), policy.spread(), report.zones()).applyTo(map);
     }
 
     /** Returns the status of the other nodes that respond, by ID. */

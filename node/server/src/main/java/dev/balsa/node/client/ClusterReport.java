@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -48,6 +49,12 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
 
     /** A group as its leader sees it. The leader is null if no node reports being one. */
     public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
+
+    /** @param statuses of the nodes that have responded, by ID */
+    public static ClusterReport of(ClusterMap map, Map<String, NodeReport> statuses) {
+        return new ClusterReport(map, map.nodes().stream().map(node -> new Answer(node, statuses.get(node.id()),
+                statuses.containsKey(node.id()) ? "" : "it does not respond")).toList());
+    }
 
     public static ClusterReport ask(String address, ConnectOptions access) {
         return ask(address, access, List.of());
@@ -194,6 +201,24 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     public @Nullable NodeReport statusOf(String nodeId) {
         return answers.stream().filter(answer -> answer.node().id().equals(nodeId)).findFirst()
                 .map(Answer::report).orElse(null);
+    }
+
+    /** Returns the status of the nodes that have responded, by ID. */
+    public Map<String, NodeReport> statuses() {
+        Map<String, NodeReport> statuses = new TreeMap<>();
+        for (Answer answer : answers) {
+            if (answer.report() != null) {
+                statuses.put(answer.node().id(), answer.report());
+            }
+        }
+        return statuses;
+    }
+
+    /** Returns the zone that each node reports, by ID. */
+    public Map<String, String> zones() {
+        Map<String, String> zones = new TreeMap<>();
+        statuses().forEach((id, status) -> zones.put(id, status.text("zone")));
+        return zones;
     }
 
     /** Returns the groups that have no leader or still have the node as a Raft member, regardless of the map. */

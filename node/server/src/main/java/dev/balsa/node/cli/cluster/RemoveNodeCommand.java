@@ -45,7 +45,7 @@ final class RemoveNodeCommand extends NodeRemoval {
         if (objection != null) {
             throw new NotYet(report.map().name(node) + " cannot be removed now: " + objection);
         }
-        return new MapChange.RemoveNode(node.id(), ReplicaCount.desired(report), ReplicaCount.zones(report));
+        return new MapChange.RemoveNode(node.id(), ReplicaCount.desired(report), report.zones());
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class Balance {
                 }
             }
             List<ClusterMap.Group> placed =
-                    Placement.of(map, spread, Placement.zones(map, ReplicaCount.zones(report)));
+                    Placement.of(map, spread, Placement.zones(map, report.zones()));
             placed.stream().filter(group -> !map.groups().contains(group))
                     .forEach(group -> next.add("replicas of group " + group.id() + " will move"));
         }

@@ -50,14 +50,6 @@ public final class ReplicaCount {
         return Balance.policy(report).spread();
     }
 
-    /** Returns the zone that each node reports, by node id. */
-    public static Map<String, String> zones(ClusterReport report) {
-        Map<String, String> zones = new TreeMap<>();
-        report.answers().stream().filter(answer -> answer.report() != null)
-                .forEach(answer -> zones.put(answer.node().id(), answer.report().text("zone")));
-        return zones;
-    }
-
     /** @throws UserError if the change is currently impossible */
     private ClusterReport able(ClusterSpec spec, PlacementPolicy.Spread next)
             throws IOException, InterruptedException {
@@ -120,7 +112,7 @@ public final class ReplicaCount {
             room.put(node.id(), status == null ? 0 : status.has("room-bytes") ? status.number("room-bytes")
                     : Long.MAX_VALUE);
         }
-        String full = Placement.full(map.groups(), Placement.of(map, spread, Placement.zones(map, zones(report))),
+        String full = Placement.full(map.groups(), Placement.of(map, spread, Placement.zones(map, report.zones())),
                 bytes, room);
         return full.isEmpty() ? null : map.name(full) + " has too little free memory for its new replicas: give it more"
                 + " memory or a higher maxmemory, or add a node";
@@ -139,7 +131,7 @@ public final class ReplicaCount {
         ClusterReport report = able(spec(), next);
         ClusterMap map = report.map();
         List<String> lines = new ArrayList<>();
-        List<ClusterMap.Group> placed = Placement.of(map, next, Placement.zones(map, zones(report)));
+        List<ClusterMap.Group> placed = Placement.of(map, next, Placement.zones(map, report.zones()));
         for (ClusterMap.Group group : placed) {
             Set<String> before = new HashSet<>(members(map, group.id()));
             Set<String> leaving = new HashSet<>(before);
