@@ -2,16 +2,21 @@ package dev.balsa.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.files.Directories;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
+import dev.balsa.testkit.RawClient;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -212,6 +217,98 @@ class LostQuorumTest {
 
         await().atMost(Duration.ofSeconds(40))
                 .untilAsserted(() -> assertThat(newestBackup(backups)).contains("later").doesNotContain("lost"));
+    }
+
+    @Test
+    @Integration
+    void a_late_recovery_is_refused_and_a_needed_one_reaches_proxies_feeds_and_settings() throws Exception {
+        start(3, 1, "notify-keyspace-events KEA", "feed-max-bytes 1mb");
+        Until.allAreSame(cluster);
+        NodeProcess survivor = cluster.node(3);
+        assertLateRecoveriesAreRefused(survivor);
+
+        ProxyProcess proxy = cluster.addProxy();
+        cluster.startAll();
+        survivor.stop();
+        await().atMost(Until.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEventsArrive(proxy, 100));
+        assertThat(cluster.node(1).ports().ask("CONFIG", "SET", "maxmemory", "123456789")).isEqualTo("+OK");
+        // As if the survivor had received the command and its reply, but not the log entry.
+        Files.copy(cluster.node(1).home().resolve("settings"), survivor.home().resolve("settings"));
+        Path state = directory.resolve("feed");
+        Thread consumer = Thread.ofPlatform().daemon().start(() -> feed(cluster.node(1), state));
+        await().atMost(Until.TIMEOUT).until(() -> Files.exists(state));
+        consumer.interrupt();
+        consumer.join();
+        cluster.node(1).kill();
+        cluster.node(2).kill();
+
+        requestRecovery(survivor);
+        survivor.start();
+        Until.serves(survivor);
+
+        assertAll(
+                () -> await().atMost(Until.TIMEOUT).ignoreExceptions()
+                        .untilAsserted(() -> assertEventsArrive(proxy, 1)),
+                () -> await().atMost(Until.TIMEOUT).untilAsserted(() ->
+                        assertThat(survivor.ports().ask("CONFIG", "GET", "maxmemory")).doesNotContain("123456789")),
+                () -> assertThat(assertTimeoutPreemptively(Until.TIMEOUT, () -> feed(survivor, state)))
+                        .contains("was recovered from a lost quorum"));
+    }
+
+    /** Plans a recovery that takes effect only when the other nodes have a quorum: at a start, and by a request. */
+    private void assertLateRecoveriesAreRefused(NodeProcess survivor) throws IOException {
+        survivor.stop();
+        requestRecovery(survivor);
+        String planned = RecoveryFile.read(survivor.home()).recovery().text();
+        await().atMost(Until.TIMEOUT).until(() -> cluster.node(1).ports().ask("SET", "missed", "1").equals("+OK"));
+
+        survivor.start();
+        Until.serves(survivor);
+
+        assertThat(survivor.ports().ask("GET", "missed")).isEqualTo("$1");
+        assertThat(survivor.ports().ask("BALSA", "RECOVER", planned)).contains("nothing was changed");
+        awaitHealthy(survivor, "1 node may fail");
+    }
+
+    private static void requestRecovery(NodeProcess stopped) {
+        assertThat(Cli.run("cluster", "recover", "--dir", stopped.home().toString(), "--yes").status()).isZero();
+    }
+
+    private static String feed(NodeProcess node, Path state) {
+        return Cli.balsa("feed", "--addr", node.ports().clusterAddress(), "--state", state.toString());
+    }
+
+    private static void assertEventsArrive(ProxyProcess proxy, int count) throws IOException {
+        int port = proxy.address().getPort();
+        try (RawClient subscriber = new RawClient(new Socket(proxy.address().getHostString(), port));
+                RawClient writer = new RawClient(new Socket(proxy.address().getHostString(), port))) {
+            assertThat(subscriber.call("SUBSCRIBE __keyevent@0__:set")).contains("subscribe");
+            for (int i = 0; i < count; i++) {
+                assertThat(writer.call("SET event" + i + " 1")).isEqualTo("+OK");
+                assertThat(subscriber.reply()).contains("event" + i);
+            }
+        }
+    }
+
+    @Test
+    @Nightly
+    void a_majority_that_has_removed_the_survivor_is_fenced() throws Exception {
+        start(3, 1);
+        Until.allAreSame(cluster);
+        NodeProcess survivor = cluster.node(3);
+        survivor.stop();
+        var _ = Cli.cluster(cluster.node(1), "remove", survivor.ports().clusterAddress(), "--wait", "60");
+        cluster.node(1).pause();
+        cluster.node(2).pause();
+        requestRecovery(survivor);
+        survivor.start();
+        awaitHealthy(survivor, "no node may fail");
+
+        cluster.node(1).resume();
+        cluster.node(2).resume();
+
+        awaitFenced(cluster.node(1));
+        awaitFenced(cluster.node(2));
     }
 
     private String newestBackup(String backups) throws IOException {

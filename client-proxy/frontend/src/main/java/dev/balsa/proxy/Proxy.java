@@ -1,58 +1,43 @@
 package dev.balsa.proxy;
 
-import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.command.SpecReply;
-import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.connection.Listeners;
-import dev.balsa.proxy.connection.OpenFiles;
 import dev.balsa.proxy.frontend.Frontend;
-import dev.balsa.proxy.http.HttpConfig;
-import dev.balsa.proxy.http.HttpPort;
-import dev.balsa.proxy.server.OneServer;
-import dev.balsa.proxy.task.BackgroundFailures;
-import dev.balsa.proxy.tls.Tls;
-import dev.balsa.proxy.tls.TlsLinks;
-import dev.balsa.proxy.upstream.ChannelLinks;
-import dev.balsa.proxy.upstream.UpstreamSettings;
+import dev.balsa.proxy.upstream.Generation;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A frontend for non-cluster clients that holds no data: each command goes to its slot's leader. Thread-safe. */
+/**
+ * A frontend for non-cluster clients that holds no data: each command goes to its slot's leader. After a recovery from
+ * a lost quorum it restarts within its process, as the survivors do, and so forgets every index, epoch and version of
+ * the previous {@link Generation}. Thread-safe.
+ */
 public final class Proxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Proxy.class);
-    private static final int RETRY_MILLIS = 200;
-    private static final int COMMANDS_REFRESH_SECONDS = 30;
-    private static final int USERS_REFRESH_MILLIS = 1_000;
+    private static final int RETRY_MILLIS = 1_000;
 
-    private final Topology topology;
-    private final Frontend frontend;
-    private final Listeners listeners;
-    private final ChannelLinks channelLinks;
-    private final @Nullable HttpPort http;
-    private final List<Future<?>> refreshes = new CopyOnWriteArrayList<>();
+    private final ProxyConfig config;
+    private final EventLoopGroup loops;
+    private final Runnable shutdown;
+    private volatile ProxyRun.Start start;
+    private volatile ProxyRun run;
+    /** The thread that is starting the next run. The current run is closed meanwhile. */
+    private @Nullable Thread restarting;
+    private volatile boolean closed;
 
-    private Proxy(Topology topology, Frontend frontend, UpstreamSettings settings, Listeners listeners,
-            @Nullable HttpPort http) {
-        this.http = http;
-        this.topology = topology;
-        this.frontend = frontend;
-        this.listeners = listeners;
-        this.channelLinks = new ChannelLinks(frontend, settings, topology.loop(), topology::addresses);
+    private Proxy(ProxyConfig config, EventLoopGroup loops, Runnable shutdown) throws IOException {
+        this.config = config;
+        this.loops = loops;
+        this.shutdown = shutdown;
+        start = new ProxyRun.Start(config.seeds(), config.port(), config.settings(),
+                new Generation(Generation.UNKNOWN));
+        run = startLatest(config.seeds(), config.port());
     }
 
     /**
@@ -64,148 +49,87 @@ public final class Proxy implements AutoCloseable {
      * @throws ConfigFile.ConfigException if a certificate cannot be used
      */
     public static Proxy start(ProxyConfig config, EventLoopGroup loops, Runnable shutdown) throws IOException {
-        Settings settings = config.settings();
-        Tls tls = Tls.start(settings::value, config.tlsLinks());
-        HttpPort http = HttpPort.open(HttpConfig.of(settings::value), tls, loops);
-        UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(config.masterauth())
-                .withTls(TlsLinks.of(settings.value("tls-cluster"), tls));
-        Topology topology = new Topology(config.seeds(), links, loops.next());
-        List<CommandSpec> commands;
-        try {
-            commands = learn(topology, config);
-        } catch (IOException e) {
-            topology.stop();
-            tls.close();
-            if (http != null) {
-                http.close();
-            }
-            throw e;
-        }
-        Frontend[] made = new Frontend[1];
-        config.frontend().follow(settings);
-        config.frontend().maxclients(OpenFiles.clients(config.frontend().maxclients()));
-        ProxySettings own = new ProxySettings(settings, config.file());
-        ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, links, () -> made[0]);
-        Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);
-        made[0] = frontend;
-        OneServer.install(frontend, () -> "");
-        Proxy proxy = new Proxy(topology, frontend, links, new Listeners(config.bind(), frontend, loops, tls), http);
-        proxy.awaitUsers(config.startTimeoutSeconds());
-        CompletableFuture<Boolean> linked = new CompletableFuture<>();
-        proxy.channelLinks.whenEstablished(() -> linked.complete(true));
-        linked.join();
-        try {
-            proxy.listeners.open(config.port(), Mode.PLAIN, null);
-            proxy.listeners.follow(settings, config.tlsLinks());
-            proxy.listeners.openSentinelPort(settings, config.port() < 0);
-        } catch (IOException e) {
-            proxy.close();
-            throw e;
-        }
-        topology.upstreams().follow(settings);
-        settings.checkAllAreFollowed();
-        topology.start();
-        if (http != null) {
-            http.serve(new ProxyMetrics(topology), frontend);
-        }
-        proxy.refreshes.add(topology.loop().scheduleWithFixedDelay(
-                BackgroundFailures.guarded("command table refresh", proxy::refreshCommands),
-                COMMANDS_REFRESH_SECONDS, COMMANDS_REFRESH_SECONDS, TimeUnit.SECONDS));
-        proxy.refreshes.add(topology.loop().scheduleWithFixedDelay(
-                BackgroundFailures.guarded("user refresh", () -> {
-                    var _ = proxy.refreshUsers();
-                }), USERS_REFRESH_MILLIS, USERS_REFRESH_MILLIS, TimeUnit.MILLISECONDS));
+        Proxy proxy = new Proxy(config, loops, shutdown);
+        proxy.watch();
         return proxy;
     }
 
-    private static List<CommandSpec> learn(Topology topology, ProxyConfig config) throws IOException {
-        int seconds = config.startTimeoutSeconds();
-        return insist(seconds, () -> {
-            topology.refresh().get(seconds, TimeUnit.SECONDS);
-            if (topology.slots().count() == 0) {
-                throw new IllegalArgumentException("none of " + config.seeds() + " replied to BALSA MAP");
+    /** Starts a run in the latest generation that a node has reported. */
+    private ProxyRun startLatest(List<String> nodes, int port) throws IOException {
+        while (true) {
+            Generation generation = start.generation();
+            List<String> seeds = start.seeds();
+            if (generation.later().isDone()) {
+                Generation.Later later = generation.later().join();
+                generation = new Generation(later.number());
+                seeds = Stream.of(List.of(later.address()), config.seeds(), nodes).flatMap(List::stream).distinct()
+                        .toList();
             }
-            return SpecReply.read(topology.askAny(Args.of("COMMAND")).get(seconds, TimeUnit.SECONDS));
-        });
-    }
-
-    private interface Question<T> {
-        T ask() throws InterruptedException, ExecutionException, TimeoutException;
-    }
-
-    /** Retries until the query succeeds or times out, because the nodes may still be starting. */
-    private static <T> T insist(int seconds, Question<T> question) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        String problem = "no attempt was made";
-        try {
-            while (System.nanoTime() - deadline < 0) {
-                try {
-                    return question.ask();
-                } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
-                    problem = String.valueOf(e.getMessage());
-                }
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for the cluster", e);
-        }
-        throw new IOException("the cluster did not answer within " + seconds + " s: " + problem);
-    }
-
-    private void refreshCommands() {
-        var _ = topology.askAny(Args.of("COMMAND")).handle((bytes, failure) -> {
-            if (failure == null) {
-                try {
-                    frontend.updateCommands(SpecReply.read(bytes));
-                } catch (IllegalArgumentException e) {
-                    log.warn("cannot parse the command table received from a node: {}", e.getMessage());
-                }
-            }
-            return bytes;
-        });
-    }
-
-    /** Waits for the cluster's ACL users, so that no client is served under outdated rules. */
-    private void awaitUsers(int seconds) throws IOException {
-        try {
-            var _ = insist(seconds, () -> refreshUsers().thenApply(nothing -> true).get(seconds, TimeUnit.SECONDS));
-        } catch (IOException e) {
-            close();
-            throw e;
-        }
-    }
-
-    private CompletableFuture<?> refreshUsers() {
-        long known = frontend.users().version();
-        return topology.askAny(InternalCommand.USERS.args(known)).thenAccept(bytes -> {
+            start = new ProxyRun.Start(seeds, port, start.settings().withoutListeners(), generation);
             try {
-                frontend.takeUsers(RespReply.parse(bytes));
-            } catch (IllegalArgumentException e) {
-                log.warn("cannot parse the ACL users received from a node: {}", e.getMessage());
+                return ProxyRun.start(config, start, loops, shutdown);
+            } catch (IOException e) {
+                if (!generation.later().isDone()) {
+                    throw e;
+                }
             }
-        });
+        }
+    }
+
+    private void watch() {
+        var _ = start.generation().later()
+                .thenRun(() -> Thread.ofPlatform().daemon().name("balsa-proxy-restart").start(this::restart));
+    }
+
+    private void restart() {
+        int port;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            log.warn("the cluster was recovered from a lost quorum: closing all connections and restarting");
+            port = config.port() == 0 ? run.port() : config.port();
+            restarting = Thread.currentThread();
+            run.close();
+        }
+        while (!closed) {
+            try {
+                adopt(startLatest(run.nodes(), port));
+                return;
+            } catch (IOException | RuntimeException e) {
+                log.error("cannot restart the proxy, will retry: {}", e.toString());
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+            }
+        }
+    }
+
+    private synchronized void adopt(ProxyRun next) {
+        if (closed) {
+            next.close();
+        } else {
+            run = next;
+            restarting = null;
+            watch();
+        }
     }
 
     /** The listening port of the first bind address. */
     public int port() {
-        return listeners.port();
+        return run.port();
     }
 
     public Frontend frontend() {
-        return frontend;
+        return run.frontend();
     }
 
     /** Stops listening and closes all connections. */
     @Override
-    public void close() {
-        if (http != null) {
-            http.close();
+    public synchronized void close() {
+        closed = true;
+        if (restarting == null) {
+            run.close();
+        } else {
+            restarting.interrupt();
         }
-        listeners.close();
-        frontend.clients().closeAll();
-        channelLinks.close();
-        topology.stop();
-        refreshes.forEach(refresh -> refresh.cancel(false));
     }
 }

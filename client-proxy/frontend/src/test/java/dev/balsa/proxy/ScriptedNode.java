@@ -34,6 +34,9 @@ public final class ScriptedNode implements AutoCloseable {
     /** All requests received, except the handshake and PING. */
     public final List<String> asked = new CopyOnWriteArrayList<>();
 
+    /** The recovery generation, or -1 to imitate a release that does not report it. */
+    public volatile int generation = -1;
+
     public ScriptedNode(Function<String, String> script) throws IOException {
         this.script = script;
         server = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
@@ -148,6 +151,10 @@ public final class ScriptedNode implements AutoCloseable {
             // A frontend's handshake. The script may record it but does not determine the reply.
             var _ = script.apply(request);
             write(socket, "+OK\r\n");
+            return true;
+        }
+        if (request.equals("BALSA GENERATION")) {
+            write(socket, generation < 0 ? "-ERR unknown subcommand\r\n" : ":" + generation + "\r\n");
             return true;
         }
         if (request.startsWith("BALSA PEER") || request.startsWith("BALSA CONFIG")) {

@@ -68,7 +68,9 @@ import dev.balsa.proxy.task.PeriodicTask;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsLinks;
 import dev.balsa.proxy.upstream.ChannelLinks;
+import dev.balsa.proxy.upstream.Generation;
 import dev.balsa.proxy.upstream.UpstreamSettings;
+import dev.balsa.proxy.upstream.Upstreams;
 import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.jraft.JRaftHost;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
@@ -126,7 +128,8 @@ final class NodeBuilder {
     private record Replicas(LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds) {}
 
     private record Routing(NodeClusterView routes, UpstreamSettings links, @Nullable TlsLinks tls,
-            BiFunction<String, Args, CompletableFuture<byte[]>> ask, MetadataStore metadata, NodeStatusClient nodes) {}
+            BiFunction<String, Args, CompletableFuture<byte[]>> ask, MetadataStore metadata, NodeStatusClient nodes,
+            NodeStatusClient probes) {}
 
     /** Starts a node, and returns when its ports are open. */
     static Node start(NodeConfig config) throws IOException {
@@ -201,8 +204,13 @@ final class NodeBuilder {
                 new NodeView(identity, config, registry, services, facts::collect, frontend::resultNow, node::stop);
         ClusterSettings shared =
                 new ClusterSettings(settings, replicated, routing.metadata, frontend::resultNow, identity.level());
-        PeerProbe probe = new PeerProbe(identity, config.dir(), registry.metadataGroup(), routing.nodes, node);
+        PeerProbe probe = new PeerProbe(identity, config.dir(), registry.metadataGroup(), routing.probes, node);
         controllers.add(probe).add(new LostNodeRemoval(recovery, config.dir(), routing.metadata));
+        if (identity.recovery().generation() > 0) {
+            controllers.add(_ -> replicated.isVerified() || registry.metadataGroup().raft().status().leader() == null
+                    ? List.of() : List.of(ThreadScheduler.VIRTUAL.step("verifying the saved settings",
+                            () -> replicated.verify(routing.metadata.readRetrying().config()))));
+        }
         Administration administration = new Administration(view, settings, latency.slowLog, latency.requests,
                 latency.events, routing.ask::apply, shared, clusterCommands(view, replicas, routing, services, probe));
         node.onClose(administration::close);
@@ -333,15 +341,20 @@ final class NodeBuilder {
 
     private Routing connect(Replicas replicas) {
         TlsLinks clusterTls = TlsLinks.of(config.value("tls-cluster"), tls);
-        UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(credentials::linkSecret).withTls(clusterTls);
+        UpstreamSettings anyNode = UpstreamSettings.DEFAULT.withSecret(credentials::linkSecret).withTls(clusterTls);
+        UpstreamSettings links = anyNode.withGeneration(new Generation(identity.recovery().generation()));
         NodeClusterView routes = new NodeClusterView(identity, replicas.feeds::group, links, settings, loops.next());
         node.onClose(routes::close);
+        // Only the probe has links to the nodes of other generations.
+        Upstreams probes = new Upstreams(anyNode, routes);
+        node.onClose(probes::close);
         BiFunction<String, Args, CompletableFuture<byte[]>> ask =
                 (address, query) -> routes.ask(loops.next(), address, query);
         ClusterClient cluster = new ClusterClient(identity.leaders(), routes::send, ThreadScheduler.VIRTUAL,
                 new NodeMigrationPolicy(settings, identity.level()));
         return new Routing(routes, links, clusterTls, ask, new MetadataStore(registry.metadataGroup(), cluster),
-                new NodeStatusClient(ask, cluster.scheduler()));
+                new NodeStatusClient(ask, cluster.scheduler()),
+                new NodeStatusClient((to, query) -> probes.ask(loops.next(), to, query), cluster.scheduler()));
     }
 
     // -- services ---------------------------------------------------------------------------------------------------

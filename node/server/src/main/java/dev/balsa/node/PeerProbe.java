@@ -4,6 +4,7 @@ import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.bootstrap.MemberState;
 import dev.balsa.node.bootstrap.Recovery;
+import dev.balsa.node.bootstrap.RecoveryCheck;
 import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.NodeStatusClient;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -26,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out why this node has no Raft contact with a peer. If either of them has lost its disk or missed a recovery, it
- * restarts or stops as {@link MemberState} decides. The probe is idle while the metadata group is complete.
+ * restarts or stops as {@link MemberState} decides. While the metadata group is complete, the probe asks only the
+ * {@link RemovedPeers}.
  */
 final class PeerProbe implements Controller {
 
@@ -39,6 +42,7 @@ final class PeerProbe implements Controller {
     private final Replica metadataGroup;
     private final NodeStatusClient nodes;
     private final Node node;
+    private final RemovedPeers removed = new RemovedPeers();
     private int rounds;
     private int roundsWithoutLeader;
 
@@ -52,11 +56,22 @@ final class PeerProbe implements Controller {
 
     List<AdminRow> table() {
         return List.of(new AdminRow(InternalCommand.RECOVER, this::recover),
-                new AdminRow(InternalCommand.REJOIN, this::rejoin));
+                new AdminRow(InternalCommand.REJOIN, this::rejoin),
+                new AdminRow(InternalCommand.GENERATION,
+                        call -> call.reply().integer(identity.recovery().generation())));
     }
 
     @Override
     public List<Step> reconcile(long nowMillis) {
+        List<Step> steps = new ArrayList<>(memberSteps());
+        List<ClusterMap.Node> due = removed.due(identity.leaders().gone(), nowMillis);
+        if (!due.isEmpty()) {
+            steps.add(ThreadScheduler.VIRTUAL.step("probing removed nodes", () -> probeRemoved(due)));
+        }
+        return steps;
+    }
+
+    private List<Step> memberSteps() {
         List<ClusterMap.Node> silent = new ArrayList<>(silentPeers());
         // An election takes less than a round.
         rounds = silent.isEmpty() ? 0 : rounds + 1;
@@ -95,6 +110,25 @@ final class PeerProbe implements Controller {
         }
     }
 
+    private void probeRemoved(List<ClusterMap.Node> peers) throws IOException, InterruptedException {
+        for (Map.Entry<String, NodeReport> answer : nodes.status(peers).entrySet()) {
+            NodeReport status = answer.getValue();
+            if (status.has("nodes")) {
+                removed.answered(answer.getKey(), status);
+            }
+            if (RemovedPeers.hasRemoved(status, identity.nodeId())
+                    && own().upon(MemberState.of(status)) == MemberState.Action.FENCE) {
+                fence(Recovery.of(status));
+                return;
+            }
+        }
+    }
+
+    private synchronized void fence(Recovery missed) throws IOException {
+        new RecoveryFile(missed, RecoveryFile.Stage.FENCED).write(directory);
+        node.fail(new UserError(RecoveryFile.fencedReason(directory)));
+    }
+
     private MemberState own() throws IOException {
         return new MemberState(identity.nodeId(), RecoveryFile.hasData(directory), identity.map().epoch(),
                 identity.recovery());
@@ -105,10 +139,7 @@ final class PeerProbe implements Controller {
         switch (own.upon(state)) {
             case JOIN -> join(peer.clusterAddress());
             case RECOVER -> request(state.recovery());
-            case FENCE -> {
-                new RecoveryFile(state.recovery(), RecoveryFile.Stage.FENCED).write(directory);
-                node.fail(new UserError(RecoveryFile.fencedReason(directory)));
-            }
+            case FENCE -> fence(state.recovery());
             case NONE -> {
                 // The peer's configuration may list no node that still exists.
                 ClusterMap.Node self = identity.map().node(own.id());
@@ -143,10 +174,11 @@ final class PeerProbe implements Controller {
         String text = call.args().text(2);
         call.answerFrom(reply -> {
             Recovery recovery = Recovery.parse(text);
-            if (!recovery.equals(identity.recovery())
-                    && !Collections.disjoint(recovery.seeds().keySet(),
-                            identity.leaders().termsOf(identity.nodeId()).keySet())) {
-                throw new IOException("a group has a leader again: repeat the command");
+            if (!recovery.equals(identity.recovery())) {
+                ClusterMap map = identity.map();
+                Map<String, NodeReport> statuses = new HashMap<>(nodes.status(map.nodes()));
+                statuses.entrySet().removeIf(status -> !status.getValue().text("id").equals(status.getKey()));
+                RecoveryCheck.requireCurrent(recovery, map, statuses);
             }
             request(recovery);
             reply.ok();

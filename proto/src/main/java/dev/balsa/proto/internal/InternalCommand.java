@@ -39,7 +39,7 @@ public enum InternalCommand {
     SET_CONFIG("SETCONFIG"), RESTART_LEASE("LEASE"), LEADERS("LEADS"), HEAT,
 
     // Recovery from a lost quorum or a lost disk.
-    RECOVER, REJOIN,
+    RECOVER, REJOIN, GENERATION,
     // Slot migration.
     SLOTS, SLOT_IMPORT("SLOTIN"), SLOT_RUN("SLOTRUN"), OWNED_SLOTS("HELD"),
 

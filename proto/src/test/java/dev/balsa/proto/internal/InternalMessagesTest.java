@@ -31,7 +31,8 @@ class InternalMessagesTest {
     private static final Set<InternalCommand> UNRELEASED =
             Set.of(InternalCommand.CONFIG, InternalCommand.PEER, InternalCommand.SET_CONFIG, InternalCommand.WITNESS,
                     InternalCommand.HEALTH, InternalCommand.RECOVER, InternalCommand.REJOIN, InternalCommand.SEARCH,
-                    InternalCommand.GET_INDEXES, InternalCommand.SET_INDEXES);
+                    InternalCommand.GENERATION, InternalCommand.GET_INDEXES, InternalCommand.SET_INDEXES,
+                    InternalCommand.AS_INDEX_USER, InternalCommand.AS_INDEX_USER_READ);
 
     private static String text(List<byte[]> words) {
         return String.join(" ", words.stream().map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());

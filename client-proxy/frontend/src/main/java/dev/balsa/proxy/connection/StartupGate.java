@@ -84,7 +84,7 @@ final class StartupGate {
         }
         return entry != null && switch (InternalCommand.named(entry.name())) {
             case null -> PROVISIONAL_COMMANDS.contains(entry.name());
-            case BACKUPS, EVENTS, FEEDS, HEALTH, HELP, HISTORY, MAP, RECOVER, STATUS -> true;
+            case BACKUPS, EVENTS, FEEDS, GENERATION, HEALTH, HELP, HISTORY, MAP, RECOVER, STATUS -> true;
             default -> false;
         };
     }

@@ -224,6 +224,7 @@ final class ChannelLink {
         private boolean refused;
         private long activeNanos = sinceNanos;
         private long uploadedBytes;
+        private long received;
 
         Attempt(boolean subscribes) {
             this.subscribes = subscribes;
@@ -232,6 +233,9 @@ final class ChannelLink {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             words("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
+            if (settings.generation() != null) {
+                words(InternalCommand.CONTAINER, InternalCommand.GENERATION.word());
+            }
             words("CLIENT", "SETINFO", "LIB-NAME", InternalCommand.PROXY_LIBRARY);
             for (ChannelKind kind : ChannelKind.values()) {
                 List<Map.Entry<ChannelName, Integer>> counts = List.copyOf(owner.counts(kind).entrySet());
@@ -403,6 +407,14 @@ final class ChannelLink {
         }
 
         private void take(RespReply reply) {
+            Generation generation = settings.generation();
+            if (!(reply instanceof RespReply.Push) && ++received == Greeting.GENERATION_AT && generation != null) {
+                String refusal = generation.check(address, reply);
+                if (refusal != null) {
+                    lost(refusal);
+                }
+                return;
+            }
             switch (reply) {
                 case RespReply.Push(List<RespReply> items) -> message(items);
                 case RespReply.Error(String line) when !subscribes && line.startsWith("ERR unknown subcommand") -> {

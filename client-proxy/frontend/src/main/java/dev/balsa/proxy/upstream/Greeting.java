@@ -9,6 +9,9 @@ import java.util.List;
 
 /** The handshake that a link sends on a new connection. Single use. */
 final class Greeting {
+    /** The position of BALSA GENERATION in the handshake of every link, from 1. It follows the login. */
+    static final int GENERATION_AT = 2;
+
     private final RespWriter text = new RespWriter(128);
     private int replies;
 
@@ -17,6 +20,9 @@ final class Greeting {
             add("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
         } else {
             add("AUTH", LinkSecret.USER, settings.proof());
+        }
+        if (settings.generation() != null) {
+            add(InternalCommand.GENERATION.words());
         }
         if (key.database() != 0) {
             add("SELECT", Integer.toString(key.database()));

@@ -2,6 +2,7 @@ package dev.balsa.proxy.upstream;
 
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.LeaderSource;
@@ -72,6 +73,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
      */
     private boolean astray;
     private int greetings;
+    private int greetingsReceived;
     private int backoffMillis;
     private long notBeforeNanos = System.nanoTime();
     private long lastUsedNanos;
@@ -251,6 +253,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         state = State.GREETING;
         Greeting greeting = new Greeting(key, settings, numbers);
         greetings = greeting.replies();
+        greetingsReceived = 0;
         RespWriter hello = greeting.text();
         ByteBuf out = ctx.alloc().ioBuffer(hello.length()).writeBytes(hello.array(), 0, hello.length());
         var _ = ctx.writeAndFlush(out, ctx.voidPromise());
@@ -377,6 +380,15 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     private void greeted(byte[] array, int from, int length) {
+        Generation generation = settings.generation();
+        if (++greetingsReceived == Greeting.GENERATION_AT && generation != null) {
+            greetings--;
+            String refused = generation.check(key.address(), RespReply.parse(array, from, from + length));
+            if (refused != null) {
+                lost(attempt, refused);
+            }
+            return;
+        }
         boolean wantsNumbers = numbers.areWanted() && greetings == 1;
         String error = array[from] == '-' ? errorLine(array, from, length) : "";
         if (!error.isEmpty() && (!wantsNumbers || refusal(key.group(), error) != null)) {

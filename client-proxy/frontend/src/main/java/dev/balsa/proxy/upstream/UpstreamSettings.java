@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     times as long they are closed in any case
  * @param idleMillis the idle time after which a link is closed
  * @param backoffMaxMillis the maximum delay between connection attempts
+ * @param generation restricts the links to the nodes of one recovery generation; null to accept all nodes
  */
 public record UpstreamSettings(
         Supplier<String> secret,
@@ -27,10 +28,11 @@ public record UpstreamSettings(
         int pingMillis,
         int pingTimeoutMillis,
         int idleMillis,
-        int backoffMaxMillis) {
+        int backoffMaxMillis,
+        @Nullable Generation generation) {
     /** Defaults for a cluster at a single site. */
     public static final UpstreamSettings DEFAULT =
-            new UpstreamSettings(() -> "", null, 64 << 20, 1_000, 250, 1_000, 60_000, 500);
+            new UpstreamSettings(() -> "", null, 64 << 20, 1_000, 250, 1_000, 60_000, 500, null);
 
     /** Omits the secret, because records may be logged. */
     @Override
@@ -50,11 +52,16 @@ public record UpstreamSettings(
     /** @param ofCluster called for each new link */
     public UpstreamSettings withSecret(Supplier<String> ofCluster) {
         return new UpstreamSettings(ofCluster, tls, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
-                pingTimeoutMillis, idleMillis, backoffMaxMillis);
+                pingTimeoutMillis, idleMillis, backoffMaxMillis, generation);
     }
 
     public UpstreamSettings withTls(@Nullable TlsLinks ofLinks) {
         return new UpstreamSettings(secret, ofLinks, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
-                pingTimeoutMillis, idleMillis, backoffMaxMillis);
+                pingTimeoutMillis, idleMillis, backoffMaxMillis, generation);
+    }
+
+    public UpstreamSettings withGeneration(Generation ofProcess) {
+        return new UpstreamSettings(secret, tls, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
+                pingTimeoutMillis, idleMillis, backoffMaxMillis, ofProcess);
     }
 }

@@ -43,9 +43,9 @@ import org.junit.jupiter.api.condition.OS;
 class NodeLinkTest {
     /** Considers a node down only when its connection closes, however long the machine stalls. */
     private static final UpstreamSettings CALM =
-            new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 20_000, 60_000, 100);
+            new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 20_000, 60_000, 100, null);
     private static final UpstreamSettings QUICK =
-            new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 500, 60_000, 100);
+            new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 500, 60_000, 100, null);
 
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final EventLoop loop = loops.next();
@@ -209,7 +209,7 @@ class NodeLinkTest {
     @Test
     void a_node_that_never_greets_refuses_everything() throws Exception {
         try (ScriptedNode node = new ScriptedNode(_ -> ScriptedNode.SILENCE)) {
-            var impatient = new UpstreamSettings(() -> "", null, 1 << 20, 500, 20, 20_000, 60_000, 100);
+            var impatient = new UpstreamSettings(() -> "", null, 1 << 20, 500, 20, 20_000, 60_000, 100, null);
             assertThat(write("SET a 1").on(group(node.address(), impatient)).outcome())
                     .isEqualTo("NotLeader() SET a 1");
             assertThat(node.asked).isEmpty();
@@ -319,7 +319,8 @@ class NodeLinkTest {
     void too_many_bytes_in_flight_are_refused_as_busy() throws Exception {
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : ScriptedNode.SILENCE)) {
             Backend group = group(
-                    node.address(), new UpstreamSettings(() -> "", null, 1000, 20_000, 1000, 20_000, 60_000, 100));
+                    node.address(),
+                    new UpstreamSettings(() -> "", null, 1000, 20_000, 1000, 20_000, 60_000, 100, null));
             Asked first = write("SET a " + "x".repeat(2000)).on(group);
             assertThat(write("SET b 1").on(group).outcome()).startsWith("Busy(");
             assertThat(first.answer.isDone()).isFalse();

@@ -68,6 +68,13 @@ public final class Settings {
         this.given = Set.copyOf(given);
     }
 
+    /** Returns a copy with the same startup and current values, and without listeners. */
+    public Settings withoutListeners() {
+        Settings copy = new Settings(table, this::startValue, given);
+        copy.values.putAll(values);
+        return copy;
+    }
+
     /** The value as CONFIG GET shows it. */
     public String value(String name) {
         String value = values.get(name);

@@ -168,7 +168,7 @@ record BalsaCommands(NodeState node, Settings settings) {
 
     private void group(RespWriter reply, GroupState group) {
         GroupStatus raft = group.raft();
-        reply.map(8 + GROUP.size());
+        reply.map(9 + GROUP.size());
         reply.entry("id", group.id());
         for (Metric<GroupState> figure : GROUP) {
             reply.bulk(figure.name().status());
@@ -179,6 +179,7 @@ record BalsaCommands(NodeState node, Settings settings) {
             }
         }
         reply.entry("last-term", node.lastTerm(group.id()));
+        reply.entry("leader-alive", raft.leader() == null ? 0 : 1);
         GroupLoad.Counters load = node.load(group.id());
         reply.entry("work-nanos", load.workNanos());
         reply.entry("loop", load.loop());
@@ -251,6 +252,9 @@ record BalsaCommands(NodeState node, Settings settings) {
                 "FEEDS [GROUPS]",
                 "    Return the key of each group's change feed, for XREAD, and the ID from which",
                 "    to read new changes. The keys of GROUPS stay valid when slots migrate.",
+                "GENERATION",
+                "    Return the number of recoveries from a lost quorum. Log indexes and feed IDs",
+                "    are comparable only within one generation.",
                 "GROUP <id> <command> [<arg> ...]",
                 "    Run a command without keys in one group that this node leads.",
                 "HEALTH",

@@ -28,6 +28,9 @@ public final class ReplicatedSettings {
     private final Settings settings;
     private final Path file;
     private SharedConfig applied = SharedConfig.NONE;
+    /** The newest version that has come from the group, rather than from the file. */
+    private SharedConfig committed = SharedConfig.NONE;
+    private volatile boolean verified;
 
     public ReplicatedSettings(Settings settings, Path directory) {
         this.settings = settings;
@@ -64,20 +67,38 @@ public final class ReplicatedSettings {
         return ConfigText.of(value.text().getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    void apply(SharedConfig next) {
-        apply(next, true);
+    synchronized void apply(SharedConfig next) {
+        committed = next.version() > committed.version() ? next : committed;
+        if (next.version() > applied.version()) {
+            apply(next, true);
+        }
+    }
+
+    /**
+     * Reverts the saved changes that a recovery has lost. The file can be ahead of the log, because the node that
+     * receives a CONFIG SET applies the leader's reply.
+     *
+     * @param current the result of a linearizable read
+     */
+    public synchronized void verify(SharedConfig current) {
+        apply(current);
+        if (!applied.equals(committed)) {
+            apply(committed, true);
+        }
+        verified = true;
+    }
+
+    public boolean isVerified() {
+        return verified;
     }
 
     /** Applies the changes since the last version. A value that was set on this node alone stays until the next one. */
     private synchronized void apply(SharedConfig next, boolean save) {
-        if (next.version() <= applied.version()) {
-            return;
-        }
         Map<String, String> changes = new TreeMap<>();
         applied.values().keySet().stream().filter(name -> !next.values().containsKey(name))
                 .forEach(name -> changes.put(name, settings.startValue(name)));
         next.values().forEach((name, value) -> {
-            if (value.version() > applied.version()) {
+            if (!value.equals(applied.values().get(name))) {
                 changes.put(name, text(value));
             }
         });

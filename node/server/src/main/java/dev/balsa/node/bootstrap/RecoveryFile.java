@@ -59,6 +59,14 @@ public record RecoveryFile(Recovery recovery, Stage stage) {
         WholeFile.write(directory.resolve(NAME), List.of(NOTE, VERSION, recovery.text(), stage.name()));
     }
 
+    /** Writes this state in place of a request, which a start may have prepared in part before it crashed. */
+    public void replaceRequest(Path directory) throws IOException {
+        for (Path group : Directories.groups(directory)) {
+            ForcedMembership.clear(group);
+        }
+        write(directory);
+    }
+
     /** Returns whether any replica in the directory has ever been a member of its group. */
     public static boolean hasData(Path directory) throws IOException {
         return Files.isDirectory(directory)

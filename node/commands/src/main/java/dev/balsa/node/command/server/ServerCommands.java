@@ -189,6 +189,8 @@ public final class ServerCommands {
                             .doc("7.2.0", "O(1)", "Returns the digest of every group on this node."),
                     KeyCommands.EVICT, SourceCommands.APPLY, SourceCommands.FOLLOW,
                     HistoryCommands.HEALTH,
+                    elsewhere("generation", 2, NOSCRIPT, NO_MULTI, LOADING, STALE, SKIP_MONITOR, SKIP_SLOWLOG)
+                            .of("server").doc("7.4.0", "O(1)", "Returns the number of recoveries from a lost quorum."),
                     elsewhere("recover", 3, ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE).of("server").internal()
                             .doc("7.4.0", "O(N), N = keys", "Restarts this node as a survivor of a lost quorum."),
                     elsewhere("rejoin", 3, ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE).of("server").internal()

@@ -1,6 +1,7 @@
 package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.bootstrap.Recovery;
+import dev.balsa.node.bootstrap.RecoveryCheck;
 import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.cli.parts.DirectoryLock;
 import dev.balsa.node.cli.parts.Subcommand;
@@ -15,6 +16,7 @@ import dev.balsa.node.client.RespClient;
 import dev.balsa.node.health.Health;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.UserError;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,6 +46,7 @@ import picocli.CommandLine.Option;
             "Every node that responds is a survivor, and restarts within its process. All other nodes are removed",
             "and fenced: they stop when they return, and can join again only with an empty directory.",
             "If the missing nodes can return with their data, start them instead: that loses nothing.",
+            "The recovery is refused if a node returns or a leader is elected before the plan is confirmed.",
             "",
             "Examples:",
             "  balsa cluster recover --addr db1:6379 --dry-run",
@@ -82,7 +86,8 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         try (DirectoryLock _ = DirectoryLock.take(stopped)) {
             if (confirm(plan)) {
                 new RecoveryFile(plan.recovery(), RecoveryFile.Stage.REQUESTED).write(stopped);
-                say("start the node with its usual configuration to complete the recovery");
+                say("start the node with its usual configuration to complete the recovery. The node cancels the"
+                        + " recovery if it finds a quorum then");
             }
         }
         return 0;
@@ -104,12 +109,20 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
             return 0;
         }
         Recovery recovery = plan.recovery();
+        // The first survivor repeats this check, unless it runs an older release.
+        ClusterReport current = cluster.again(access);
+        RecoveryCheck.requireCurrent(recovery, current.map(), current.statuses());
+        long requestedNanos = System.nanoTime();
         request(Objects.requireNonNull(report.map().node(recovery.survivors().getFirst())), recovery, access);
         say("the survivors are restarting and applying their logs");
-        ClusterReport recovered = await(access, Duration.ofSeconds(timeout), now -> isDone(now, recovery));
+        ClusterReport recovered = await(access, Duration.ofSeconds(timeout),
+                now -> isDone(now, recovery) || isCanceled(now, recovery, requestedNanos));
         if (recovered == null) {
             throw new UserError("timeout after " + timeout + " s; the recovery continues in the background: see 'balsa"
                     + " status' and the logs of the survivors");
+        }
+        if (!isDone(recovered, recovery)) {
+            throw new UserError("the recovery was canceled, because lost nodes have returned: see 'balsa status'");
         }
         requireAllSlots(access);
         say("recovered: " + Health.of(recovered).summary());
@@ -151,6 +164,13 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
                 .filter(answer -> recovery.survivors().contains(answer.node().id()))
                 .allMatch(answer -> answer.report() != null && Recovery.of(answer.report()).equals(recovery)
                         && ReplicaHealth.isUpToDate(report, answer.node()));
+    }
+
+    /** Returns whether the first survivor has restarted without the recovery. */
+    private static boolean isCanceled(ClusterReport report, Recovery recovery, long requestedNanos) {
+        NodeReport first = report.statusOf(recovery.survivors().getFirst());
+        return first != null && !Recovery.of(first).equals(recovery)
+                && first.number("uptime-millis") < TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNanos);
     }
 
     /** Returns the first report that meets the condition, or null after the timeout. */

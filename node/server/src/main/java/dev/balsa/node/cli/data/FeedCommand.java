@@ -75,9 +75,10 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
             saved = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
             positions = FeedPositions.parse(saved, file.toString());
         }
+        FeedGeneration generation = new FeedGeneration(file);
         Thread hook = new Thread(this::awaitBatch);
         Runtime.getRuntime().addShutdownHook(hook);
-        try (FeedNodes nodes = new FeedNodes(cluster.address(), cluster.access(), this::warn)) {
+        try (FeedNodes nodes = new FeedNodes(cluster.address(), cluster.access(), generation, this::warn)) {
             follow(nodes);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -18,6 +18,7 @@ final class FeedNodes implements AutoCloseable {
 
     private final String first;
     private final ConnectOptions access;
+    private final FeedGeneration generation;
     private final Consumer<String> warnings;
     private List<String> addresses;
     private String current;
@@ -30,9 +31,10 @@ final class FeedNodes implements AutoCloseable {
         T run(RespClient client) throws IOException;
     }
 
-    FeedNodes(String address, ConnectOptions access, Consumer<String> warnings) {
+    FeedNodes(String address, ConnectOptions access, FeedGeneration generation, Consumer<String> warnings) {
         this.first = address;
         this.access = access;
+        this.generation = generation;
         this.warnings = warnings;
         addresses = List.of(address);
         current = address;
@@ -70,6 +72,8 @@ final class FeedNodes implements AutoCloseable {
                     warnings.accept(problem + "; continuing with " + address);
                 }
                 return Optional.of(result);
+            } catch (FeedGeneration.Recovered e) {
+                throw e;
             } catch (UserError refusal) {
                 String line = String.valueOf(refusal.getMessage());
                 temporary |= ImportLink.isTransient(line);
@@ -98,6 +102,12 @@ final class FeedNodes implements AutoCloseable {
         if (open == null || !address.equals(current)) {
             close();
             open = RespClient.open(address, access, TIMEOUT_MILLIS);
+            try {
+                generation.check(open, warnings);
+            } catch (IOException | UserError e) {
+                open.close();
+                throw e;
+            }
             client = open;
             current = address;
         }

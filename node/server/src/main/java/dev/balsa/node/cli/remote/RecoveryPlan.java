@@ -2,6 +2,7 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.bootstrap.NodeIdentity;
 import dev.balsa.node.bootstrap.Recovery;
+import dev.balsa.node.bootstrap.RecoveryCheck;
 import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.client.ClusterReport;
@@ -96,8 +97,7 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
                 .filter(replica -> replica.number("id") == group.id() && replica.number("last-index") > 0)
                 .forEach(replica -> candidates.add(new Candidate(node, replica))));
         Candidate best = candidates.stream()
-                .max(Comparator.comparingLong((Candidate one) -> one.replica.number("last-term"))
-                        .thenComparingLong(one -> one.replica.number("last-index")))
+                .max(Comparator.comparing(Candidate::replica, RecoveryCheck.LOG_ORDER))
                 .orElseThrow(() -> new UserError("no responding node has data of group " + group.id()
                         + ": start one that has, or restore a backup into a new cluster"));
         List<String> voters = List.of(best.replica.text("members").split(",", -1));
