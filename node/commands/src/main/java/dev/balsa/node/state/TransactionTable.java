@@ -51,7 +51,7 @@ public final class TransactionTable {
     private static final long COMMIT_MAX_MILLIS = 1_800_000;
     private static final long ABORT_RETENTION_MILLIS = 2 * COMMIT_MAX_MILLIS;
     /** Longer replies are not cached for a frontend that has not received them. */
-    public static final int REPLY_MAX_BYTES = 64 << 10;
+    static final int REPLY_MAX_BYTES = 64 << 10;
 
     /** A pseudo slot that represents all slots, including those imported later. It is locked with the whole group. */
     public static final int WHOLE = Slots.COUNT;
@@ -145,12 +145,6 @@ public final class TransactionTable {
         slots.or(wanted);
         changes++;
         return true;
-    }
-
-    /** Returns the slots that a transaction has locked, or null if it is not prepared. Not to be modified. */
-    public @Nullable BitSet lockedBy(long id) {
-        Prepared transaction = prepared.get(id);
-        return transaction == null ? null : transaction.slots;
     }
 
     /** Releases the locks of a transaction. Returns false if it has none. */

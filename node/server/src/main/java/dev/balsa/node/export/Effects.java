@@ -114,7 +114,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    /** A branch runs after the copies of its release have been stored, and is recorded like any transaction. */
+    /** A branch runs before the copies of its release are stored, and is recorded like any transaction. */
     private boolean usesCopies(Call call) {
         return lent && call.state().transactions().remoteKeys().areHere();
     }

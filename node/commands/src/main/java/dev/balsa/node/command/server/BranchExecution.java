@@ -2,6 +2,7 @@ package dev.balsa.node.command.server;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.state.Branches;
 import dev.balsa.node.state.TransactionTable;
@@ -33,11 +34,12 @@ final class BranchExecution {
     }
 
     /** Executes a committed branch, whose slots have just been unlocked, and keeps its reply. */
-    static void run(Call release, long id, Branches.Branch branch, BitSet slots) {
+    static void run(Call release, long id, Branches.Branch branch) {
         Branches branches = release.state().branches();
         RespWriter reply = release.reply().protocol(branch.protocol());
         int from = reply.length();
         Command exec = Objects.requireNonNull(release.context().commands().find(branch.commands()));
+        BitSet slots = CommandSlots.named(release.context().commands(), branch.commands());
         branches.runWithin(slots, () -> Execution.run(exec, release.with(branch.commands())));
         byte[] kept = TransactionTable.replyToKeep(reply, from);
         if (kept != null) {

@@ -98,9 +98,11 @@ final class TwoPhaseCommitCommands {
     }
 
     private static void run(Call call, Command.Body body) {
+        int from = call.reply().length();
         try {
             body.run(call);
         } catch (IllegalArgumentException malformed) {
+            call.reply().truncate(from);
             call.reply().error("ERR " + malformed.getMessage());
         }
     }
@@ -249,14 +251,18 @@ final class TwoPhaseCommitCommands {
             throw new IllegalArgumentException("malformed return");
         }
         long id = id(call);
-        BitSet slots = state.transactions().lockedBy(id);
-        if (slots == null) {
+        if (!state.transactions().release(id)) {
             BranchExecution.replyAgain(call, id);
             return;
         }
-        state.transactions().release(id);
         Branches.Branch branch = state.branches().remove(id);
         boolean runsBranch = TransactionMessages.runsBranch(args);
+        // The branch runs first, because its keyspace events would otherwise include the keys of the copies.
+        if (runsBranch && branch != null) {
+            BranchExecution.run(call, id, branch);
+        } else {
+            call.reply().integer(1);
+        }
         int end = args.count() - (runsBranch ? VALUE_WORDS : 0);
         int at = 3;
         for (; at < end && args.number(at + 2) == TransactionTable.COMMAND; at += VALUE_WORDS) {
@@ -268,11 +274,6 @@ final class TwoPhaseCommitCommands {
         // A key that the command has created and deleted again has changed too.
         for (; at < end && call.supports(Feature.TRANSACTION_BRANCHES); at += VALUE_WORDS) {
             state.marks().changed((int) args.number(at), args.array(), args.offset(at + 1), args.length(at + 1));
-        }
-        if (runsBranch && branch != null) {
-            BranchExecution.run(call, id, branch, slots);
-        } else {
-            call.reply().integer(1);
         }
         if (state.transactions().takePassedOver()) {
             state.waiters().recheckAll();
