@@ -52,9 +52,11 @@ class BackupsGoOnTest {
             Instant before = Instant.now();
             awaitRecoveryPoint(place, before);
             NodeProcess keeper = Until.oneLeads(cluster);
+            // On a busy machine, the leader may also change before and after the kill.
+            long joints = count(place, "next");
             keeper.kill();
             Instant between = Instant.now();
-            await().atMost(TIMEOUT).until(() -> count(place, "next") == 1);
+            await().atMost(TIMEOUT).until(() -> count(place, "next") > joints);
             Instant after = Instant.now();
             awaitRecoveryPoint(place, after);
             transfers.stop();

@@ -282,7 +282,10 @@ public final class TestCluster implements AutoCloseable {
         return text.toString();
     }
 
-    /** Kills the remaining processes, except {@link #given} nodes, and deletes the directory. */
+    /**
+     * Kills the remaining processes, except {@link #given} nodes, and deletes the directory unless
+     * {@code -Dbalsa.files.keep=true} is set.
+     */
     @Override
     public void close() throws IOException {
         for (NodeProcess node : ever) {
@@ -291,6 +294,9 @@ public final class TestCluster implements AutoCloseable {
             }
         }
         proxies.stream().filter(ProxyProcess::isAlive).forEach(ProxyProcess::kill);
+        if (Boolean.getBoolean("balsa.files.keep")) {
+            return;
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
