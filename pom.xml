@@ -103,6 +103,8 @@
     <unit.skip>${skipTests}</unit.skip>
     <unit.excluded>integration,chaos,nightly</unit.excluded>
     <unit.strict>true</unit.strict>
+    <!-- The highest compilation level in the unit tier. Level 4 pays off only in modules whose tests compute for long. -->
+    <unit.jit>1</unit.jit>
     <skipTests>false</skipTests>
   </properties>
 
@@ -293,6 +295,7 @@
               <id>default-test</id>
               <configuration>
                 <skipTests>${unit.skip}</skipTests>
+                <argLine>@{argLine} ${jvm.pages} ${surefire.jvm} -XX:TieredStopAtLevel=${unit.jit} -XX:ReservedCodeCacheSize=240m ${surefire.machine}</argLine>
                 <excludedGroups>${unit.excluded}</excludedGroups>
                 <systemPropertyVariables><balsa.tier.unit>${unit.strict}</balsa.tier.unit></systemPropertyVariables>
               </configuration>
@@ -409,6 +412,7 @@
       <properties>
         <unit.excluded/>
         <unit.strict>false</unit.strict>
+        <unit.jit>4</unit.jit>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>

@@ -5,6 +5,7 @@
   <artifactId>balsa-commands</artifactId>
   <name>Balsa Commands</name>
   <description>The deterministic state machine: replicated state, commands and the apply loop.</description>
+  <properties><unit.jit>4</unit.jit></properties>
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId></dependency>

@@ -5,6 +5,7 @@
   <artifactId>balsa-engine</artifactId>
   <name>Balsa Engine</name>
   <description>The keyspace: off-heap memory, data structures, expiry and RDB.</description>
+  <properties><unit.jit>4</unit.jit></properties>
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId></dependency>

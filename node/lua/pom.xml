@@ -6,7 +6,7 @@
   <name>Balsa Lua</name>
   <description>A deterministic, metered Lua 5.1.</description>
 
-  <properties><surefire.forks>1</surefire.forks></properties>
+  <properties><surefire.forks>1</surefire.forks><unit.jit>4</unit.jit></properties>
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
