@@ -12,6 +12,7 @@ import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
@@ -107,6 +108,7 @@ class ReleasedBytesTest {
                 return new UserRights().of(user, rules);
             }
         });
+        scripting.version(ClusterVersion.V3);
         Call call = new Call(state, args, reply, scripting).next(0, 1);
         command.run(command.spec().isWrite() ? call.mayWait() : call);
         Waiters.BlockRequest wish = call.blockRequest();

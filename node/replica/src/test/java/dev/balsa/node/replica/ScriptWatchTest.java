@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.AccessPolicy;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -139,6 +141,19 @@ class ScriptWatchTest extends LoopSteps {
         assertThat(told).containsExactly("+OK");
         follow(entry, answer);
         assertThat(value(leader)).startsWith("INFO server ").isEqualTo(value(follower));
+    }
+
+    @Test
+    void the_idle_time_of_a_key_reaches_a_script_through_the_log() {
+        onLoop(() -> leader.state().raiseVersion(ClusterVersion.V4));
+        ByteBuffer entry = run("redis.call('SET', KEYS[1], 'v')"
+                + " return redis.call('SET', KEYS[1], redis.call('OBJECT', 'IDLETIME', KEYS[1]))");
+        ByteBuffer answer = verdict();
+        await().until(() -> !told.isEmpty());
+
+        onLoop(() -> follower.keyspace().accessPolicy(AccessPolicy.FREQUENCY));
+        follow(entry, answer);
+        assertThat(value(follower)).isEqualTo("0").isEqualTo(value(leader));
     }
 
     @Test
