@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.chaos.Until;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.UpPorts;
 import io.lettuce.core.ClientOptions;
@@ -19,7 +20,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -63,7 +63,7 @@ class ClientsTlsTest {
                 jedis.configSet("spread-leaders-after-millis", "0");
             }
         }
-        await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(Until.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             for (int node = 1; node <= UpPorts.NODES; node++) {
                 try (RedisClient jedis = alice(cluster.ports().plain(node))) {
                     assertThat(jedis.ping()).isEqualTo("PONG");
@@ -267,7 +267,7 @@ class ClientsTlsTest {
             BigInteger before = serial(cluster.ports().frontend());
             cluster.renewCertificate();
             for (int port : cluster.ports().all()) {
-                await().atMost(Duration.ofSeconds(20)).until(() -> !serial(port).equals(before));
+                await().atMost(Until.TIMEOUT).until(() -> !serial(port).equals(before));
             }
             assertThat(open.get("app:before")).isEqualTo("1");
             assertThat(open.set("app:before", "2")).isEqualTo("OK");

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -41,7 +42,7 @@ class TutorialTest {
     private static final int FIRST_PORT = 6379;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
     private final Deque<Process> servers = new ArrayDeque<>();
@@ -126,7 +127,7 @@ class TutorialTest {
     private Process start(String command, Path output) throws IOException {
         String line = command.replaceFirst("^redis-cli", "redis-cli --no-raw");
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile())
-                .redirectOutput(output.toFile()).redirectError(directory.resolve("errors").toFile());
+                .redirectOutput(output.toFile()).redirectError(Path.of(output + ".errors").toFile());
         // Debian's Python has the redis package.
         builder.environment().put("PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator
                 + (command.startsWith("python3") ? "/usr/bin" : System.getenv("PATH")));
