@@ -7,7 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A test that starts nodes or other programs, or depends on the machine. Runs with {@code -Pintegration}. */
+/**
+ * A test that starts nodes or other programs, depends on the machine, or computes for long. Runs with
+ * {@code -Pintegration}.
+ */
 @Tag("integration")
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

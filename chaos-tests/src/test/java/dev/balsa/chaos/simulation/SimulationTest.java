@@ -2,6 +2,7 @@ package dev.balsa.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -35,6 +36,7 @@ class SimulationTest {
     private record Result(int status, String output) {}
 
     @Test
+    @Integration
     void a_fixed_sample_passes_and_its_last_seed_replays_exactly_in_another_process() throws Exception {
         Result sample = run(SimulateCommand.class, SHORT, "--from 1 --verbose --seeds " + SAMPLE);
         assertThat(sample.status).as(sample.output).isZero();

@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.state.ScriptLimits;
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hostile scripts end within their limits, with the same error on every replica, and the next command runs. */
+@Integration
 class HostileScriptsTest {
     private static final ScriptLimits SMALL = new ScriptLimits(20_000_000, 64L << 20, 10);
     /** Half the stack of a node's event loop. */

@@ -7,6 +7,7 @@ import dev.balsa.node.search.Indexes;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares queries with a plain scan of the keys, after random commands. -Dbalsa.seed=... replays a run. */
+@Integration
 class SearchModelTest {
     private static final List<String> WORDS = List.of("red", "read", "blue", "blues", "green", "grey");
     private static final String CREATE = "FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC INDEXMISSING g TAG t TEXT NOSTEM"

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.search.Letters;
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Replicas must compute the same vector sets and searches with any SIMD width, and without SIMD. */
+@Integration
 class SimdWidthsTest {
     /** Prints a digest of the state. With an argument, the sets are restored from their payloads halfway. */
     public static void main(String[] arguments) throws IOException {

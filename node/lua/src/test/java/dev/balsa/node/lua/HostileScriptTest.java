@@ -2,11 +2,13 @@ package dev.balsa.node.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hostile scripts end within their budget, with the same output each time. */
+@Integration
 class HostileScriptTest {
     private static final Limits SMALL = new Limits(20_000_000, 64L << 20, 20_000, 16 << 20);
 

@@ -2,6 +2,7 @@ package dev.balsa.node.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Runs generated programs and mutations of them. Each must end within its budget, fail only with a Lua error or a
  * limit, and behave identically when interpreted and compiled. {@code -Dbalsa.fuzz.seconds=600} lengthens the run.
  */
+@Integration
 class LuaFuzzTest {
     private static final long SEED = Seed.of(LuaFuzzTest.class);
     private static final long SECONDS = Long.getLong("balsa.fuzz.seconds", 10);
