@@ -368,14 +368,14 @@ public final class Pending implements Request {
         return repeatNanos != 0;
     }
 
-    /** Returns whether the request, or a part of it, is a write for that group. */
+    /** Returns whether the request, or a part of it, is a write that the group has not refused. */
     public boolean writesTo(int inGroup) {
         for (int i = 0; split != null && i < split.size(); i++) {
             if (split.part(i).writesTo(inGroup)) {
                 return true;
             }
         }
-        return group == inGroup && entry().writes();
+        return group == inGroup && state != State.REFUSED && entry().writes();
     }
 
     /** Returns whether {@code other} is this request or a part of it. */

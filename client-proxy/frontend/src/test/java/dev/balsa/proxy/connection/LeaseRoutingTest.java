@@ -127,6 +127,20 @@ class LeaseRoutingTest {
         assertThat(List.of(next(), next())).map(read -> read.args.text(1)).containsExactly("migrating", "c");
     }
 
+    @Test
+    void a_read_is_repeated_if_the_write_behind_it_has_been_refused_too() throws Exception {
+        send("SET a 1", "GET a", "GET b", "SET b 1");
+        List<Held> sent = List.of(next(), next(), next(), next());
+
+        sent.getFirst().answer();
+        for (Held refused : List.of(sent.get(3), sent.get(1))) {
+            refused.request.notExecuted(new Request.Refusal.NotLeader("elsewhere"), refused.args);
+        }
+        sent.get(2).answer();
+
+        assertThat(List.of(next(), next())).map(read -> read.args.toString()).containsExactly("GET a", "GET b");
+    }
+
     @ParameterizedTest
     @CsvSource({"SET a 1, SELECT 1, GET a", "GET a, SELECT 1, GET a", "SET a 1, HELLO 3, SET a 2"})
     void a_request_waits_for_the_earlier_ones_on_another_link(String first, String change, String second)

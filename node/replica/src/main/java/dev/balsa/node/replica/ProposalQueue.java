@@ -165,7 +165,8 @@ final class ProposalQueue {
         }
         features.mark(batch, group.log());
         long millis = group.clock.nowMillis();
-        inFlight.propose(group.log(), batch, batch.finish(millis, group.seeds.next()), millis, reads.unanswered(millis));
+        ByteBuffer data = batch.finish(millis, group.seeds.next());
+        inFlight.propose(group.log(), batch, data, millis, reads.unanswered(millis));
     }
 
     /** Ensures that an entry with at least this time follows. Any entry that is proposed from now on has one. */
