@@ -5,6 +5,7 @@ import dev.balsa.proto.command.SpecReply;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
@@ -180,6 +181,21 @@ final class ProxyRun implements AutoCloseable {
     }
 
     private CompletableFuture<?> refreshUsers() {
+        // Any other node may be cut off from the metadata group, which must not keep a revoked password valid here.
+        String leader = topology.leaderAddress(0);
+        return leader.isEmpty() ? usersOfAnyNode() : CompletableFuture.allOf(usersOfAnyNode(), usersOfLeader(leader));
+    }
+
+    /** Never fails, because a proxy also runs without a leader. */
+    private CompletableFuture<?> usersOfLeader(String leader) {
+        return topology.ask(leader, InternalCommand.USERS.args(frontend.users().version())).thenAccept(bytes -> {
+            if (RespReply.parse(bytes) instanceof RespReply.Array(List<RespReply> items) && items.size() > 1) {
+                frontend.users().take(Definition.of(items));
+            }
+        }).handle((_, failure) -> failure == null);
+    }
+
+    private CompletableFuture<?> usersOfAnyNode() {
         long known = frontend.users().version();
         return topology.askAny(InternalCommand.USERS.args(known)).thenAccept(bytes -> {
             try {

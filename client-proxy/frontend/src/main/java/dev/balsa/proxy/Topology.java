@@ -144,7 +144,7 @@ final class Topology implements ClusterView, LeaderSource {
                 .exceptionallyCompose(_ -> askFrom(nodes, i + 1, args));
     }
 
-    private CompletableFuture<byte[]> ask(String address, Args args) {
+    CompletableFuture<byte[]> ask(String address, Args args) {
         return upstreams.ask(loop, address, args).orTimeout(ASK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 

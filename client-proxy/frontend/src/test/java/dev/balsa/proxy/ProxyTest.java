@@ -33,6 +33,7 @@ class ProxyTest extends ScriptedNodes {
     /** The first node that receives this request hangs from then on. */
     private volatile String hangsAt = "";
     private volatile boolean refuseConfig;
+    private volatile String usersOfLeader = ":0\r\n";
     /** The number of requests for the users that go unanswered. */
     private final AtomicInteger usersUnanswered = new AtomicInteger();
 
@@ -63,7 +64,8 @@ class ProxyTest extends ScriptedNodes {
             case "CLUSTER" -> slots();
             case "BALSA" -> switch (words[1]) {
                 case "MAP" -> map();
-                case "USERS" -> usersUnanswered.getAndDecrement() > 0 ? ScriptedNode.CLOSE : ":0\r\n";
+                case "USERS" -> usersUnanswered.getAndDecrement() > 0 ? ScriptedNode.CLOSE
+                        : self == leaders.get(0) ? usersOfLeader : ":0\r\n";
                 default -> ":" + keys.size() + "\r\n";
             };
             case "SET" -> keyed(self, words, () -> {
@@ -117,6 +119,15 @@ class ProxyTest extends ScriptedNodes {
     /** A key of the group. */
     private static String key(int group) {
         return group == 0 ? "b" : "a";
+    }
+
+    @Test
+    void a_starting_proxy_has_the_users_of_the_leader_although_the_first_node_is_behind() throws IOException {
+        leaders.set(0, 2);
+        usersOfLeader = "*3\r\n:1\r\n$7\r\ndefault\r\n$3\r\noff\r\n";
+        try (Proxy started = start(); RawClient anonymous = new RawClient(started.port())) {
+            assertThat(anonymous.call("GET a")).startsWith("-NOAUTH");
+        }
     }
 
     @Test
