@@ -447,7 +447,7 @@ final class RequestDispatcher implements Requests {
         boolean waits = entry.spec().mayWait(args);
         boolean isLong = LongCommands.isOne(entry.spec(), args);
         // The request may take a different path than earlier requests and overtake them.
-        if (submissions.mustWait(entry, group) || (waits || isLong) && answers.unanswered() > 0) {
+        if (submissions.mustWait(entry, args, group) || (waits || isLong) && answers.unanswered() > 0) {
             return false;
         }
         long confirmedTerm = witness == null || entry.writes() ? 0

@@ -2,6 +2,7 @@ package dev.balsa.proxy.flow;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
@@ -33,6 +34,7 @@ public final class Submissions implements Split.Owner {
     private final EventLoop loop;
     private final ReplyRing ring;
     private final GroupOrder order = new GroupOrder();
+    private final ReservedSlots reserved = new ReservedSlots();
     private int refused;
     private int detours;
     private SlotMap routedBy;
@@ -57,13 +59,17 @@ public final class Submissions implements Split.Owner {
     }
 
     /** Returns whether the command must wait for earlier requests of this connection. */
-    public boolean mustWait(CommandEntry entry, int group) {
-        return mustWait(entry, group, session.database(), session.protocol());
+    public boolean mustWait(CommandEntry entry, Args args, int group) {
+        return mustWait(entry, group, session.database(), session.protocol())
+                || reserved.conflictsWith(router.commands(), entry, args);
     }
 
     private boolean mustWait(CommandEntry entry, int group, int database, int protocol) {
         if (order.inFlight() == 0) {
             routedBy = router.slots();
+            if (refused == 0) {
+                reserved.clear();
+            }
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
         return routedBy != router.slots() || order.mustWait(entry, group)
@@ -73,10 +79,10 @@ public final class Submissions implements Split.Owner {
                 || detours > DETOURS_MAX && !order.hasWrites(group) && order.hasLeaderRequests(group);
     }
 
-    /** Like {@link #mustWait(CommandEntry, int)}, for every part. */
+    /** Like {@link #mustWait(CommandEntry, Args, int)}, for every part. */
     public boolean mustWait(CommandEntry entry, Split split) {
         for (int i = 0; i < split.size(); i++) {
-            if (mustWait(entry, split.group(i))) {
+            if (mustWait(entry, split.request(i), split.group(i))) {
                 return true;
             }
         }
@@ -99,11 +105,20 @@ public final class Submissions implements Split.Owner {
         order.submitted(pending);
         if (pending.isPipelined() && !pending.entry().writes()) {
             pending.keepRequest(args);
+            reserveSlots(pending, args);
         }
         if (session.isFrontend()) {
             router.submitHere(pending, args);
         } else {
             router.submit(pending, args);
+        }
+    }
+
+    /** A read that has been refused may be followed by requests that were admitted without its reservation. */
+    private void reserveSlots(Pending read, Args args) {
+        if (read.followsWrite() && read.entry().singleKeyAt() == 0 && read.deadlineNanos() == 0
+                && session.mode() == Mode.PLAIN && router.map().groups().size() > 1) {
+            read.reservesSlots(reserved.tryReserve(router.commands(), args));
         }
     }
 
@@ -118,6 +133,10 @@ public final class Submissions implements Split.Owner {
     /** Submits the parts, whose merged replies answer {@code whole}. */
     public void submit(Split split, Pending whole) {
         split.begin(whole, this);
+        submitParts(split);
+    }
+
+    private void submitParts(Split split) {
         for (int i = 0; i < split.size(); i++) {
             submit(split.part(i), split.request(i));
         }
@@ -239,7 +258,8 @@ public final class Submissions implements Split.Owner {
                 || leavesEarly || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
-        boolean overtaken = !alone && ring.isOvertaken(place, pending);
+        boolean independent = alone || why instanceof Refusal.Migrating && pending.reservesSlots();
+        boolean overtaken = !independent && ring.isOvertaken(place, pending);
         Args args = pending.resubmit();
         refused--;
         if (late || overtaken) {
@@ -262,7 +282,11 @@ public final class Submissions implements Split.Owner {
             submit(pending, args);
         } else if (crossGroupRouter.isSplit(pending.entry(), group, args)) {
             Split split = router.split(pending.entry(), args);
-            submit(split, pending.split(split));
+            split.begin(pending.split(split), this);
+            for (int i = 0; i < split.size(); i++) {
+                split.part(i).reservesSlots(pending.reservesSlots());
+            }
+            submitParts(split);
         } else {
             order.submitted(pending);
             crossGroup = pending;

@@ -70,6 +70,7 @@ public final class Pending implements Request {
     private int requestLength;
     /** If not 0, the reply is discarded, and the request is retried with this timeout. */
     private long repeatNanos;
+    private boolean reservesSlots;
     private @Nullable Args keptArgs;
     private @Nullable Rest rest;
     private boolean begun;
@@ -103,6 +104,7 @@ public final class Pending implements Request {
         begun = false;
         requestLength = 0;
         repeatNanos = 0;
+        reservesSlots = false;
         origin = 0;
         tracksKeys = false;
         isNoTouch = false;
@@ -362,6 +364,15 @@ public final class Pending implements Request {
         if (state == State.SUBMITTED && group == inGroup && requestLength > 0 && !begun) {
             repeatNanos = Math.max(1, timeoutNanos);
         }
+    }
+
+    /** True if no later request of the connection can use the slots of this read before it. */
+    public boolean reservesSlots() {
+        return reservesSlots;
+    }
+
+    public void reservesSlots(boolean value) {
+        reservesSlots = value;
     }
 
     public boolean isRepeated() {

@@ -66,6 +66,27 @@ class RetryOrderTest {
     }
 
     @Test
+    void a_multi_key_read_between_writes_is_retried_before_the_write_to_its_keys() throws Exception {
+        List<Held> held = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.routeTimeoutMillis(60_000);
+            FakeGroup group = cluster.groups.getFirst();
+            group.refuse = (request, args) -> held.add(new Held(request, RequestBytes.copy(args)));
+            client.send("SET g 1\r\nEXISTS b c\r\nSET f 1\r\nSET c 1\r\n".getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> held.size() >= 3);
+            cluster.loops().submit(() -> {}).sync();
+            assertThat(held).map(one -> one.args.text(1)).containsExactly("g", "b", "f");
+
+            group.refuse = null;
+            held.get(0).request.reply(OK, 0, OK.length);
+            held.get(1).request.notExecuted(new Request.Refusal.Migrating(0), held.get(1).args);
+            held.get(2).request.reply(OK, 0, OK.length);
+            assertThat(client.replies(4)).containsExactly("+OK", ":0", "+OK", "+OK");
+        }
+    }
+
+    @Test
     void a_follower_that_stays_busy_redirects_a_read_to_the_leader() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1, null);
                 RawClient client = new RawClient(cluster.listen(Mode.CLUSTER))) {
