@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -176,7 +177,8 @@ class PeerMatrixTest {
             for (Reference peer : List.of(Reference.REDIS_8_8, Reference.VALKEY_9_1)) {
                 try (RedisConnection other = new RedisConnection(peer)) {
                     for (String name : texts(other.call("COMMAND", "LIST"))) {
-                        if (!served.contains(name)) {
+                        // Redis lists the commands of vector sets in upper case.
+                        if (!served.contains(name.toLowerCase(Locale.ROOT))) {
                             assertThat(balsa.call(name.split("[|]", -1)).shown()).matches(".*ERR unknown .*[.] Use .+");
                         }
                     }
