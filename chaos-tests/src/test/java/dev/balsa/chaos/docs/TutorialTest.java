@@ -128,8 +128,6 @@ class TutorialTest {
         String line = command.replaceFirst("^redis-cli", "redis-cli --no-raw");
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile())
                 .redirectOutput(output.toFile()).redirectError(Path.of(output + ".errors").toFile());
-        // Five JVMs start on a busy machine, whose stalls must not cause elections.
-        builder.environment().put("BALSA_ELECTION_TIMEOUT_MILLIS", "1500");
         // Debian's Python has the redis package.
         builder.environment().put("PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator
                 + (command.startsWith("python3") ? "/usr/bin" : System.getenv("PATH")));

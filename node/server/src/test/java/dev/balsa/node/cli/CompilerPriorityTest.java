@@ -3,6 +3,7 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Integration
 final class CompilerPriorityTest {
     private static final Path THREADS = Path.of("/proc/self/task");
     /** The field's index in {@code stat}, counted from after the name. */
