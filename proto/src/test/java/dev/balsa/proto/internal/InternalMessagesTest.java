@@ -28,11 +28,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The bytes of each internal message, as commit 76dff068 sends them. A difference breaks rolling upgrades. */
 class InternalMessagesTest {
     private static final byte[] KEY = {'k'};
-    private static final Set<InternalCommand> UNRELEASED =
+    private static final Set<InternalCommand> ADDED_LATER =
             Set.of(InternalCommand.CONFIG, InternalCommand.PEER, InternalCommand.SET_CONFIG, InternalCommand.WITNESS,
                     InternalCommand.HEALTH, InternalCommand.RECOVER, InternalCommand.REJOIN, InternalCommand.SEARCH,
                     InternalCommand.GENERATION, InternalCommand.GET_INDEXES, InternalCommand.SET_INDEXES,
-                    InternalCommand.AS_INDEX_USER, InternalCommand.AS_INDEX_USER_READ);
+                    InternalCommand.AS_INDEX_USER, InternalCommand.AS_INDEX_USER_READ, InternalCommand.BRANCH_PREPARE,
+                    InternalCommand.BRANCH_PREPARE_FREE, InternalCommand.BRANCH_COMMIT,
+                    InternalCommand.BRANCH_COMMIT_FREE);
 
     private static String text(List<byte[]> words) {
         return String.join(" ", words.stream().map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
@@ -45,7 +47,7 @@ class InternalMessagesTest {
     @Test
     void every_subcommand_has_its_released_name() {
         assertThat(String.join(" ", Arrays.stream(InternalCommand.values())
-                .filter(command -> !UNRELEASED.contains(command))
+                .filter(command -> !ADDED_LATER.contains(command))
                 .map(command -> command.name().equals(command.word()) ? command.word()
                         : command.name() + "=" + command.word()).toList()))
                 .isEqualTo("AT BACKUP BACKUPS DIGEST EVENTS FEEDS HELP HISTORY KEYS LEVEL MAP SLOW STATUS GROUP FROM"
@@ -118,9 +120,9 @@ class InternalMessagesTest {
 
     @Test
     void errors() {
-        assertThat(Arrays.stream(ErrorCode.values()).map(ErrorCode::line)).containsExactly("NOLOAN", "TOOLARGE", "VOID",
-                "LOST", "LOST the reply", "UNKNOWN The command may or may not take effect", "ERR unknown subcommand",
-                "TRYAGAIN");
+        assertThat(Arrays.stream(ErrorCode.values()).map(ErrorCode::line)).containsExactly("NOLOAN", "NOBRANCH",
+                "UNDECLARED", "TOOLARGE", "VOID", "LOST", "LOST the reply",
+                "UNKNOWN The command may or may not take effect", "ERR unknown subcommand", "TRYAGAIN");
         assertThat(ErrorCode.migratingSlot("TRYAGAIN slot 12 is moving to another group")).isEqualTo(12);
         assertThat(ErrorCode.slotMigrating(12)).isEqualTo("TRYAGAIN slot 12 is moving to another group");
         assertThat(ErrorCode.migratingSlot("TRYAGAIN later")).isEqualTo(-1);

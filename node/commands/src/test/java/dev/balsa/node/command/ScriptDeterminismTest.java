@@ -180,7 +180,7 @@ class ScriptDeterminismTest {
     private void compare(Step step) {
         String outcome = outcome(follower, step.entry);
         if (!outcome.equals(step.outcome)) {
-            differences.putIfAbsent(step.name, "%d: %.200s%n  leader   %.300s%n  follower %.300s%n".formatted(
+            differences.putIfAbsent(step.name, "%s: %.200s%n  leader   %.300s%n  follower %.300s%n".formatted(
                     step.entry.millis(), step.request, Reply.quoted(step.outcome), Reply.quoted(outcome)));
         }
     }

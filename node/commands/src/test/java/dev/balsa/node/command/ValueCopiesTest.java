@@ -64,7 +64,7 @@ class ValueCopiesTest {
             String expected = original.apply(entry);
             String actual = copying.apply(entry);
             if (!actual.equals(expected) && !mayDiffer(method, row.spec().name(), request)) {
-                differences.putIfAbsent(row.spec().name(), "%d: %.200s%n  original %.300s%n  copy     %.300s%n"
+                differences.putIfAbsent(row.spec().name(), "%s: %.200s%n  original %.300s%n  copy     %.300s%n"
                         .formatted(millis, request, Reply.quoted(expected), Reply.quoted(actual)));
             }
             original.state().keyspace().removeDue(Integer.MAX_VALUE);

@@ -292,7 +292,7 @@ public final class DryRun {
                 return real.rights(user, rights);
             }
 
-            /** The real run has the same ID and call numbers, so it finds these replies in the log. */
+            // The real run has the same ID and call numbers, so it finds these replies in the log.
             @Override
             public byte[] leaderReply(RunningScript script, long number, byte[] own) {
                 real.begins(script);
