@@ -44,7 +44,7 @@ class TlsTurnedOnTest {
 
     @BeforeEach
     void certificates() throws IOException {
-        CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
+        CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(90));
         Files.writeString(directory.resolve("ca.crt"), authority.certificate());
         authority.issue(directory, "node", List.of());
     }

@@ -35,7 +35,7 @@ final class SecureCluster implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private final Path directory;
-    private final CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
+    private final CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(90));
     private final Process process;
     private final UpPorts ports = UpPorts.free();
 
@@ -45,7 +45,7 @@ final class SecureCluster implements AutoCloseable {
         Files.writeString(files.resolve("ca.crt"), authority.certificate());
         renewCertificate();
         authority.issue(files, "client", List.of());
-        CertificateAuthority strangers = new CertificateAuthority("test", Duration.ofDays(1));
+        CertificateAuthority strangers = new CertificateAuthority("test", Duration.ofDays(90));
         Files.writeString(files.resolve("strangers.crt"), strangers.certificate());
         strangers.issue(files, "stranger", List.of());
         process = balsa("up", "--tls", "--groups", "3", "--port", String.valueOf(ports.frontend()), "--dir",
