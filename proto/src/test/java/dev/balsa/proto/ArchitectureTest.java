@@ -58,13 +58,15 @@ final class ArchitectureTest {
             .and().doNotHaveSimpleName("IndexDefinition") // It collects into a LinkedHashSet.
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|SplittableRandom|UUID|Date)"
+            .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|SplittableRandom|Date)"
                     + "|java\\.util\\.stream\\.Collectors|java\\.security\\.SecureRandom")
             .orShould()
             .accessTargetWhere(target(owner(equivalentTo(System.class)))
                     .and(target(nameMatching("currentTimeMillis|nanoTime|identityHashCode|getenv|getProperty"))))
             .orShould()
             .accessTargetWhere(target(owner(equivalentTo(Math.class))).and(target(nameMatching("random"))))
+            .orShould()
+            .accessTargetWhere(target(nameMatching("randomUUID")))
             .orShould()
             .accessTargetWhere(target(owner(equivalentTo(Set.class))).and(target(nameMatching("of|copyOf"))))
             .orShould()

@@ -8,6 +8,7 @@ import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.History.Pair;
 import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Compares the checkers with the enumeration of all orders, on small histories of a correct and of a faulty store. */
+@Integration
 class ExhaustiveComparisonTest {
     private static final int HISTORIES = Integer.getInteger("balsa.histories", 2_000);
 

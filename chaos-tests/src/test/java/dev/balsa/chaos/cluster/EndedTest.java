@@ -4,12 +4,14 @@ import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that exits spontaneously is distinguished from one that was killed. */
+@Integration
 class EndedTest {
     @TempDir
     Path directory;

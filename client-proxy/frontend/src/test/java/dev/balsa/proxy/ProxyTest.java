@@ -10,6 +10,7 @@ import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.upstream.UpstreamSettings;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Test;
 
 /** A proxy in front of three scripted nodes that share their data and agree on a leader for each of two groups. */
+@Integration
 class ProxyTest extends ScriptedNodes {
     private final Map<String, String> keys = new ConcurrentHashMap<>();
     /** The leader of each group. */

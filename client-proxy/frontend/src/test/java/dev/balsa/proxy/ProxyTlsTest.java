@@ -12,6 +12,7 @@ import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
 import dev.balsa.proxy.tls.TlsConfig.Identity;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import io.netty.channel.EventLoopGroup;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** CONFIG of TLS directives at a proxy whose node has its own settings. The clients use the JDK's TLS. */
 @Timeout(60)
+@Integration
 class ProxyTlsTest {
     private static final String REFUSED = " - Unable to update TLS configuration. Check server logs.";
 

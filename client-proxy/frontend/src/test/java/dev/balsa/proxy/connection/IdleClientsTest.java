@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The clients that {@code timeout} closes, and the time that a closing client has to read its last replies. */
 @Timeout(60)
+@Integration
 class IdleClientsTest {
     private static final int LARGE_BYTES = 16 << 20;
 

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS ports, with clients that use the JDK's TLS. */
 @Timeout(120)
+@Integration
 class TlsTest {
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -168,7 +169,6 @@ class TlsTest {
         }
     }
 
-    @Integration
     @ParameterizedTest
     @ValueSource(strings = {"ed25519", "EC -pkeyopt ec_paramgen_curve:P-521", "RSA-PSS"})
     void uncommon_keys_serve_for_servers_clients_and_links(String algorithm) throws Exception {

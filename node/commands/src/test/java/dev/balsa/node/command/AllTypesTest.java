@@ -14,6 +14,7 @@ import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>DBSIZE: counts expired keys until they are removed, which each replica does in its own time.
  * </ul>
  */
+@Integration
 class AllTypesTest {
     private static final int ROUNDS = Integer.getInteger("balsa.rounds", 6);
     private static final int REQUESTS = 1_500;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** ACL rules and routing rely on the keys that a command declares, so it must neither change nor reveal any other. */
+@Integration
 class DeclaredKeysTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 15_000);
     private static final List<String> TYPES = RandomRequests.TYPES;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * No command throws on any input, whether called directly or from a script. The seed is printed and -Dbalsa.seed=...
  * replays a failure; -Dbalsa.requests=... lengthens the run.
  */
+@Integration
 class EveryCommandTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 100_000);
 

@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.type.json.JsonValue;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Unusual, hostile and random input for the parsers of JSON, paths and CBOR. -Dbalsa.seed=... replays a run. */
+@Integration
 class JsonInputTest {
     private static final int MUTATIONS = Integer.getInteger("balsa.requests", 20_000);
     private static final String DOCUMENT =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * Compares random JSON commands with {@link JsonModel}. The documents grow and shrink across the size at which values
  * become trees. Snapshots are open meanwhile, and freed memory is overwritten at once. -Dbalsa.seed=... replays a run.
  */
+@Integration
 class JsonModelTest {
     private static final int COMMANDS = Integer.getInteger("balsa.requests", 4_000);
     private static final int TEXT_MAX = 300_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * A second thread reads views while the first writes at full speed. Freed memory is overwritten immediately (checked
  * keyspace).
  */
+@Integration
 class SnapshotStressTest {
     private static final int KEYS = 20_000;
     private static final int ABSENT = -1;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.lua.parse.LuaSource;
 import dev.balsa.node.lua.value.LuaString;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.lang.ref.WeakReference;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiled code matches the interpreter: the same output, the same errors, and exactly the same costs. */
+@Integration
 class CompiledTest {
     private static final long SEED = Seed.of(CompiledTest.class);
     private static final int PROGRAMS = Integer.getInteger("balsa.programs", 300);

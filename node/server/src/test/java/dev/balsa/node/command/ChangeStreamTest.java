@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Properties of the change stream over every write command of the table, with time passing. */
+@Integration
 class ChangeStreamTest {
     private static final int ROUNDS = Integer.getInteger("balsa.rounds", 12);
     private static final int REQUESTS = 2_500;
@@ -77,7 +78,6 @@ class ChangeStreamTest {
         }
     }
 
-    @Integration
     @Test
     void redis_8_8_replays_it_to_the_same_values_and_expiry_times() throws IOException {
         for (int round = 0; round < ROUNDS; round++) {

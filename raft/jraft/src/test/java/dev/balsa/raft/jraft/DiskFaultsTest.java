@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftLimits;
 import dev.balsa.raft.jraft.TestCluster.Member;
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The behavior of a replica whose disk fails, returns corrupt data or stalls while JRaft depends on it. */
+@Integration
 final class DiskFaultsTest {
     private static final long MARK = 0x0123_4567_89ab_0000L;
     private static final int STALL_MILLIS = 10_000;

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.raft.jraft.TestCluster.Member;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
+import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The responses of replicas when a leader asks them to confirm its term. */
+@Integration
 final class LeadershipConfirmedTest {
     @TempDir
     Path root;

@@ -9,6 +9,7 @@ import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.jraft.TestCluster.Member;
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Integration
 final class MembershipTest {
     private static final long MARK = 0x0102030405060000L;
 

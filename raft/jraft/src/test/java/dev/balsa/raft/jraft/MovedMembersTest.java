@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.raft.jraft.TestCluster.Member;
+import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that restart at different addresses, and configurations that disagree. */
+@Integration
 final class MovedMembersTest {
     @TempDir
     Path root;

@@ -8,6 +8,7 @@ import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.RaftLimits;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several groups on each of three hosts; one thread per host writes their logs. */
+@Integration
 final class SharedLogTest {
     private static final List<String> GROUPS = List.of("g0", "g1", "g2");
     private static final int CALM_MILLIS = 8_000;

@@ -3,6 +3,7 @@ package dev.balsa.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Damage is distinguished from a torn write, and reported with its file and offset. */
+@Integration
 final class SegmentLogDamageTest {
     private static final SegmentLogConfig CONFIG = SegmentLogConfig.defaults()
             .withSegmentBytes(8 << 10)

@@ -14,12 +14,14 @@ import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamFields;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.testkit.Integration;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** Damaged stream payloads with a valid checksum. */
+@Integration
 class StreamFuzzTest {
     private static final byte[] KEY = RdbTest.bytes("s");
     private static final byte[] TO = RdbTest.bytes("t");
