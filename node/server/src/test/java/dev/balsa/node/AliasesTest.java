@@ -51,8 +51,8 @@ class AliasesTest {
             assertThat(client.call("CONFIG SET availability-zone east")).isEqualTo("+OK");
             assertThat(client.call("SET a b")).isEqualTo("+OK");
 
-            assertThat(Tool.at(node.port(), "status", "--json")).contains("\"zone\": \"west\"", "\"level\": 3",
-                    "\"cluster-version\": 3", "\"healthy\": true", "\"epoch\"", "\"nodes\"", "\"groups\"", "\"host\"",
+            assertThat(Tool.at(node.port(), "status", "--json")).contains("\"zone\": \"west\"", "\"level\": 4",
+                    "\"cluster-version\": 4", "\"healthy\": true", "\"epoch\"", "\"nodes\"", "\"groups\"", "\"host\"",
                     "\"port\"", "\"cluster-port\"", "\"raft-port\"", "\"state\": \"up\"", "\"leader\"");
             assertThat(Tool.at(node.port(), "cluster", "may-stop", "1"))
                     .startsWith("yes").isEqualTo(Tool.at(node.port(), "cluster", "ok-to-stop", "1"));

@@ -10,7 +10,7 @@ public enum LocalState {
     EXPIRED_DATA,
     /** The representation of a key, or its access statistics. A script gets the leader's reply through the log. */
     KEY_INTERNALS,
-    /** As {@link #KEY_INTERNALS}, but only if the value of the first key is large or a sorted set. */
+    /** As {@link #KEY_INTERNALS} for a large value or a sorted set, and otherwise as {@link #EXPIRED_DATA}. */
     LARGE_VALUE_INTERNALS;
 
     /** Returns whether the reply to a call may differ between replicas that have removed their expired data. */

@@ -271,7 +271,7 @@ final class ScriptRun implements RunningScript {
         Call on = inner(command).next(database, Transaction.seedOf(call.seed(), calls));
         boolean hidesLocalState = command.localState() != LocalState.NONE
                 && call.supports(Feature.REPRODUCIBLE_SCRIPTS) && !mayDiverge();
-        if (hidesLocalState && command.localState() == LocalState.EXPIRED_DATA) {
+        if (hidesLocalState && command.localState() != LocalState.KEY_INTERNALS) {
             on.db().purgeExpired();
         }
         x.budget().step(ScriptCall.cost(on, command));
