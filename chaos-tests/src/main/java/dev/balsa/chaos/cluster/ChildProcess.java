@@ -71,6 +71,10 @@ final class ChildProcess implements Machine {
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
+        if (launcher != null) {
+            // The first server of a build writes a class archive when it exits, which can outlast the stop timeout.
+            builder.environment().merge("BALSA_JAVA_OPTS", " -XX:-AutoCreateSharedArchive", String::concat);
+        }
         Process started = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
