@@ -389,6 +389,10 @@ public final class Replica implements AutoCloseable {
     }
 
     private void saveQuietly() {
+        if (raft == null) {
+            machine.snapshotFailed(); // A sole member starts its replay before the log is connected.
+            return;
+        }
         CompletableFuture<Void> unused = save().whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("group {}: snapshot failed: {}", slots.name(), failure.toString());

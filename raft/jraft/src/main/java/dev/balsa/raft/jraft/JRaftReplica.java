@@ -208,7 +208,8 @@ final class JRaftReplica {
             throw cannotStart(reason(files, thrown), thrown);
         }
         openedTicks = ticks;
-        if (forced) {
+        // After a crash during the recovery, the log may have the new membership already. A sole member leads at once.
+        if (forced && !opened.isLeader()) {
             LOG.warn("group {}: this replica becomes the only member, to recover from a lost quorum", config.group());
             Status status = opened.resetPeers(new Configuration(List.of(group.selfPeer())));
             if (!status.isOk()) {

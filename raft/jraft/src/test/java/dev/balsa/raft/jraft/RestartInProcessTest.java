@@ -3,9 +3,11 @@ package dev.balsa.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.jraft.lease.LeaseMessage;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,23 @@ final class RestartInProcessTest {
             member.restart();
 
             assertThat(member.group().localReads().leases().suspend()).isGreaterThan(TimeUnit.MINUTES.toNanos(30));
+        }
+    }
+
+    @Test
+    void a_member_that_crashed_after_logging_its_forced_membership_starts_again() throws Exception {
+        try (var cluster = TestCluster.started(root, "crashed", 1)) {
+            cluster.write(1);
+            TestCluster.Member survivor = cluster.leader();
+            survivor.close();
+            ForcedMembership.request(survivor.directory);
+            ListMachine replaying = new ListMachine();
+            synchronized (replaying) {
+                survivor.start(List.of(survivor.address), replaying);
+            }
+
+            await().atMost(TestCluster.TIMEOUT).until(() -> TestCluster.read(survivor.group()).get().failure() == null);
+            assertThat(replaying.values()).contains(1L);
         }
     }
 
