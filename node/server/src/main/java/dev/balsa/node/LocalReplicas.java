@@ -152,6 +152,9 @@ final class LocalReplicas implements AutoCloseable {
     }
 
     private SlotGroupConfig limits() {
+        // All groups fill their apply queues at the same time when they replay their logs.
+        long replicas = Math.max(1, identity.map().groups().stream().filter(this::isMember).count());
+        long heapShare = Runtime.getRuntime().maxMemory() / 8 / replicas;
         return new SlotGroupConfig(
                 config.databases(),
                 config.arenaMaxBytes(),
@@ -161,7 +164,7 @@ final class LocalReplicas implements AutoCloseable {
                 config.entriesInFlightMax(),
                 config.waitingMaxBytes(),
                 config.blockedClientsMax(),
-                config.applyQueueMaxBytes(),
+                Math.min(config.applyQueueMaxBytes(), heapShare),
                 settings::snapshotLogBytes,
                 config.snapshotBytesPerSecondMax(),
                 config.rdbCompression());

@@ -58,6 +58,8 @@ final class ApplyQueue implements Executor {
     /** True if a task has run since the linger timer was set. Owned by the loop. */
     private boolean ran;
 
+    /** The permits that {@link #exceedLimit} has added and that are not withdrawn yet. Owned by the loop. */
+    private int excessUnits;
     /** The task that has begun and is not done. Owned by the loop. */
     private @Nullable Work unfinished;
 
@@ -102,6 +104,15 @@ final class ApplyQueue implements Executor {
         add(bytes, task);
         lazyBytes = 0;
         var _ = announce(true);
+    }
+
+    /** Unblocks the Raft thread, because the running task waits for a later entry. Runs on the loop. */
+    void exceedLimit() {
+        int missing = units - room.availablePermits();
+        if (missing > 0 && room.hasQueuedThreads()) {
+            excessUnits += missing;
+            room.release(missing);
+        }
     }
 
     /** Returns whether the oldest task has waited a long time, as happens during a replay. */
@@ -225,7 +236,9 @@ final class ApplyQueue implements Executor {
         }
         unfinished = progress == Progress.DONE ? null : work;
         if (unfinished == null) {
-            room.release(work.units);
+            int repaid = Math.min(excessUnits, work.units);
+            excessUnits -= repaid;
+            room.release(work.units - repaid);
         }
         return progress;
     }

@@ -243,6 +243,8 @@ final class ScriptWatch {
         if (now - beganWaitingNanos > STALLED_NANOS) {
             onStall.run();
         }
+        // The verdict follows the entries that were in flight, which may not fit into the queue.
+        applied.exceedLimit();
         verdicts.await(running.id(), call, 1);
         turn();
         if (closed) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,28 @@ class ApplyQueueTest {
         Awaitility.await().until(queue::isBehind);
         mayGoOn.countDown();
         assertThat(afterwards.get(30, TimeUnit.SECONDS)).isFalse();
+    }
+
+    @Test
+    void a_task_can_wait_for_an_entry_beyond_the_limit_which_then_applies_again() throws Exception {
+        ApplyQueue queue = new ApplyQueue(loop, 4096, System::nanoTime);
+        AtomicInteger added = new AtomicInteger();
+        queue.put(1000, () -> Awaitility.await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
+            queue.exceedLimit();
+            return added.get() == 20;
+        }));
+        CompletableFuture.runAsync(() -> {
+            for (; added.get() < 20; added.incrementAndGet()) {
+                queue.put(1000, () -> {});
+            }
+        }).get(9, TimeUnit.SECONDS);
+        for (int i = 0; i < 20; i++) {
+            queue.put(1000, () -> {});
+        }
+        CompletableFuture.runAsync(() -> {}, queue).get(30, TimeUnit.SECONDS);
+
+        assertThat(queue.hasCapacity(0, 4096)).isTrue();
+        assertThat(queue.hasCapacity(1, 4096)).isFalse();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -45,7 +46,7 @@ abstract class LoopSteps {
     }
 
     final void awaitOnLoop(Callable<Boolean> condition) {
-        await().until(() -> loop.submit(condition).get());
+        await().atMost(Duration.ofMinutes(1)).until(() -> loop.submit(condition).get());
     }
 
     /** Completes a ReadIndex round: a quorum has confirmed the leader for the pending reads. */

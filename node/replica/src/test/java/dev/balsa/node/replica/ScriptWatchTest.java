@@ -16,6 +16,7 @@ import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.testkit.FakeRequest;
 import dev.balsa.raft.StateMachine;
+import dev.balsa.testkit.Integration;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A long-running script on a leader, and then on a follower that applies the same entries. */
+@Integration
 class ScriptWatchTest extends LoopSteps {
     private static final String WITHOUT_END = "while true do end redis.call('SET', 'k', 'v')";
     private static final String LATE = "for i = 1, 2e8 do end return redis.call('SET', 'k', 'v')";

@@ -275,7 +275,8 @@ public final class Directives {
             start("blocked-clients-max", new Whole(1, 1_000_000), "100000",
                     "Maximum number of clients waiting in blocking commands, per group."),
             start("apply-queue-max-bytes", new Bytes(MIB, 16 * GIB), Long.toString(64 * MIB),
-                    "Maximum total size in bytes of the committed entries waiting to be applied, per group."),
+                    "Maximum total size in bytes of the committed entries waiting to be applied, per group."
+                            + " The groups with which a node starts share at most 1/8 of its heap."),
             live("read-consistency", new Choice(List.of("quorum", "leader-lease", "replica-lease")), "quorum",
                     "How a read proves that it is current: by a round trip to a quorum, or by a lease of the leader or"
                             + " of every replica. Leases assume that all clocks run at nearly the same rate."),
