@@ -2,7 +2,9 @@ package dev.balsa.proxy.crossgroup;
 
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Response;
@@ -51,7 +53,9 @@ public record RoutedClient(Router router, EventLoopClock clock, int database, in
         Args args = RequestBytes.request(words);
         CommandEntry entry = router.commands().find(args);
         if (entry == null) {
-            throw new IllegalStateException("the command table lacks " + args.text(0) + ' ' + args.text(1));
+            // A proxy takes its command table from a node, which may run an earlier release.
+            then.accept(new Response.Reply(ReplyBytes.error(ErrorCode.UNSUPPORTED.line("'" + args.text(1) + "'"))));
+            return;
         }
         Pending step = new Pending().begin(new Retrying(then), clock.loop(), entry);
         step.session(database, protocol, id).origin(origin).target(group, SlotMap.NONE);
