@@ -2,6 +2,7 @@ package dev.balsa.proxy;
 
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.upstream.Generation;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -97,7 +98,7 @@ public final class Proxy implements AutoCloseable {
                 adopt(startLatest(run.nodes(), port));
                 return;
             } catch (IOException | RuntimeException e) {
-                log.error("cannot restart the proxy, will retry: {}", e.toString());
+                BackgroundFailures.record("proxy restart", e);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             }
         }

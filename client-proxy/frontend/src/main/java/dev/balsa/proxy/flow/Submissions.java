@@ -118,7 +118,7 @@ public final class Submissions implements Split.Owner {
     private void reserveSlots(Pending read, Args args) {
         if (read.followsWrite() && read.entry().singleKeyAt() == 0 && read.deadlineNanos() == 0
                 && session.mode() == Mode.PLAIN && router.map().groups().size() > 1) {
-            read.reservesSlots(reserved.tryReserve(router.commands(), args));
+            read.reservesSlots(reserved.tryReserve(router.commands(), read.entry(), args));
         }
     }
 

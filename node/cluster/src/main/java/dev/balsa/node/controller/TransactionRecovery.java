@@ -76,7 +76,7 @@ public final class TransactionRecovery implements Controller {
     private CompletableFuture<?> recover(Replica replica, Open open, boolean several, long nowMillis) {
         int group = replica.id();
         if (several && !open.enabled && !replica.raft().leadsAlone()) {
-            // Enables transactions while all members answer. The request is refused until an upgrade is finalized.
+            // Without this record, a leader of an earlier release refuses transactions while a member is down.
             return cluster.send(group, InternalCommand.TXN_FORGET.words()).handle((_, _) -> true);
         }
         Set<Long> ids = new TreeSet<>(open.prepared.keySet());

@@ -255,11 +255,6 @@ public final class SessionTable {
         }
     }
 
-    /** Returns whether there has ever been a session, which implies that all members support them. */
-    public boolean seen() {
-        return seen;
-    }
-
     /** Opens a session; returns false if the ID is already known. */
     public boolean open(long id, int protocol, long nowMillis) {
         seen = true;

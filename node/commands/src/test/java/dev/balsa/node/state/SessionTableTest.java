@@ -83,7 +83,6 @@ class SessionTableTest {
         }
         SessionTable restored = new SessionTable();
         restored.restore(senders.toBytes());
-        assertThat(restored.seen()).isTrue();
         assertThat(restored.toBytes()).isEqualTo(senders.toBytes());
         assertThat(restored.waitersOf(2)).containsExactly(2L);
         assertThat(restored.waited(2)).isEqualTo(30_000);

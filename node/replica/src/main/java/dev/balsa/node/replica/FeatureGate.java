@@ -11,6 +11,8 @@ import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -37,6 +39,7 @@ final class FeatureGate {
     private final EntryRunner runner;
     private final Executor executor;
     private final GroupEnvironment environment;
+    private final List<Runnable> waiting = new ArrayList<>();
     private @Nullable HousekeepingTimer pollTimer;
     /** The highest version that all members have reported to this leader. */
     private ClusterVersion reportedByAll = ClusterVersion.V1;
@@ -56,13 +59,23 @@ final class FeatureGate {
     }
 
     /** Returns the number by which this replica advertises the highest version that it allows. Thread-safe. */
-    int own() {
+    int advertised() {
         return environment.version().advertised();
     }
 
-    /** Returns whether this replica may split a long command because no other member has to read it. */
-    boolean isSoleMember(RaftGroup log) {
-        return log.leadsAlone() && environment.version().supports(Feature.LONG_COMMANDS);
+    /** Returns whether the log may use the feature. */
+    boolean allows(Feature feature, RaftGroup log) {
+        return agreed(log).supports(feature);
+    }
+
+    /** Runs the task on the loop, once the first query of the members under this leader has ended. */
+    void whenAsked(RaftGroup log, Runnable task) {
+        if (asked) {
+            executor.execute(task);
+        } else {
+            waiting.add(task);
+            ask(log, 0);
+        }
     }
 
     /** Sets the version of the next entry. */
@@ -116,6 +129,8 @@ final class FeatureGate {
                 if (failure == null && formats.complete()) {
                     reportedByAll = reportedByAll.max(lowestReported);
                 }
+                waiting.forEach(executor::execute);
+                waiting.clear();
             }));
         }
     }
@@ -154,7 +169,7 @@ final class FeatureGate {
 
     private String refusal(CommandSpec spec, @Nullable RaftGroup log) {
         Feature feature = REQUIRED.get(spec.name());
-        if (log == null || feature == null || agreed(log).supports(feature)) {
+        if (log == null || feature == null || allows(feature, log)) {
             return "";
         }
         boolean leads = log.leadership().isLeader();

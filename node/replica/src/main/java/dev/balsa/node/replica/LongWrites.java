@@ -3,17 +3,14 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.call.CommandParts;
 import dev.balsa.node.state.LongCommand;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.raft.MemberFormats;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link LongCommand}), one write and one part at a time, so that other clients' entries interleave and no disk write,
  * link or heartbeat waits behind a large message.
  *
- * <p>Members of an older release do not know parts and stop when they read one, so all members are queried first. While
- * any member cannot read parts or has never responded, a write is sent as one entry, up to the size limit of a message
+ * <p>Until the {@link FeatureGate} allows parts, a write is sent as one entry, up to the size limit of a message
  * between nodes. Owned by the group's loop.
  */
 final class LongWrites {
@@ -37,7 +33,6 @@ final class LongWrites {
     /** Limits the queued long writes, which include those of disconnected clients. */
     private static final long HELD_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-    private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** One long write. */
     static final class Write {
@@ -48,6 +43,7 @@ final class LongWrites {
         /** True while a version query, a part or the final command is in flight. */
         private boolean busy;
         private boolean running;
+        private boolean asked;
 
         private Write(Request request, Args args, long id) {
             this.request = request;
@@ -88,10 +84,7 @@ final class LongWrites {
 
         /** Called when the part has been applied on this replica. */
         void applied() {
-            if (write == current) {
-                write.busy = false;
-                goOn();
-            }
+            resume(write);
         }
     }
 
@@ -102,8 +95,6 @@ final class LongWrites {
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
     private @Nullable Write current;
     private long heldBytes;
-    private boolean understood;
-    private long askedNanos = System.nanoTime() - BELIEVED_NANOS;
 
     LongWrites(GroupContext group, FeatureGate features, ProposalQueue proposals) {
         this.group = group;
@@ -137,12 +128,12 @@ final class LongWrites {
             if (write.sent == write.bytes()) {
                 write.running = true;
                 proposals.addLastPart(write);
-            } else if (write.sent > 0 || features.isSoleMember(log)) {
+            } else if (write.sent > 0 || mayUseParts(log)) {
                 send(write, log);
-            } else if (System.nanoTime() - askedNanos > BELIEVED_NANOS) {
+            } else if (!write.asked) {
                 ask(write, log);
             } else {
-                begin(write, log);
+                sendWhole(write);
             }
         }
     }
@@ -157,28 +148,23 @@ final class LongWrites {
         return write == null || write.busy ? null : write;
     }
 
+    private boolean mayUseParts(RaftGroup log) {
+        return features.allows(Feature.LONG_COMMANDS, log) || group.runner.state().longCommand().everUsed();
+    }
+
     private void ask(Write write, RaftGroup log) {
-        var _ = log.memberFormats().whenComplete((formats, failure) -> group.applied.execute(() -> {
-            understood = failure == null && isUnderstood(formats);
-            askedNanos = System.nanoTime();
-            if (write == current) {
-                write.busy = false;
-                goOn();
-            }
-        }));
+        write.asked = true;
+        features.whenAsked(log, () -> resume(write));
     }
 
-    private boolean isUnderstood(MemberFormats formats) {
-        // If parts have ever been used, an unreachable member is known to support them.
-        return ClusterVersion.ofAdvertised(formats.lowest()).supports(Feature.LONG_COMMANDS)
-                && (formats.complete() || group.runner.state().longCommand().everUsed());
-    }
-
-    private void begin(Write write, RaftGroup log) {
-        if (understood) {
-            send(write, log);
-            return;
+    private void resume(Write write) {
+        if (write == current) {
+            write.busy = false;
+            goOn();
         }
+    }
+
+    private void sendWhole(Write write) {
         finished(write);
         if (write.bytes() > OLD_MAX_BYTES) {
             Refusals.error(write.request, "ERR command of " + write.bytes() + " bytes exceeds the limit of "
@@ -224,7 +210,6 @@ final class LongWrites {
             group.refusals.one(next.request, next.args, why);
         }
         heldBytes = 0;
-        askedNanos = System.nanoTime() - BELIEVED_NANOS;
     }
 
     private void finished(Write write) {

@@ -16,12 +16,14 @@ final class PostponedReads {
     /** The time of the first read of each connection. */
     private final Map<Long, Long> clients = new HashMap<>();
     private long bytes;
+    private long earliestMillis = Long.MAX_VALUE;
 
     /** @param millis a time after the arrival of the read; it never decreases within a connection */
     record Read(Request request, Args args, long millis) {}
 
     void add(Read read) {
         reads.add(read);
+        earliestMillis = Math.min(earliestMillis, read.millis);
         clients.putIfAbsent(read.request.clientId(), read.millis);
         bytes += read.args.end() - read.args.start();
     }
@@ -42,13 +44,14 @@ final class PostponedReads {
 
     /** Removes and returns the reads whose time is at most {@code millis}. */
     List<Read> takeUpTo(long millis) {
-        if (reads.isEmpty()) {
+        if (millis < earliestMillis) {
             return List.of();
         }
         List<Read> all = List.copyOf(reads);
         reads.clear();
         clients.clear();
         bytes = 0;
+        earliestMillis = Long.MAX_VALUE;
         all.stream().filter(read -> read.millis > millis).forEach(this::add);
         return all.stream().filter(read -> read.millis <= millis).toList();
     }

@@ -290,7 +290,7 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     @Override
     public int entryFormat() {
-        return group.features().own();
+        return group.features().advertised();
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,11 +28,6 @@ class LongWritesTest extends LoopSteps {
             new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
             loop, new Surroundings(System::currentTimeMillis), runner(), 42);
 
-    @BeforeEach
-    void lead() {
-        lead(group);
-    }
-
     @AfterEach
     void close() {
         onLoop(() -> {
@@ -45,6 +39,7 @@ class LongWritesTest extends LoopSteps {
 
     @Test
     void others_pass_between_the_parts_and_no_entry_is_large() {
+        lead(group);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
         onLoop(() -> write("SET", "short", "1"));
@@ -63,6 +58,7 @@ class LongWritesTest extends LoopSteps {
     @Test
     void a_replica_that_begins_with_a_snapshot_in_the_middle_ends_with_the_same(@TempDir Path directory)
             throws IOException {
+        lead(group);
         onLoop(() -> write("APPEND", "long", LONG));
         awaitProposed();
         commit();
@@ -88,6 +84,7 @@ class LongWritesTest extends LoopSteps {
 
     @Test
     void what_a_leader_has_not_finished_ends_with_its_term_and_is_given_back() {
+        lead(group);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
         commit();
@@ -106,6 +103,7 @@ class LongWritesTest extends LoopSteps {
 
     @Test
     void a_failed_last_word_gives_the_whole_command_back() {
+        lead(group);
         onLoop(() -> write("SET", "long", LONG));
         while (raft.proposed.isEmpty() || raft.proposed.element().entry().remaining() > 200) {
             awaitProposed();
@@ -121,6 +119,7 @@ class LongWritesTest extends LoopSteps {
     @Test
     void a_member_that_does_not_know_parts_gets_whole_entries_as_long_as_they_fit() {
         raft.formats = new MemberFormats(1, true);
+        lead(group);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
         assertThat(raft.proposed.element().entry().remaining()).isGreaterThan(LONG.length());
@@ -135,6 +134,7 @@ class LongWritesTest extends LoopSteps {
     @Test
     void who_does_not_answer_counts_once_parts_were_used() {
         raft.formats = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
+        lead(group);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
         assertThat(raft.proposed.element().entry().remaining()).isGreaterThan(LONG.length());
