@@ -168,6 +168,7 @@ final class MigrationAttempt {
         if (!source.leadership().isLeader()) {
             throw new IOException("this node is no longer the leader");
         }
+        source.policy().check();
         return between(now -> {
             BitSet order = now.slots().requests().get(next.target());
             if (copy.isLost() || order == null || !order.intersects(next.slots())) {

@@ -94,10 +94,7 @@ public final class SlotMigration {
     }
 
     private void requirePossible(int target) throws IOException, InterruptedException {
-        String refusal = source.policy().refusal();
-        if (!refusal.isEmpty()) {
-            throw new IOException(refusal);
-        }
+        source.policy().check();
         for (int group : source.policy().hasFeed() ? List.of(source.id(), target) : List.<Integer>of()) {
             if (handoverMillis(group) < 0) {
                 throw new IOException("the change feed is enabled, and a member of group " + group + " is unreachable"
