@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
@@ -216,6 +217,29 @@ class CrossGroupTransactionTest {
         } finally {
             var _ = loops.shutdownGracefully();
         }
+    }
+
+    @Test
+    void a_proxy_with_the_command_table_of_an_earlier_release_copies_values() throws Exception {
+        EventLoopGroup loops = RespServer.newLoops(1);
+        List<String> options = List.of("--seeds", "127.0.0.1:" + clusterPort, "--bind", "127.0.0.1", "--port", "0");
+        try (Proxy proxy = Proxy.start(ProxyConfig.read(options), loops, () -> {})) {
+            proxy.frontend().updateCommands(withoutBranches(proxy.frontend().commands().specs()));
+            client.close();
+            client = client(proxy.port());
+
+            assertThat(transaction("INCR " + lent, "INCR " + own)).isEqualTo("*2 :2 :3");
+        } finally {
+            var _ = loops.shutdownGracefully();
+        }
+    }
+
+    private static List<CommandSpec> withoutBranches(List<CommandSpec> specs) {
+        return specs.stream().filter(spec -> !spec.name().matches("balsa\\|(prepare|commit)(free)?"))
+                .map(spec -> new CommandSpec(spec.name(), spec.arity(), spec.flagBits(), spec.firstKey(),
+                        spec.lastKey(), spec.keyStep(), spec.keySpecs(), spec.categories(),
+                        withoutBranches(spec.subcommands()), spec.doc(), spec.tips()))
+                .toList();
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Every name that a script could use with commit 76dff068 still exists. The list never shrinks. */
+/** Every name that a script could use with a released commit still exists. The list never shrinks. */
 class ReleasedNamesTest {
     private static final Path RESOURCES = Path.of("src/test/resources");
 
