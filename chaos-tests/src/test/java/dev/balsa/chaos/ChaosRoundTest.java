@@ -33,15 +33,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Chaos
 class ChaosRoundTest {
     private static final long SEED = Seed.of(ChaosRoundTest.class) & 0xffffffffL;
-    private static final int SECONDS = Integer.getInteger("balsa.chaos.seconds", 45);
+    private static final int DEFAULT_SECONDS = 45;
+    private static final int SECONDS = Integer.getInteger("balsa.chaos.seconds", DEFAULT_SECONDS);
     private static final int SECONDS_PER_RECOVERY_POINT = 120;
     private static final int BUG_SECONDS = 25;
     private static final int CLOCK_SECONDS = 15;
     private static final int HOSTILE_SECONDS = 30;
     /** Workloads that saturate the machine and would starve the others. */
     private static final List<String> HEAVY = List.of("commands", "scripts", "large");
-    /** Faults that wait for several starts, and whose recovery other faults exercise too. */
+    /** Faults that wait for several starts, and that only a longer run injects. */
     private static final List<String> SLOW = List.of("rolling-restart", "kill-majority", "kill-all");
+    private static final String LEASE_FAULTS = "pause,partition,transfer,kill-leader,slow-link";
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -50,15 +52,9 @@ class ChaosRoundTest {
     void all_workloads_hold_through_the_faults() throws Exception {
         Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
         // Wrong clocks weaken the checks of expiry times, so they get a run of their own.
-        assertHoldsThroughEach(light(),
-                Faults.all().stream().filter(fault -> !fault.bendsTime() && !SLOW.contains(fault.name())).toList(),
-                Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
-    }
-
-    @Nightly
-    @Test
-    void all_workloads_hold_through_restarts_of_several_nodes() throws Exception {
-        assertHoldsThroughEach(light(), Faults.named(SLOW), Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
+        List<Fault> faults = Faults.all().stream().filter(fault -> !fault.bendsTime())
+                .filter(fault -> SECONDS > DEFAULT_SECONDS || !SLOW.contains(fault.name())).toList();
+        assertHoldsThroughEach(light(), faults, Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
     }
 
     @Test
@@ -85,13 +81,13 @@ class ChaosRoundTest {
     private void assertHoldsThroughEach(List<String> workloads, List<Fault> faults, int backupPoints, int seconds)
             throws Exception {
         Result result = run(workloads, faults, true, backupPoints, seconds, "");
-        System.out.println("faults injected: " + result.injected());
         assertThat(result.injected()).as(result.plan().command())
                 .containsOnlyKeys(faults.stream().map(Fault::name).toList());
         assertHolds(result);
     }
 
     private static void assertHolds(Result result) {
+        System.out.println("faults injected: " + result.injected());
         assertThat(result.parts()).allSatisfy(part -> assertThat(part.verdict().valid())
                 .as("%s, again with %s: %s", part.workload(), result.plan().command(), part.verdict())
                 .isTrue());
@@ -144,10 +140,15 @@ class ChaosRoundTest {
     }
 
     @Nightly
-    @ParameterizedTest
-    @ValueSource(strings = {"leader-lease", "replica-lease"})
-    void leases_return_no_stale_read(String mode) throws Exception {
-        assertHolds(runWithLeases(mode, light(), "pause,partition,transfer,kill-leader,slow-link", SECONDS, ""));
+    @Test
+    void leader_leases_return_no_stale_read() throws Exception {
+        assertHolds(runWithLeases("leader-lease", light(), LEASE_FAULTS, SECONDS, ""));
+    }
+
+    @Nightly
+    @Test
+    void replica_leases_return_no_stale_read() throws Exception {
+        assertHolds(runWithLeases("replica-lease", light(), LEASE_FAULTS, SECONDS, ""));
     }
 
     @Nightly

@@ -10,6 +10,7 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -101,6 +102,7 @@ final class SentinelClient extends Application {
         }
         long outages = IntStream.range(1, sent.size())
                 .filter(i -> Integer.parseInt(sent.get(i)) != Integer.parseInt(sent.get(i - 1)) + 1).count();
-        assertThat(outages).as("series of failed requests of %s", exposed).isLessThanOrEqualTo(1);
+        assertThat(outages).as("series of failed requests, with %s", Set.copyOf(exposed.said("disconnected")))
+                .isLessThanOrEqualTo(1);
     }
 }
