@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -202,11 +203,7 @@ class CrossGroupTransactionTest {
 
     @Test
     void a_proxy_finds_slots_that_have_moved_before_the_map_says_so() throws Exception {
-        EventLoopGroup loops = RespServer.newLoops(1);
-        List<String> options = List.of("--seeds", "127.0.0.1:" + clusterPort, "--bind", "127.0.0.1", "--port", "0");
-        try (Proxy proxy = Proxy.start(ProxyConfig.read(options), loops, () -> {})) {
-            client.close();
-            client = client(proxy.port());
+        throughProxy(_ -> {
             assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
             // The map does not change while a group has another incoming migration.
             assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0")).isEqualTo(":8192");
@@ -214,21 +211,25 @@ class CrossGroupTransactionTest {
             await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,8192"));
             assertThat(transaction("INCR b", "INCR c")).isEqualTo("*2 :2 :3");
             assertThat(transaction("DEL " + lent, "INCR c", "DBSIZE", "KEYS c")).isEqualTo("*4 :1 :4 :3 *1 $1 c");
-        } finally {
-            var _ = loops.shutdownGracefully();
-        }
+        });
     }
 
     @Test
     void a_proxy_with_the_command_table_of_an_earlier_release_copies_values() throws Exception {
+        throughProxy(proxy -> {
+            proxy.frontend().updateCommands(withoutBranches(proxy.frontend().commands().specs()));
+
+            assertThat(transaction("INCR " + lent, "INCR " + own)).isEqualTo("*2 :2 :3");
+        });
+    }
+
+    private void throughProxy(ThrowingConsumer<Proxy> test) throws IOException {
         EventLoopGroup loops = RespServer.newLoops(1);
         List<String> options = List.of("--seeds", "127.0.0.1:" + clusterPort, "--bind", "127.0.0.1", "--port", "0");
         try (Proxy proxy = Proxy.start(ProxyConfig.read(options), loops, () -> {})) {
-            proxy.frontend().updateCommands(withoutBranches(proxy.frontend().commands().specs()));
             client.close();
             client = client(proxy.port());
-
-            assertThat(transaction("INCR " + lent, "INCR " + own)).isEqualTo("*2 :2 :3");
+            test.accept(proxy);
         } finally {
             var _ = loops.shutdownGracefully();
         }
@@ -240,6 +241,14 @@ class CrossGroupTransactionTest {
                         spec.lastKey(), spec.keyStep(), spec.keySpecs(), spec.categories(),
                         withoutBranches(spec.subcommands()), spec.doc(), spec.tips()))
                 .toList();
+    }
+
+    @Test
+    void each_unknown_script_of_a_transaction_gets_its_error() throws IOException {
+        String call = "EVALSHA " + "1".repeat(40) + " 1 ";
+
+        throughProxy(_ -> assertThat(transaction(call + lent, call + own, "INCR " + own))
+                .matches("\\*3 (-NOSCRIPT [^:]*){2}:3"));
     }
 
     @Test

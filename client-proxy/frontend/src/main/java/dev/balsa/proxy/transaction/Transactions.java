@@ -31,12 +31,9 @@ import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /*
  * Commands are queued here, and EXEC sends them to their group as one command, BALSA EXEC, which is one log entry or
@@ -75,8 +72,9 @@ public final class Transactions implements ReplySink {
     private final List<Queued> queue = new ArrayList<>();
     /** Scripts that the group is assumed to have. */
     private final List<Long> scripts = new ArrayList<>();
-    private final Set<Queued> lookedFor = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final WatchedKeys watched = new WatchedKeys();
+    /** The number of queued commands whose scripts EXEC has searched for. EXEC is retried after each search. */
+    private int searched;
     private boolean aborted;
     /** True if the transaction's keys belong to several groups, or a script may build such keys. */
     private boolean crossGroup;
@@ -335,12 +333,12 @@ public final class Transactions implements ReplySink {
         }
         Args whole = toOne();
         int home = router.coordinatorGroup(whole);
-        for (Queued one : queue) {
-            if (one.entry().runsScript() && !lookedFor.contains(one)) {
+        for (; searched < queue.size(); searched++) {
+            Queued one = queue.get(searched);
+            if (one.entry().runsScript()) {
                 if (!calls.mayGo(one.entry(), one.args(), home)) {
                     return false;
                 }
-                lookedFor.add(one);
                 scripts.add(calls.takeSent());
             }
         }
@@ -581,7 +579,7 @@ public final class Transactions implements ReplySink {
     private void forget() {
         queue.clear();
         scripts.clear();
-        lookedFor.clear();
+        searched = 0;
         queuedBytes = 0;
         aborted = false;
         crossGroup = false;
