@@ -207,7 +207,6 @@ class LocksTest {
         List<Crowd> crowds = Stream.of(Kind.values()).map(Crowd::new).toList();
         List<RedissonClient> clients = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
-        long begun = System.nanoTime();
         try {
             for (int i = 0; i < 2 * CLIENTS; i++) {
                 String frontend = i % 2 == 0 ? "node" : "proxy";
@@ -217,13 +216,17 @@ class LocksTest {
                     for (int number = 0; number < THREADS && crowd.frontend().equals(frontend); number++) {
                         int own = number;
                         Guard guard = crowd.kind.guard(client, own);
-                        threads.add(Thread.ofPlatform().start(() -> crowd.comeAndGo(guard, own, running)));
+                        threads.add(Thread.ofPlatform().unstarted(() -> crowd.comeAndGo(guard, own, running)));
                     }
                 }
             }
+            // The start of a client delays the others, and an acquisition that times out leaks its permit.
+            threads.forEach(Thread::start);
+            long begun = System.nanoTime();
             // Wait for progress, however slow the machine is.
-            await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS / 4
-                    && crowds.stream().allMatch(crowd -> crowd.entered.get() > 0));
+            await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS / 4);
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(crowds).allSatisfy(crowd ->
+                    assertThat(crowd.entered).as("%s: %s", crowd.kind, crowd.failures.peek()).hasPositiveValue()));
             crowds.forEach(crowd -> crowd.beforeTheKill = crowd.entered.get());
             CLUSTER.killLeader();
             await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS);

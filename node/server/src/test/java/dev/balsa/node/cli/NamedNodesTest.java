@@ -90,7 +90,8 @@ final class NamedNodesTest {
         words.addAll(List.of(more));
         Process asked = balsa(log, words.toArray(String[]::new)).start();
         int status = asked.onExit().join().exitValue();
-        String said = Files.readString(log).strip();
+        // The tool runs with the flags of a server here, about which the JVM warns.
+        String said = Files.readString(log).replaceFirst("^WARNING: Using incubator.*", "").strip();
         assertThat(status).as(said).isEqualTo(said.equals("yes") ? 0 : 1);
         return said;
     }
