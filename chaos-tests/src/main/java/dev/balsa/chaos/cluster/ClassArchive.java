@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,13 @@ final class ClassArchive {
     private ClassArchive(List<String> classPath, Path file) {
         this.classPath = classPath;
         this.file = file;
+    }
+
+    /** Creates a larger archive, with the classes of a cluster under load. That pays off before a long run. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        ClassArchive archive = Objects.requireNonNull(ofThisProcess(), "Balsa must run from jars");
+        System.exit(archive.recording(JavaCommand.java(), archive.file, "train", "--seconds", "1").inheritIO().start()
+                .waitFor());
     }
 
     /** Returns the archive for this process's class path, or null if Balsa does not run from jars. */
@@ -57,12 +65,8 @@ final class ClassArchive {
         Path directory = Files.createTempDirectory("balsa-classes");
         Path made = directory.resolve("made.jsa");
         int port = TestCluster.freePorts("127.0.0.1", 1)[0];
-        List<String> command = new ArrayList<>(java);
-        command.addAll(List.of("-XX:ArchiveClassesAtExit=" + made, "-Xlog:disable", "-cp",
-                String.join(File.pathSeparator, classPath), JavaCommand.MAIN, "server", "--port",
-                Integer.toString(port), "--dir", directory.resolve("data").toString()));
-        Process server = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile()).start();
+        Process server = recording(java, made, "server", "--port", Integer.toString(port), "--dir",
+                directory.resolve("data").toString()).redirectOutput(directory.resolve("log").toFile()).start();
         try {
             awaitServing(server, port);
             server.destroy();
@@ -74,6 +78,14 @@ final class ClassArchive {
         } finally {
             server.destroyForcibly();
         }
+    }
+
+    private ProcessBuilder recording(List<String> java, Path to, String... arguments) {
+        List<String> command = new ArrayList<>(java);
+        command.addAll(List.of("-XX:ArchiveClassesAtExit=" + to, "-Xlog:disable", "-cp",
+                String.join(File.pathSeparator, classPath), JavaCommand.MAIN));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).redirectErrorStream(true);
     }
 
     private boolean isOlder(String jar) {

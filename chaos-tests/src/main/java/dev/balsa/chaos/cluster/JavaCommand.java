@@ -44,7 +44,7 @@ public final class JavaCommand {
         return archive;
     }
 
-    private static List<String> java() throws IOException {
+    static List<String> java() throws IOException {
         List<String> command = new ArrayList<>();
         command.add(System.getProperty("java.home") + "/bin/java");
         try (InputStream flags = JavaCommand.class.getResourceAsStream(FLAGS)) {
