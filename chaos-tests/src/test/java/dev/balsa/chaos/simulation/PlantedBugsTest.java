@@ -5,7 +5,6 @@ import static dev.balsa.chaos.simulation.SimulatorProcess.SHORT;
 import static dev.balsa.chaos.simulation.SimulatorProcess.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.chaos.simulation.SimulatorProcess.Result;
 import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.util.List;
@@ -30,9 +29,7 @@ class PlantedBugsTest {
     @Nightly
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void a_planted_bug_is_found_within_a_thousand_seeds(String bug) throws Exception {
-        Result result = run(SimulateCommand.class, SHORT, "--from 1 --seeds 1000 --bug " + bug);
-        assertThat(result.output()).containsPattern("seed \\d+ FAILED");
-        assertThat(result.status()).isOne();
+        assertThat(run(BugSearch.class, SHORT, bug).output()).containsPattern("seed \\d+ found " + bug);
     }
 
     /** The long tier divides the bugs among several units. */
