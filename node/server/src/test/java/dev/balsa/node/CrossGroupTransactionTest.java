@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates a frontend that crashes after each step of a cross-group transaction; the test sends its commands. No slot
@@ -249,6 +251,25 @@ class CrossGroupTransactionTest {
 
         throughProxy(_ -> assertThat(transaction(call + lent, call + own, "INCR " + own))
                 .matches("\\*3 (-NOSCRIPT [^:]*){2}:3"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BLMOVE c b LEFT LEFT 0", "BRPOPLPUSH c b 0"})
+    void a_blocked_move_reaches_a_destination_that_has_migrated(String move) throws IOException {
+        try (RawClient direct = client(node.port()); RawClient other = client(node.port())) {
+            throughProxy(_ -> {
+                direct.send(move.split(" ", -1));
+                client.send(move.split(" ", -1));
+                await().atMost(TIMEOUT).until(() -> other.call("INFO clients").contains("blocked_clients:2"));
+                assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
+                await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,"));
+
+                assertThat(other.call("RPUSH c x y")).isEqualTo(":2");
+
+                assertThat(List.of(direct.reply(), client.reply())).containsExactlyInAnyOrder("$1 x", "$1 y");
+                assertThat(other.call("LLEN c") + other.call("SORT b ALPHA")).isEqualTo(":0*2 $1 x $1 y");
+            });
+        }
     }
 
     @Test

@@ -41,6 +41,8 @@ public enum Feature {
     LOSSLESS_COPIES(V4, "copy values with their encodings"),
     /** The ACL check of a logged command finds the exact keys of a request, and the prefixes of an index. */
     EXACT_ACCESS(V4, "check the permissions for an index in a transaction"),
+    /** A blocked command runs only if its group still owns all its keys, including the destination of a move. */
+    WAITER_OWNERSHIP(V4, "reroute blocked moves after a slot migration"),
     /** Each group executes its own commands of a cross-group transaction. */
     TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies");
 

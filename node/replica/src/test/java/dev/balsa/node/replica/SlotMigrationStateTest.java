@@ -8,6 +8,7 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import io.netty.channel.DefaultEventLoop;
@@ -19,6 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A key in a migrating slot is in exactly one group at all times, and late commands are skipped on every replica. */
 final class SlotMigrationStateTest {
@@ -51,6 +54,7 @@ final class SlotMigrationStateTest {
             EntryWriter entry = new EntryWriter();
             entry.reset();
             entry.slotsVersion(version);
+            entry.waits();
             commands.forEach(command -> entry.append(command, 0));
             runner.apply(++index, 1, entry.finish(1_000, 0));
         }
@@ -121,6 +125,19 @@ final class SlotMigrationStateTest {
         assertThat(target.size()).isZero();
         source.apply("BALSA SLOTS KEPT 7", "SET a 6");
         assertThat(source.get("a")).isEqualTo("6");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"V3, false", "V4, true"})
+    void a_blocked_move_keeps_its_element_if_the_destination_is_fenced(ClusterVersion version, boolean kept) {
+        source.state.raiseVersion(version);
+        source.apply("BALSA SLOTS ORDER 0-16383 1 " + SLOT, "BRPOPLPUSH b a 0");
+        assertThat(source.state.waiters().size()).isOne();
+
+        source.apply("BALSA SLOTS FENCE 7 1 " + SLOT, "RPUSH b x");
+
+        assertThat(source.state.waiters().size()).isZero();
+        assertThat(source.state.keyspace().database(0).find(bytes("b"), 0, 1) != Keyspace.MISSING).isEqualTo(kept);
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.balsa.node.state.Waiters.Ended;
 import dev.balsa.node.state.Waiters.Kind;
 import dev.balsa.node.state.Waiters.Topic;
 import dev.balsa.node.state.Waiters.Waiter;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespWriter;
@@ -106,6 +107,9 @@ public final class ReadyKeys {
         byte[] text = waiter.command();
         boolean decoded = RespArrays.decode(text, 0, text.length, args) == text.length;
         Command command = decoded ? call.context().commands().find(args) : null;
+        if (hasMigratedKey()) {
+            return waiters.end(waiter.id(), Waiters.End.MOVED);
+        }
         if (CommandSlots.lockedSlot(call.context().commands(), args, state.transactions()) != CommandSlots.HERE) {
             // The waiter is retried when its slots are unlocked.
             state.transactions().passOver(waiters.equals(state.waiters()));
@@ -128,6 +132,12 @@ public final class ReadyKeys {
         waiters.markReady(state.keyspace());
         listener.served(waiter, args, reply);
         return true;
+    }
+
+    /** A fence unblocks only the commands that wait on its slots, and BLMOVE does not wait on its destination. */
+    private boolean hasMigratedKey() {
+        return state.slots().version() != 0 && state.supports(Feature.WAITER_OWNERSHIP)
+                && CommandSlots.missing(call.context().commands(), args, state.slots()) != CommandSlots.HERE;
     }
 
     /** Replies to the waiters that were unblocked without being served. */
