@@ -36,6 +36,7 @@ class ChaosRoundTest {
     private static final int DEFAULT_SECONDS = 45;
     private static final int SECONDS = Integer.getInteger("balsa.chaos.seconds", DEFAULT_SECONDS);
     private static final int SECONDS_PER_RECOVERY_POINT = 120;
+    private static final int SECONDS_PER_FAULT_MAX = 30;
     private static final int BUG_SECONDS = 25;
     private static final int CLOCK_SECONDS = 15;
     private static final int HOSTILE_SECONDS = 30;
@@ -88,6 +89,9 @@ class ChaosRoundTest {
 
     private static void assertHolds(Result result) {
         System.out.println("faults injected: " + result.injected());
+        assertThat(result.injected().values().stream().mapToInt(Integer::intValue).sum())
+                .as("faults, of which an overloaded machine injects too few")
+                .isGreaterThanOrEqualTo(result.plan().seconds() / SECONDS_PER_FAULT_MAX);
         assertThat(result.parts()).allSatisfy(part -> assertThat(part.verdict().valid())
                 .as("%s, again with %s: %s", part.workload(), result.plan().command(), part.verdict())
                 .isTrue());

@@ -12,10 +12,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -257,12 +260,23 @@ public final class TestCluster implements AutoCloseable {
      * Returns the applied index of each of the node's groups, in order, or an empty list if the node is unreachable.
      */
     public static List<Long> applied(NodeProcess node) {
+        return matchReplicas(node, "applied=(\\d+)").map(found -> Long.parseLong(found.group(1))).toList();
+    }
+
+    /** Returns whether a reachable node leads each group. */
+    public boolean hasAllLeaders() {
+        Map<String, Boolean> led = nodes().stream().filter(NodeProcess::isAlive)
+                .flatMap(node -> matchReplicas(node, "(group\\d+):.*?role=(\\w+)"))
+                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2).equals("leader"),
+                        Boolean::logicalOr));
+        return !led.isEmpty() && !led.containsValue(false);
+    }
+
+    private static Stream<MatchResult> matchReplicas(NodeProcess node, String pattern) {
         try (RespSocket socket = node.ports().connectCluster(2_000)) {
-            return Pattern.compile("applied=(\\d+)").matcher(socket.call("INFO", "balsa_groups")).results()
-                    .map(found -> Long.parseLong(found.group(1)))
-                    .toList();
+            return Pattern.compile(pattern).matcher(socket.call("INFO", "balsa_groups")).results();
         } catch (IOException down) {
-            return List.of();
+            return Stream.empty();
         }
     }
 

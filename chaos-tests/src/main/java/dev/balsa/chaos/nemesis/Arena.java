@@ -37,6 +37,7 @@ public record Arena(
     }
 
     private static final long SERVE_MAX_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long PROBE_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Returns the network. Only for faults that declare that they need it. */
     Network wires() {
@@ -151,10 +152,17 @@ public record Arena(
                 && IntStream.range(0, target.size()).allMatch(i -> applied.get(i) >= target.get(i)));
     }
 
-    /** Waits until some node serves all groups again, or until the timeout. */
-    public void awaitAnswer(int seconds) throws InterruptedException {
+    /**
+     * Waits until every group has a leader, or until the timeout. It then waits briefly for a node to serve: under a
+     * load of transactions, the probe may not get all slots for minutes.
+     */
+    public void awaitLeaders(int seconds) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (cluster.nodes().stream().noneMatch(this::serves) && System.nanoTime() < until) {
+        while (!cluster.hasAllLeaders() && System.nanoTime() < until) {
+            rest();
+        }
+        long probeUntil = System.nanoTime() + PROBE_MAX_NANOS;
+        while (cluster.nodes().stream().noneMatch(node -> System.nanoTime() > probeUntil || serves(node))) {
             rest();
         }
     }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 final class Nemesis implements Runnable, Journey.Stage {
     private static final int CALM_MILLIS_MAX = 4_000;
     private static final int WHOLE_MAX_SECONDS = 30;
-    private static final int ANSWER_MAX_SECONDS = 60;
+    private static final int ELECTION_MAX_SECONDS = 60;
     private static final int BROKEN_MILLIS_MIN = 1_000;
     private static final int BROKEN_MILLIS_MAX = 6_000;
     /** The interval between fault-free periods, in which no leader change can be attributed to a fault. */
@@ -132,9 +132,9 @@ final class Nemesis implements Runnable, Journey.Stage {
             heal(fault);
         }
         // Nodes start slowly on a slow machine, and a cluster that never serves tests nothing.
-        arena.awaitAnswer(ANSWER_MAX_SECONDS);
+        arena.awaitLeaders(ELECTION_MAX_SECONDS);
         for (Fault fault : chosen) {
-            note("heal-" + fault.name(), "a node serves");
+            note("heal-" + fault.name(), "the wait for leaders has ended");
             coverage.record(fault, hit.contains(fault));
         }
     }
