@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A short run of all workloads and faults, as in {@code balsa chaos}, and planted bugs that such runs must detect. The
@@ -157,18 +157,21 @@ class ChaosRoundTest {
 
     @Nightly
     @ParameterizedTest
-    @ValueSource(strings = {"early-commit", "stale-lease"})
-    void broken_leases_are_caught(String bug) throws Exception {
-        Result result = runWithLeases("replica-lease", List.of("register"), "loss", 2 * BUG_SECONDS, bug);
+    @CsvSource({"early-commit, loss", "stale-lease, partition-halves"})
+    void broken_leases_are_caught(String bug, String fault) throws Exception {
+        // A replica drops even a broken lease at its election timeout.
+        Result result = runWithLeases("replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug,
+                "election-timeout-millis 2000");
 
         assertThat(result.caught()).as(result.plan().command()).isTrue();
     }
 
-    private Result runWithLeases(String mode, List<String> workloads, String faults, int seconds, String bug)
-            throws Exception {
+    private Result runWithLeases(String mode, List<String> workloads, String faults, int seconds, String bug,
+            String... more) throws Exception {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
+        List<String> directives = Stream.concat(Stream.of("read-consistency " + mode), Stream.of(more)).toList();
         Plan plan = new Plan(3, 2, seconds, workloads, Faults.named(List.of(faults.split(",", -1))), false, 0, 10, 30,
-                1, SEED, bug, directory, List.of("read-consistency " + mode), null, null);
+                1, SEED, bug, directory, directives, null, null);
         return new Runner(plan, System.out::println).run();
     }
 
