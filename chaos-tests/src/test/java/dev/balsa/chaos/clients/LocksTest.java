@@ -159,6 +159,7 @@ class LocksTest {
         private final AtomicInteger entered = new AtomicInteger();
         private final Queue<Stay> stays = new ConcurrentLinkedQueue<>();
         private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+        private final List<Thread> threads = new ArrayList<>();
         private int beforeTheKill;
 
         Crowd(Kind kind) {
@@ -206,7 +207,6 @@ class LocksTest {
         AtomicBoolean running = new AtomicBoolean(true);
         List<Crowd> crowds = Stream.of(Kind.values()).map(Crowd::new).toList();
         List<RedissonClient> clients = new ArrayList<>();
-        List<Thread> threads = new ArrayList<>();
         try {
             for (int i = 0; i < 2 * CLIENTS; i++) {
                 String frontend = i % 2 == 0 ? "node" : "proxy";
@@ -216,17 +216,18 @@ class LocksTest {
                     for (int number = 0; number < THREADS && crowd.frontend().equals(frontend); number++) {
                         int own = number;
                         Guard guard = crowd.kind.guard(client, own);
-                        threads.add(Thread.ofPlatform().unstarted(() -> crowd.comeAndGo(guard, own, running)));
+                        crowd.threads.add(Thread.ofPlatform().unstarted(() -> crowd.comeAndGo(guard, own, running)));
                     }
                 }
             }
-            // The start of a client delays the others, and an acquisition that times out leaks its permit.
-            threads.forEach(Thread::start);
+            // The crowds start in turn: all at once would time out on a cold cluster, and leak every permit.
+            for (Crowd crowd : crowds) {
+                crowd.threads.forEach(Thread::start);
+                await().atMost(TIMEOUT).untilAsserted(() ->
+                        assertThat(crowd.entered).as("%s: %s", crowd.kind, crowd.failures.peek()).hasPositiveValue());
+            }
             long begun = System.nanoTime();
-            // Wait for progress, however slow the machine is.
             await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS / 4);
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(crowds).allSatisfy(crowd ->
-                    assertThat(crowd.entered).as("%s: %s", crowd.kind, crowd.failures.peek()).hasPositiveValue()));
             crowds.forEach(crowd -> crowd.beforeTheKill = crowd.entered.get());
             CLUSTER.killLeader();
             await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS);
@@ -237,7 +238,7 @@ class LocksTest {
                 }
             }));
             running.set(false);
-            for (Thread thread : threads) {
+            for (Thread thread : crowds.stream().flatMap(crowd -> crowd.threads.stream()).toList()) {
                 thread.join();
             }
             crowds.forEach(Crowd::judge);
