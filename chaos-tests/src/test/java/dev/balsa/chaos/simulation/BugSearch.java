@@ -50,7 +50,7 @@ final class BugSearch {
             case "recovery-resends-all", "recovery-off-by-one" -> List.of(REPLICATED, PIPELINES, LOST_LINK, SLOW);
             case "release-before-commit" -> List.of(GROUPS, TRANSACTIONS);
             case "unknown-commit-aborts" ->
-                    List.of(REPLICATED, GROUPS, TRANSACTIONS, LOST_LINK, SLOW, "write-recovery-timeout-millis 0");
+                    List.of(REPLICATED, GROUPS, TRANSACTIONS, "kill ", SLOW, "write-recovery-timeout-millis 0");
             case "abort-not-recorded" -> List.of(GROUPS, TRANSACTIONS, SLOW,
                     "(isolate|deafen|mute|pause|cut-links) .*for \\d{4,} ms");
             case "no-transaction-recovery" -> List.of(GROUPS, TRANSACTIONS, SLOW, "(kill|power-off)");

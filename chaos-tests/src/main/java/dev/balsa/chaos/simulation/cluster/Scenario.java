@@ -132,8 +132,12 @@ final class Scenario {
             chooseSettings(MEMORY_SETTINGS, 2);
             chooseSettings(LIMITS, 4);
         }
-        chooseLoads(destructive, kinds.contains(Fault.CLOCK_JUMP));
+        Set<String> workloads = chooseLoads(destructive, kinds.contains(Fault.CLOCK_JUMP));
         chooseInjections(kinds);
+        boolean commits = groups > 1 && workloads.stream().anyMatch(name -> name.endsWith("-groups"));
+        if (commits && nodes > 1 && random.nextInt(3) == 0) {
+            loseCommitReplies();
+        }
     }
 
     private static List<List<String>> rows(String... rows) {
@@ -178,7 +182,7 @@ final class Scenario {
         }
     }
 
-    private void chooseLoads(boolean destructive, boolean clocksJump) {
+    private Set<String> chooseLoads(boolean destructive, boolean clocksJump) {
         Set<String> names = new TreeSet<>();
         for (int i = pick(1, 1, 2, 3); i > 0; i--) {
             names.add(destructive ? "destructive" : deposes ? "pipeline"
@@ -192,6 +196,7 @@ final class Scenario {
                 loads.add(load(plan, clocksJump ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS));
             }
         }
+        return names;
     }
 
     /** Adds the directives that a workload needs, and returns its factory. */
@@ -232,6 +237,14 @@ final class Scenario {
         for (int at : random.ints(pick(1, 2, 4, 8), 0, places ? 3 * millis : millis).sorted().toArray()) {
             Fault fault = any(kinds);
             inject(at, random.nextInt(migrates ? 2 : 8) == 0 ? any(triggers) : null, fault);
+        }
+    }
+
+    /** A frontend has to query the outcome of a commit only if session recovery does not supply it. */
+    private void loseCommitReplies() {
+        chooseSettings(rows("write-recovery-timeout-millis 0"), 1);
+        for (int at : random.ints(3, 0, 2 * millis).sorted().toArray()) {
+            inject(at, null, Fault.KILL);
         }
     }
 
