@@ -110,7 +110,7 @@ final class NamedNodesTest {
             String other = mayStop(1 - node);
             if (System.nanoTime() - asked < TimeUnit.SECONDS.toNanos(59)) {
                 both.set(both.get() || other.equals("yes"));
-                assertThat(other).startsWith("no: node " + (node + 1) + " was granted the restart lease ");
+                assertThat(other).startsWith("no: " + NAMES.get(node) + ".balsa was granted the restart lease ");
             }
         });
         assertThat(both).isFalse();
