@@ -38,6 +38,8 @@ public final class Submissions implements Split.Owner {
     private int refused;
     private int detours;
     private SlotMap routedBy;
+    /** The map when the connection last had no unanswered request. A retry may still go to the group of that map. */
+    private SlotMap admittedBy;
     /** A refused request whose keys span several groups after a migration. No request may overtake it. */
     private @Nullable Pending crossGroup;
     private boolean retryScheduled;
@@ -51,6 +53,7 @@ public final class Submissions implements Split.Owner {
         this.loop = loop;
         this.ring = ring;
         this.routedBy = router.slots();
+        this.admittedBy = routedBy;
     }
 
     /** True if requests are waiting to be resubmitted. No others may be submitted until then. */
@@ -60,7 +63,7 @@ public final class Submissions implements Split.Owner {
 
     /** Returns whether the command must wait for earlier requests of this connection. */
     public boolean mustWait(CommandEntry entry, Args args, int group) {
-        return mustWait(entry, group, session.database(), session.protocol())
+        return mustWait(entry, group, session.database(), session.protocol()) || admittedBy != routedBy
                 || reserved.conflictsWith(router.commands(), entry, args);
     }
 
@@ -68,6 +71,7 @@ public final class Submissions implements Split.Owner {
         if (order.inFlight() == 0) {
             routedBy = router.slots();
             if (refused == 0) {
+                admittedBy = routedBy;
                 reserved.clear();
             }
         }

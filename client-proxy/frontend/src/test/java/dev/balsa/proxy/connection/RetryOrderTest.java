@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of pipelined requests that are retried in another group. */
 class RetryOrderTest {
@@ -62,6 +64,37 @@ class RetryOrderTest {
             await().until(() -> !target.isEmpty());
 
             assertThat(target.getFirst().args.text(0)).isEqualTo("GET");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SET a 1, GET a", "SET a 1, DEL a", "GET a, SET a 1", "GET a, MGET a b"})
+    void a_new_request_waits_for_one_that_is_retried_in_the_old_group(String first, String second) throws Exception {
+        List<Held> source = new CopyOnWriteArrayList<>();
+        List<Held> target = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN));
+                RawClient other = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.routeTimeoutMillis(60_000);
+            cluster.assignAllSlots(1);
+            cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
+            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            client.send(("SET c 1\r\n" + first + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> source.size() == 2);
+            cluster.assignAllSlots(2);
+            source.forEach(held -> held.request.notExecuted(new Request.Refusal.NotLeader(""), held.args));
+            await().until(() -> source.size() == 4);
+            source.get(2).request.reply(OK, 0, OK.length);
+            assertThat(client.reply()).isEqualTo("+OK");
+
+            client.send((second + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            other.call("PING"); // The event loop has now read the second request.
+            source.get(3).request.notExecuted(new Request.Refusal.Migrating(0), source.get(3).args);
+            await().until(() -> !target.isEmpty());
+
+            assertThat(first).startsWith(target.getFirst().args.text(0));
+            target.getFirst().request.reply(OK, 0, OK.length);
+            await().until(() -> target.size() == 2);
         }
     }
 
