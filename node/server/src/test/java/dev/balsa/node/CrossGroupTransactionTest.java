@@ -273,6 +273,23 @@ class CrossGroupTransactionTest {
     }
 
     @Test
+    void swapdb_reaches_a_group_whose_first_slots_the_proxy_does_not_know_yet() throws IOException {
+        assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTS ORDER 8192-16383 0 8192-16383")).isEqualTo(":8192");
+        await().atMost(TIMEOUT).until(() -> frontend.call("CLUSTER SLOTS").startsWith("*1 "));
+        throughProxy(_ -> {
+            assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
+            // The map does not change while a group has another incoming migration.
+            assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0")).isEqualTo(":0");
+            assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
+            await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
+
+            assertThat(client.call("SWAPDB 0 1")).isEqualTo("+OK");
+
+            assertThat(client.call("SELECT 1") + client.call("MGET b c")).isEqualTo("+OK*2 $1 1 $1 2");
+        });
+    }
+
+    @Test
     void what_could_be_split_is_one_command_if_that_is_wanted() throws IOException {
         assertThat(client.call("CONFIG SET several-groups atomic")).isEqualTo("+OK");
         timeoutMillis = 60_000;

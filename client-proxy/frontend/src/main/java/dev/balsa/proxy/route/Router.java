@@ -99,14 +99,15 @@ public final class Router {
             case KEYED, SPLIT -> slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
             case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots, entry) ? slots.single() : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
-            case ONLY_GROUP -> slots.single() != SlotMap.NONE ? slots.single() : KEYLESS;
+            case ONLY_GROUP -> onlyGroup(slots, entry);
             case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH -> KEYLESS;
         };
     }
 
     /** Returns whether one group can answer for all. A group without slots may receive some at any time. */
     private boolean isAlone(SlotMap slots, CommandEntry entry) {
-        return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1 || !visitsEverySlot(entry));
+        return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1
+                || !visitsEverySlot(entry) && entry.kind() != CommandEntry.Kind.ONLY_GROUP);
     }
 
     /** Returns the first of the groups; for a cluster-aware client, the first that this node leads. */
