@@ -3,6 +3,7 @@ package dev.balsa.node.psync;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,12 @@ final class HeldEffects {
     /** Returns whether an entry that is not paused is still waiting. */
     boolean awaitsOwnershipTransfer() {
         return !entries.isEmpty() && !entries.getFirst().paused;
+    }
+
+    /** Returns whether the oldest entry waits for the fence of a group that is not among these. */
+    boolean awaitsOtherThan(Set<Integer> groups) {
+        OwnershipTransfer transfer = awaitsOwnershipTransfer() ? entries.getFirst().ownershipTransfer : null;
+        return transfer != null && !groups.containsAll(transfer.awaited().keySet());
     }
 
     boolean isIdle() {

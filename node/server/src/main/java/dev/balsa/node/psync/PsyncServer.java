@@ -450,7 +450,10 @@ public final class PsyncServer {
                 slots.put(group.id(), views.getLast().state().section(SlotStates.FIELD));
             }
             // Otherwise a migrating key could be in two views, or in none.
-            good = !views.isEmpty() && SlotStates.fit(slots) && stream.release(those, generation) >= 0;
+            if (!views.isEmpty() && SlotStates.fit(slots)) {
+                stream.restartIfStuck(slots.keySet());
+                good = stream.release(those, generation) >= 0;
+            }
         } catch (CompletionException busy) {
             LOG.debug("cannot open a view for a full copy, will retry: {}", busy.getMessage());
         }

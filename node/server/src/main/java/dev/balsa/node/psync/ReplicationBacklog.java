@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -279,6 +280,20 @@ final class ReplicationBacklog {
 
     private boolean awaitsOwnershipTransfer() {
         return held.values().stream().anyMatch(HeldEffects::awaitsOwnershipTransfer);
+    }
+
+    /**
+     * Restarts the stream if it waits for a fence that none of these groups can supply. That happens when a node
+     * replays the arrival of slots from a group that has since been removed.
+     */
+    void restartIfStuck(Set<Integer> groups) {
+        boolean stuck;
+        synchronized (this) {
+            stuck = held.values().stream().anyMatch(waiting -> waiting.awaitsOtherThan(groups));
+        }
+        if (stuck) {
+            restart("slots have arrived from a group that this node does not have");
+        }
     }
 
     /** Returns whether some effects of the writer are not in the stream yet. */

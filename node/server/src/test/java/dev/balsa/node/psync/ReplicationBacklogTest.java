@@ -12,6 +12,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,17 @@ class ReplicationBacklogTest {
         assertThat(read(0, place)).isEqualTo("before;b before;");
         assertThat(read(place, stream.end())).contains("a behind;", "b behind;").endsWith("later;");
         assertThat(follower.position()).isEqualTo(place);
+    }
+
+    @Test
+    void a_copy_waits_only_for_the_fences_of_groups_that_exist() {
+        stream.append("a", new RespWriter(16), 0, new OwnershipTransfer(0, 0, Map.of(1, 7L)));
+
+        stream.restartIfStuck(Set.of(0, 1));
+        assertThat(stream.release(List.of(follower), stream.generation())).isNegative();
+
+        stream.restartIfStuck(Set.of(0));
+        assertThat(stream.release(List.of(follower), stream.generation())).isNotNegative();
     }
 
     @Test
