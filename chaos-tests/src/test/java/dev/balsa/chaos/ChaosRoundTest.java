@@ -92,7 +92,7 @@ class ChaosRoundTest {
         assertThat(result.injected().values().stream().mapToInt(Integer::intValue).sum())
                 .as("faults, of which an overloaded machine injects too few")
                 .isGreaterThanOrEqualTo(result.plan().seconds() / SECONDS_PER_FAULT_MAX);
-        assertThat(result.parts()).allSatisfy(part -> assertThat(part.verdict().valid())
+        result.parts().forEach(part -> assertThat(part.verdict().valid())
                 .as("%s, again with %s: %s", part.workload(), result.plan().command(), part.verdict())
                 .isTrue());
         assertThat(result.recoveryPoints()).as(result.plan().command()).hasSize(result.plan().backupPoints())

@@ -38,7 +38,7 @@ class JourneyTest {
                 Seed.of(JourneyTest.class) & 0xffffffffL, "", directory.resolve("run"),
                 List.of("election-timeout-millis 1000"), new Plan.Travel(buildReleased()), null);
         Result result = new Runner(plan, System.out::println).run();
-        assertThat(result.parts()).allSatisfy(part ->
+        result.parts().forEach(part ->
                 assertThat(part.verdict().valid()).as("%s: %s", part.workload(), part.verdict()).isTrue());
         assertThat(result.good()).as("%s; see %s", plan.command(), plan.out().resolve("report.html")).isTrue();
     }

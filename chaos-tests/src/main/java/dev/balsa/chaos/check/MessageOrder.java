@@ -171,8 +171,8 @@ public final class MessageOrder implements Checker {
             if (op.f().equals(name)) {
                 begun.put(name, open.computeIfAbsent(name, _ -> op.nanos()));
             } else {
-                // A heal is recorded twice: when the processes are started, and when they serve, which may be many
-                // seconds later.
+                // A heal is recorded twice: when the processes are started, and when they have elected leaders, which
+                // may be many seconds later.
                 open.remove(name);
                 breaks.add(new Span(begun.getOrDefault(name, 0L), op.nanos()));
             }
