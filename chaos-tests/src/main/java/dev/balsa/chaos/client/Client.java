@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class Client implements AutoCloseable {
     private static final byte[] CRLF = {'\r', '\n'};
+    private static final int PING_AFTER_MILLIS = 1_000;
 
     private final Wire wire;
     private final boolean proxied;
@@ -28,6 +29,7 @@ public final class Client implements AutoCloseable {
     private final OutputStream out;
     private final AtomicBoolean breaksNext = new AtomicBoolean();
     private boolean unsure;
+    private int silentMillis;
 
     private Client(Wire wire, boolean proxied) {
         this.wire = wire;
@@ -126,7 +128,10 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    /** Returns the messages that arrive within {@code millis}, in order. */
+    /**
+     * Returns the messages that arrive within {@code millis}, in order. A silent connection is probed with PING: on a
+     * congested link, the server's kernel discards a closed connection without a FIN, and resets it only on input.
+     */
     public List<String> messages(int millis) throws IOException {
         List<String> texts = new ArrayList<>();
         int timeout = wire.socket().getSoTimeout();
@@ -139,10 +144,18 @@ public final class Client implements AutoCloseable {
                 }
                 // A message has started to arrive, so the normal timeout applies to the rest.
                 wire.socket().setSoTimeout(timeout);
-                texts.add(reply().asList().getLast().asText());
+                List<Value> push = reply().asList();
+                if (!push.getFirst().asText().equals("pong")) {
+                    texts.add(push.getLast().asText());
+                }
             }
         } finally {
             wire.socket().setSoTimeout(timeout);
+        }
+        silentMillis = texts.isEmpty() ? silentMillis + millis : 0;
+        if (silentMillis >= PING_AFTER_MILLIS) {
+            silentMillis = 0;
+            send("PING");
         }
         return texts;
     }
