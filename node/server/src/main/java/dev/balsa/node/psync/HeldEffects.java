@@ -3,7 +3,6 @@ package dev.balsa.node.psync;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +22,7 @@ final class HeldEffects {
         private final @Nullable OwnershipTransfer ownershipTransfer;
         private boolean paused;
         private long index = UNKNOWN;
+        private int ticks;
 
         private Entry(byte[] effects, @Nullable OwnershipTransfer ownershipTransfer, boolean paused) {
             this.effects = effects;
@@ -99,10 +99,9 @@ final class HeldEffects {
         return !entries.isEmpty() && !entries.getFirst().paused;
     }
 
-    /** Returns whether the oldest entry waits for the fence of a group that is not among these. */
-    boolean awaitsOtherThan(Set<Integer> groups) {
-        OwnershipTransfer transfer = awaitsOwnershipTransfer() ? entries.getFirst().ownershipTransfer : null;
-        return transfer != null && !groups.containsAll(transfer.awaited().keySet());
+    /** Returns the number of calls during which the oldest entry has waited for its ownership transfer. */
+    int tick() {
+        return awaitsOwnershipTransfer() ? ++entries.getFirst().ticks : 0;
     }
 
     boolean isIdle() {

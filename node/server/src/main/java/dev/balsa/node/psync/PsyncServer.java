@@ -43,6 +43,7 @@ public final class PsyncServer {
             + " nodes.";
     private static final long TIMEOUT_SECONDS = 5;
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int ATTEMPTS_PER_WARNING = 600;
 
     private final ReplicaRegistry groups;
     private final Supplier<Frontend> frontend;
@@ -382,9 +383,14 @@ public final class PsyncServer {
     }
 
     private void copy() {
+        long attempts = 0;
         for (List<StreamReader> those = next(); those != null; those = next()) {
             try {
                 if (!serve(those)) {
+                    if (++attempts % ATTEMPTS_PER_WARNING == 0) {
+                        LOG.warn("a full copy for PSYNC or a backup still waits for a script, a snapshot or a slot"
+                                + " migration, after {} attempts", attempts);
+                    }
                     LockSupport.parkNanos(AGAIN_NANOS);
                     continue;
                 }
@@ -392,6 +398,7 @@ public final class PsyncServer {
                 LOG.warn("failed to write a full copy for PSYNC or a backup", e);
                 those.forEach(follower -> follower.putOff(String.valueOf(e.getMessage())));
             }
+            attempts = 0;
             synchronized (this) {
                 waiting.removeAll(those);
             }
@@ -450,10 +457,7 @@ public final class PsyncServer {
                 slots.put(group.id(), views.getLast().state().section(SlotStates.FIELD));
             }
             // Otherwise a migrating key could be in two views, or in none.
-            if (!views.isEmpty() && SlotStates.fit(slots)) {
-                stream.restartIfStuck(slots.keySet());
-                good = stream.release(those, generation) >= 0;
-            }
+            good = !views.isEmpty() && SlotStates.fit(slots) && stream.release(those, generation) >= 0;
         } catch (CompletionException busy) {
             LOG.debug("cannot open a view for a full copy, will retry: {}", busy.getMessage());
         }
@@ -471,6 +475,7 @@ public final class PsyncServer {
             return;
         }
         ticks++;
+        stream.tick();
         if (ticks % pingSeconds == 0 && !stream.followers().isEmpty()) {
             RespWriter ping = new RespWriter(32);
             ping.array(1);

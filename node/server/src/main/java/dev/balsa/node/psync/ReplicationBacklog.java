@@ -12,7 +12,6 @@ import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * resynchronization. Thread-safe (synchronized).
  */
 final class ReplicationBacklog {
+    /** The time for which the arrival of slots waits for their source's fence. It exceeds several elections. */
+    static final int FENCE_TIMEOUT_SECONDS = 15;
     /** The hard limit on retained data, regardless of the configured limits. */
     private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
     private static final int PIECE_BYTES = 64 << 10;
@@ -283,16 +284,18 @@ final class ReplicationBacklog {
     }
 
     /**
-     * Restarts the stream if it waits for a fence that none of these groups can supply. That happens when a node
-     * replays the arrival of slots from a group that has since been removed.
+     * Called every second. Restarts the stream if a fence is overdue. It never comes when a node replays the arrival of
+     * slots from a group that has since been removed.
      */
-    void restartIfStuck(Set<Integer> groups) {
-        boolean stuck;
+    void tick() {
+        int seconds = 0;
         synchronized (this) {
-            stuck = held.values().stream().anyMatch(waiting -> waiting.awaitsOtherThan(groups));
+            for (HeldEffects waiting : held.values()) {
+                seconds = Math.max(seconds, waiting.tick());
+            }
         }
-        if (stuck) {
-            restart("slots have arrived from a group that this node does not have");
+        if (seconds > FENCE_TIMEOUT_SECONDS) {
+            restart("the source of a slot migration is missing or stalled on this node");
         }
     }
 

@@ -9,6 +9,7 @@ import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,6 +133,27 @@ class PsyncServerTest {
             replica.ask("PSYNC", "?", "-1");
             assertThat(((RespReply.Bulk) balsa.ask("INFO", "replication")).text()).contains("redis_followers:1")
                     .doesNotContain("\nrole:forged", "a,port=1");
+        } finally {
+            node.stop();
+        }
+    }
+
+    @Test
+    void a_reader_is_disconnected_if_slots_arrive_from_a_group_that_this_node_lacks() throws Exception {
+        int clusterPort = Ports.free();
+        LocalNode node = LocalNode.start(directory, "--groups", "2", "--cluster-port", "" + clusterPort);
+        try (RespClient balsa = connect(node.port()); RespClient reader = connect(node.port());
+                RespClient source = connect(clusterPort)) {
+            reader.ask("REPLCONF", "balsa-keeps", "1");
+            reader.ask("PSYNC", "?", "-1");
+            assertThat(balsa.ask("INFO", "replication").toString()).contains("redis_followers:1");
+
+            // A node that replays its log after the removal of group 7 applies such entries.
+            source.ask("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0".split(" "));
+            source.ask("BALSA GROUP 1 BALSA SLOTS OWN 7 1 1 0 0".split(" "));
+
+            await().atMost(TIMEOUT.dividedBy(2)).untilAsserted(
+                    () -> assertThat(balsa.ask("INFO", "replication").toString()).doesNotContain("redis_followers:1"));
         } finally {
             node.stop();
         }

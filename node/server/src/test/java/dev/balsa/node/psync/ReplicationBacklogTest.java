@@ -12,7 +12,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,13 +42,18 @@ class ReplicationBacklogTest {
     }
 
     @Test
-    void a_copy_waits_only_for_the_fences_of_groups_that_exist() {
-        stream.append("a", new RespWriter(16), 0, new OwnershipTransfer(0, 0, Map.of(1, 7L)));
-
-        stream.restartIfStuck(Set.of(0, 1));
+    void the_stream_restarts_if_one_entry_waits_too_long_for_its_fence() {
+        for (long attempt = 1; attempt <= 2; attempt++) {
+            stream.append("source", new RespWriter(16), 0, new OwnershipTransfer(1, attempt - 1, Map.of()));
+            stream.append("target", new RespWriter(16), 0, new OwnershipTransfer(0, 0, Map.of(1, attempt)));
+            for (int second = 0; second < ReplicationBacklog.FENCE_TIMEOUT_SECONDS; second++) {
+                stream.tick();
+            }
+        }
         assertThat(stream.release(List.of(follower), stream.generation())).isNegative();
 
-        stream.restartIfStuck(Set.of(0));
+        stream.tick();
+
         assertThat(stream.release(List.of(follower), stream.generation())).isNotNegative();
     }
 
