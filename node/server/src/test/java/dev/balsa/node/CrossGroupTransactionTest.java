@@ -272,10 +272,47 @@ class CrossGroupTransactionTest {
         }
     }
 
-    @Test
-    void swapdb_reaches_a_group_whose_first_slots_the_proxy_does_not_know_yet() throws IOException {
+    private void emptySecondGroup() throws IOException {
         assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTS ORDER 8192-16383 0 8192-16383")).isEqualTo(":8192");
         await().atMost(TIMEOUT).until(() -> frontend.call("CLUSTER SLOTS").startsWith("*1 "));
+    }
+
+    /** Returns the command that loads a library with one function of the same name, which returns 7. */
+    private static String load(String name) {
+        return "FUNCTION LOAD #!lua\tname=" + name + "\nredis.register_function('" + name + "',function()return(7)end)";
+    }
+
+    @Test
+    void functions_can_change_while_a_group_receives_its_first_slots() throws IOException {
+        emptySecondGroup();
+        assertThat(frontend.call("BALSA GROUP 0 " + load("old"))).isEqualTo("$3 old");
+        assertThat(client.call("CONFIG SET move-bytes-per-second-max 1mb")).isEqualTo("+OK");
+        for (int i = 0; i < 200; i++) {
+            assertThat(client.call("SETRANGE {b}" + i + " 99999 x")).isEqualTo(":100000");
+        }
+        assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
+        await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 FUNCTION LIST").contains("old"));
+
+        assertThat(client.call(load("new")) + client.call("FUNCTION DELETE old")).isEqualTo("$3 new+OK");
+
+        assertThat(frontend.call("BALSA GROUP 1 BALSA HELD")).startsWith("*2 :0 ");
+        assertThat(client.call("CONFIG SET move-bytes-per-second-max 1gb")).isEqualTo("+OK");
+        await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
+        assertThat(client.call("FCALL new 1 b") + client.call("FCALL old 1 b")).isEqualTo(":7-ERR Function not found");
+    }
+
+    @Test
+    void the_outdated_functions_of_a_group_without_slots_do_not_affect_a_reply() throws IOException {
+        emptySecondGroup();
+        assertThat(frontend.call("BALSA GROUP 1 " + load("old"))).isEqualTo("$3 old");
+
+        assertThat(client.call(load("old"))).isEqualTo("$3 old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SWAPDB", "FUNCTION", "SCAN", "KEYS"})
+    void a_command_reaches_a_group_whose_first_slots_the_proxy_does_not_know_yet(String command) throws IOException {
+        emptySecondGroup();
         throughProxy(_ -> {
             assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
             // The map does not change while a group has another incoming migration.
@@ -283,9 +320,19 @@ class CrossGroupTransactionTest {
             assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
             await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
 
-            assertThat(client.call("SWAPDB 0 1")).isEqualTo("+OK");
-
-            assertThat(client.call("SELECT 1") + client.call("MGET b c")).isEqualTo("+OK*2 $1 1 $1 2");
+            switch (command) {
+                case "SWAPDB" -> assertThat(client.call("SWAPDB 0 1") + client.call("SELECT 1")
+                        + client.call("MGET b c")).isEqualTo("+OK+OK*2 $1 1 $1 2");
+                case "FUNCTION" -> assertThat(client.call(load("f")) + client.call("FCALL f 1 b")).isEqualTo("$1 f:7");
+                case "KEYS" -> assertThat(client.call("KEYS b")).isEqualTo("*1 $1 b");
+                default -> {
+                    String page = client.call("SCAN 0 MATCH b");
+                    while (page.endsWith("*0") && !page.startsWith("*2 $1 0 ")) {
+                        page = client.call("SCAN " + page.split(" ", -1)[2] + " MATCH b");
+                    }
+                    assertThat(page).endsWith("*1 $1 b");
+                }
+            }
         });
     }
 

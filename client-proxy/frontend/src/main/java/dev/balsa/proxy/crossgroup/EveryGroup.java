@@ -1,11 +1,13 @@
 package dev.balsa.proxy.crossgroup;
 
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.route.GroupRequests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -41,6 +43,8 @@ final class EveryGroup {
         switch (entry.name()) {
             case "scan" -> new ClusterScan(router, whole, groups, args).start();
             case "randomkey" -> randomKey(groups, args);
+            case "function|load", "function|delete", "function|flush", "function|restore" ->
+                changeFunctions(groups, RequestBytes.copy(args));
             default -> new GroupRequests(router, whole) {
                 @Override
                 protected boolean isFailure(byte[] reply) {
@@ -54,6 +58,49 @@ final class EveryGroup {
                 }
             }.submit(entry, groups, args);
         }
+    }
+
+    /**
+     * Changes the functions in the groups with slots, and then in the others. A migration copies the functions to a
+     * group before its first slots. With this order, a change is either part of that copy or follows it.
+     */
+    private void changeFunctions(int[] owners, Args args) {
+        new GroupRequests(router, whole) {
+            @Override
+            protected void complete(byte[][] replies) {
+                int[] others = router.map().groups().stream().mapToInt(ClusterMap.Group::id)
+                        .filter(group -> Arrays.stream(owners).noneMatch(owner -> owner == group)).toArray();
+                if (router.mode() == Mode.CLUSTER || others.length == 0) {
+                    merge(replies);
+                } else {
+                    repeatIn(others, args, () -> merge(replies));
+                }
+            }
+        }.submit(whole.entry(), owners, args);
+    }
+
+    /** Repeats a change in groups without slots. They may have it already, or be outdated, so ERR is no failure. */
+    private void repeatIn(int[] groups, Args args, Runnable then) {
+        new GroupRequests(router, whole) {
+            @Override
+            public void refused(Pending part, Request.Refusal refusal, Args request) {
+                if (router.map().group(part.group()) == null) {
+                    router.answerNil(part);
+                } else {
+                    super.refused(part, refusal, request);
+                }
+            }
+
+            @Override
+            protected boolean isFailure(byte[] reply) {
+                return super.isFailure(reply) && !ReplyBytes.errorLine(reply).startsWith("ERR");
+            }
+
+            @Override
+            protected void complete(byte[][] replies) {
+                then.run();
+            }
+        }.submit(whole.entry(), groups, args);
     }
 
     /** Replies to a cluster-aware client on a node that leads no group. */

@@ -97,17 +97,16 @@ public final class Router {
         SlotMap slots = view.slots();
         return switch (entry.kind()) {
             case KEYED, SPLIT -> slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots, entry) ? slots.single() : KEYLESS;
+            case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots) ? slots.single() : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
-            case ONLY_GROUP -> onlyGroup(slots, entry);
+            case ONLY_GROUP -> onlyGroup(slots);
             case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH -> KEYLESS;
         };
     }
 
     /** Returns whether one group can answer for all. A group without slots may receive some at any time. */
-    private boolean isAlone(SlotMap slots, CommandEntry entry) {
-        return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1
-                || !visitsEverySlot(entry) && entry.kind() != CommandEntry.Kind.ONLY_GROUP);
+    private boolean isAlone(SlotMap slots) {
+        return slots.single() != SlotMap.NONE && view.map().groups().size() == 1;
     }
 
     /** Returns the first of the groups; for a cluster-aware client, the first that this node leads. */
@@ -128,14 +127,14 @@ public final class Router {
             case KEYED, SPLIT, TRANSACTION ->
                 slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
             // Only the metadata group may change the definitions of indexes, and other groups would lack the change.
-            case SEARCH -> entry.spec().isWrite() && view.map().groups().size() > 1 ? KEYLESS : onlyGroup(slots, entry);
-            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP -> onlyGroup(slots, entry);
+            case SEARCH -> entry.spec().isWrite() && view.map().groups().size() > 1 ? KEYLESS : onlyGroup(slots);
+            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP -> onlyGroup(slots);
             case SESSION, USERS, ADMIN, PUBSUB -> KEYLESS;
         };
     }
 
-    private int onlyGroup(SlotMap slots, CommandEntry entry) {
-        return slots.single() != SlotMap.NONE && (isAlone(slots, entry) || !spansGroups()) ? slots.single() : KEYLESS;
+    private int onlyGroup(SlotMap slots) {
+        return slots.single() != SlotMap.NONE && (isAlone(slots) || !spansGroups()) ? slots.single() : KEYLESS;
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -111,8 +112,8 @@ final class MigrationAttempt {
 
     /** A group without slots has missed function loads and index definitions, and any group may lack some scripts. */
     private void shareScripts(boolean functions) throws IOException, InterruptedException {
-        if (functions && ask(id, words("FUNCTION", "DUMP")) instanceof RespReply.Bulk(byte[] dump)) {
-            ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
+        if (functions) {
+            copyFunctions();
         }
         byte[] all = between(now -> now.keyspace().indexDefinitions());
         if (functions && all.length > 0) {
@@ -120,6 +121,17 @@ final class MigrationAttempt {
         }
         for (byte[] text : between(now -> now.scripts().texts())) {
             ask(next.target(), InternalCommand.PUT_SCRIPT.words(text));
+        }
+    }
+
+    /** Repeats the copy if the functions have changed meanwhile, because it may have undone that in the target. */
+    private void copyFunctions() throws IOException, InterruptedException {
+        byte[] copied = {};
+        while (ask(id, words("FUNCTION", "DUMP")) instanceof RespReply.Bulk(byte[] dump)
+                && !Arrays.equals(dump, copied)) {
+            boolean _ = read(_ -> true);
+            ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
+            copied = dump;
         }
     }
 
