@@ -68,14 +68,15 @@ final class FeatureGate {
         return agreed(log).supports(feature);
     }
 
-    /** Runs the task on the loop, once the first query of the members under this leader has ended. */
+    /** Returns whether a query of the members has ended under this leader. */
+    boolean hasAsked() {
+        return asked;
+    }
+
+    /** Runs the task on the loop after the next query of the members. */
     void whenAsked(RaftGroup log, Runnable task) {
-        if (asked) {
-            executor.execute(task);
-        } else {
-            waiting.add(task);
-            ask(log, 0);
-        }
+        waiting.add(task);
+        ask(log, 0);
     }
 
     /** Sets the version of the next entry. */

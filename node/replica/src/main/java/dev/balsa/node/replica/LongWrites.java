@@ -33,7 +33,6 @@ final class LongWrites {
     /** Limits the queued long writes, which include those of disconnected clients. */
     private static final long HELD_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-
     /** One long write. */
     static final class Write {
         final Request request;
@@ -43,7 +42,6 @@ final class LongWrites {
         /** True while a version query, a part or the final command is in flight. */
         private boolean busy;
         private boolean running;
-        private boolean asked;
 
         private Write(Request request, Args args, long id) {
             this.request = request;
@@ -130,7 +128,7 @@ final class LongWrites {
                 proposals.addLastPart(write);
             } else if (write.sent > 0 || mayUseParts(log)) {
                 send(write, log);
-            } else if (!write.asked) {
+            } else if (!features.hasAsked()) {
                 ask(write, log);
             } else {
                 sendWhole(write);
@@ -153,7 +151,6 @@ final class LongWrites {
     }
 
     private void ask(Write write, RaftGroup log) {
-        write.asked = true;
         features.whenAsked(log, () -> resume(write));
     }
 
