@@ -5,10 +5,13 @@ import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The role of a replica, and the services that all parts of its {@link SlotGroup} share. Owned by the group's loop. */
 final class GroupContext {
+    private static final long RETRY_MILLIS = 100;
+
     enum Role { FOLLOWER, LEADER, CLOSED }
 
     final String name;
@@ -60,5 +63,16 @@ final class GroupContext {
 
     void refuseNotLeader(Request request, Args args) {
         refusals.notLeader(request, args, log().leadership().leader());
+    }
+
+    /** Retries a proposal of the leader itself, which a busy or full log has refused, if this replica still leads. */
+    void retry(Runnable proposal) {
+        if (leads()) {
+            var _ = loop.schedule(() -> applied.execute(() -> {
+                if (leads()) {
+                    proposal.run();
+                }
+            }), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 }

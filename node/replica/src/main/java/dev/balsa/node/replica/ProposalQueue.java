@@ -30,10 +30,13 @@ final class ProposalQueue {
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
     private final Pacer pacer;
+    private final HousekeepingTimer tickRetry;
     private long waitingBytes;
     /** A moving average of the time of a costly command. */
     private long costlyNanos = ENTRY_NANOS / 4;
     private boolean flushScheduled;
+    /** True from {@link #tick} until an entry of this leader is applied. */
+    private boolean tickPending;
     /** Set while proposals are paused; completes when no entry is in flight. */
     private @Nullable CompletableFuture<Void> paused;
 
@@ -44,6 +47,7 @@ final class ProposalQueue {
         reads = new ReadRounds(group, reader, this::scheduleFlushIfNeeded);
         inFlight = new InFlightProposals(group, this::onAbandoned, this::onFailed);
         pacer = new Pacer(group, this::scheduleFlushIfNeeded);
+        tickRetry = new HousekeepingTimer(group.loop, this::retryTick);
         longWrites = new LongWrites(group, features, this);
     }
 
@@ -100,14 +104,22 @@ final class ProposalQueue {
         scheduleFlush();
     }
 
-    /** Advances the log time with an empty entry, unless another entry is about to. */
+    /** Advances the log time with an empty entry, unless another entry is about to. Retries if the log refuses. */
     void tick() {
+        tickPending = true;
         if (inFlight.isEmpty() && waiting.isEmpty()) {
             Batch tick = group.batches.take();
             tick.tick();
             waiting.add(tick);
             scheduleFlush();
         }
+    }
+
+    private long retryTick() {
+        if (tickPending && group.leads()) {
+            tick();
+        }
+        return HousekeepingTimer.NEVER;
     }
 
     private Batch openBatch(int bytes) {
@@ -196,6 +208,7 @@ final class ProposalQueue {
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
         InFlightProposals.Entry own = inFlight.take(data, proposal);
         if (own != null) {
+            tickPending = false;
             group.runner.beginEntry(term, data);
             reader.beforeEntry();
             reads.answer(own.readsBefore);
@@ -224,6 +237,9 @@ final class ProposalQueue {
     private void onFailed(InFlightProposals.Entry entry, RaftFailure failure) {
         group.refusals.all(entry.batch, entry.data, failure);
         onAnswered(entry.batch);
+        if (tickPending && group.leads()) {
+            tickRetry.changed();
+        }
     }
 
     private void onAnswered(Batch batch) {

@@ -7,13 +7,11 @@ import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
-import dev.balsa.raft.RaftGroup;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +25,26 @@ final class SharedSettings {
     /** Tracks the settings entries that a leader has proposed and not yet applied. Owned by the group's loop. */
     static final class OnTheWay {
         private final AtomicInteger entries = new AtomicInteger();
+        private final GroupContext group;
+
+        OnTheWay(GroupContext group) {
+            this.group = group;
+        }
 
         /** The proposal of a settings entry. */
         private final class News implements Proposal {
             @Override
             public void failed(RaftFailure failure) {
-                entries.decrementAndGet(); // The next leader proposes its own settings.
+                entries.decrementAndGet();
+                group.applied.execute(() -> group.retry(OnTheWay.this::send));
             }
         }
 
         /** Replicates this node's settings, unless they are in force and no other settings are in flight. */
-        void send(RaftGroup log, GroupEnvironment of, ReplicaState state, LongSupplier nowMillis, LongSupplier seeds) {
-            if (entries.get() > 0 || differ(of, state)) {
+        void send() {
+            if (entries.get() > 0 || differ(group.environment, group.runner.state())) {
                 entries.incrementAndGet();
-                log.propose(entry(of, nowMillis.getAsLong(), seeds.getAsLong()), new News());
+                group.log().propose(entry(group.environment, group.clock.nowMillis(), group.seeds.next()), new News());
             }
         }
 

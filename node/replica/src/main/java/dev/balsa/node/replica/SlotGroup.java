@@ -34,7 +34,7 @@ public final class SlotGroup implements Backend {
     private final Housekeeping housekeeping;
     private final Admission admission;
     private final ReplicaQuorum quorum = new ReplicaQuorum();
-    private final SharedSettings.OnTheWay settings = new SharedSettings.OnTheWay();
+    private final SharedSettings.OnTheWay settings;
 
     /** @param seed the start of this process's sequence of entry seeds */
     public SlotGroup(String name, SlotGroupConfig config, EventLoop loop, GroupEnvironment environment,
@@ -43,6 +43,7 @@ public final class SlotGroup implements Backend {
         this.runner = runner;
         group = new GroupContext(name, config, loop, environment, runner, seed);
         features = new FeatureGate(runner, group.applied, environment);
+        settings = new SharedSettings.OnTheWay(group);
         proposals = new ProposalQueue(group, features);
         blocked = new WaitingClients(group, proposals);
         eviction = new Eviction(group, proposals);
@@ -223,7 +224,7 @@ public final class SlotGroup implements Backend {
     /** Replicates the settings of this node, if it leads. */
     void shareSettings() {
         if (group.leads() && group.raft != null) {
-            settings.send(group.raft, group.environment, state(), group.clock::nowMillis, group.seeds::next);
+            settings.send();
         }
     }
 

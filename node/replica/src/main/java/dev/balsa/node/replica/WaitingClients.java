@@ -4,9 +4,11 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Response;
 import io.netty.channel.EventLoop;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -83,9 +85,16 @@ final class WaitingClients {
             var _ = runner.endRead(request, end);
         } else if (group.leads()) {
             // Only the leader logs this. After a failover, the new leader's first entry unblocks the request.
-            proposals.add(new InternalRequest(UNBLOCK, loop, _ -> {}).database(request.database()),
-                    InternalCommand.UNBLOCK.args(id.toString(), end.name()));
+            logUnblock(request.database(), InternalCommand.UNBLOCK.args(id.toString(), end.name()));
         }
+    }
+
+    private void logUnblock(int database, Args command) {
+        proposals.add(new InternalRequest(UNBLOCK, loop, response -> {
+            if (!(response instanceof Response.Reply)) {
+                group.retry(() -> logUnblock(database, command));
+            }
+        }).database(database), command);
     }
 
     private void arm() {

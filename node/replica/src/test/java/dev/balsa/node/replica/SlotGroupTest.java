@@ -428,6 +428,18 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
+    void limits_that_the_log_refuses_are_proposed_again() {
+        limits = limits.with("hash-max-listpack-entries", 7);
+        onLoop(group::shareSettings);
+
+        onLoop(() -> raft.fail(new RaftFailure.Busy("busy")));
+
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        commit();
+        onLoop(() -> assertThat(state.keyspace().limits()).isEqualTo(limits));
+    }
+
+    @Test
     void limits_that_are_set_back_while_they_are_on_their_way_do_not_stay() {
         limits = limits.with("hash-max-listpack-entries", 7);
         onLoop(group::shareSettings);

@@ -11,9 +11,11 @@ import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
+import dev.balsa.raft.RaftFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Blocked clients on a leader and a follower, with a log whose commits the test controls. */
 class WaitingClientsTest extends LoopSteps {
@@ -116,6 +120,32 @@ class WaitingClientsTest extends LoopSteps {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         commit();
         assertThat(answers).containsExactly("waits *-1");
+        followerAgrees();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"timeout", "disconnect", "election"})
+    void an_entry_that_unblocks_a_client_is_proposed_again_if_the_log_refuses_it(String cause) {
+        Asked blocked = ask("blocked", "BLPOP", "k", "0.02");
+        commit();
+        switch (cause) {
+            case "timeout" -> wallMillis.addAndGet(20);
+            case "disconnect" -> onLoop(() -> blocked.unblock(Request.Unblock.GONE));
+            default -> {
+                onLoop(group::leaderStop);
+                term++;
+                onLoop(group::leaderStart);
+            }
+        }
+
+        for (RaftFailure failure : List.of(new RaftFailure.Busy("busy"), new RaftFailure.Closed("the disk is full"))) {
+            awaitOnLoop(() -> !raft.proposed.isEmpty());
+            onLoop(() -> raft.fail(failure));
+        }
+
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        commit();
+        assertThat(answers).containsExactly("blocked " + (cause.equals("election") ? OTHER_LEADER : "*-1"));
         followerAgrees();
     }
 
