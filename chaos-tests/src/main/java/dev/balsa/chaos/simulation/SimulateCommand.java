@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -84,9 +85,16 @@ public final class SimulateCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final SimulationLoader.Overlay overlay;
+    private final LongUnaryOperator order;
 
     SimulateCommand(SimulationLoader.Overlay overlay) {
+        this(overlay, LongUnaryOperator.identity());
+    }
+
+    /** @param order a permutation of the seeds to search */
+    SimulateCommand(SimulationLoader.Overlay overlay, LongUnaryOperator order) {
         this.overlay = overlay;
+        this.order = order;
     }
 
     public static void main(String[] arguments) throws InterruptedException, ExecutionException {
@@ -155,7 +163,7 @@ public final class SimulateCommand implements Callable<Integer> {
         long saidNanos = startNanos;
         Totals totals = new Totals(first);
         do {
-            Simulator.Run run = new Simulator.Run(totals.nextSeed());
+            Simulator.Run run = new Simulator.Run(order.applyAsLong(totals.nextSeed()));
             Simulator.Outcome outcome = simulator.run(run, null);
             totals.add(outcome);
             if (!outcome.passed()) {

@@ -1,17 +1,10 @@
 package dev.balsa.chaos.simulation;
 
 import dev.balsa.chaos.simulation.cluster.ScenarioText;
-import dev.balsa.node.files.Directories;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
@@ -21,7 +14,6 @@ import java.util.stream.LongStream;
  */
 final class BugSearch {
     private static final int SEEDS = 1_000;
-    private static final long STACK_BYTES = 64L << 20;
     private static final double WEIGHT_OF_A_MISSING_TRAIT = 0.05;
 
     private static final String REPLICATED = "nodes [3-5]";
@@ -72,37 +64,12 @@ final class BugSearch {
                 .mapToDouble(count -> Math.log(WEIGHT_OF_A_MISSING_TRAIT + Math.sqrt((double) count))).sum();
     }
 
-    /** Takes the name of the bug, and prints the first seed that fails. */
+    /** Runs {@code balsa simulate --bug} with the name that is the only argument. */
     public static void main(String[] arguments) throws InterruptedException, ExecutionException {
-        Locale.setDefault(Locale.ROOT);
-        FutureTask<String> search = new FutureTask<>(() -> search(arguments[0]));
-        Thread.ofPlatform().stackSize(STACK_BYTES).start(search);
-        System.out.println(search.get());
-        System.exit(0);
-    }
-
-    private static String search(String name) throws IOException {
-        Map<Long, Double> scores = new TreeMap<>();
-        LongStream.rangeClosed(1, SEEDS).forEach(seed -> scores.put(seed, score(seed, traits(name))));
-        List<Long> seeds = scores.entrySet().stream().sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .map(Map.Entry::getKey).toList();
-        PlantedBug bug = PlantedBug.all(SimulatorProcess.CHECKOUT).stream()
-                .filter(planted -> planted.name().equals(name)).findAny().orElseThrow();
-        Path memory = Path.of("/dev/shm");
-        Path scratch = Files.isWritable(memory) ? Files.createTempDirectory(memory, "balsa-simulation")
-                : Files.createTempDirectory("balsa-simulation");
-        try {
-            Simulator simulator = SimulationLoader.load(bug.compile(SimulatorProcess.CHECKOUT, scratch), scratch);
-            for (long seed : seeds) {
-                Simulator.Outcome outcome = simulator.run(new Simulator.Run(seed), null);
-                if (!outcome.passed()) {
-                    return "seed " + seed + " found " + name + " in run " + (seeds.indexOf(seed) + 1) + ": "
-                            + outcome.failure().lines().findFirst().orElseThrow() + "\n" + ScenarioText.of(seed);
-                }
-            }
-            return "all seeds have passed";
-        } finally {
-            Directories.remove(scratch);
-        }
+        String bug = arguments[0];
+        List<Long> seeds = LongStream.rangeClosed(1, SEEDS).mapToObj(seed -> Map.entry(seed, score(seed, traits(bug))))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).map(Map.Entry::getKey).toList();
+        System.exit(new SimulateCommand(SimulationLoader.Overlay.NONE, rank -> seeds.get((int) rank - 1))
+                .execute("--bug", bug, "--verbose", "--from", "1", "--seeds", Integer.toString(SEEDS)));
     }
 }

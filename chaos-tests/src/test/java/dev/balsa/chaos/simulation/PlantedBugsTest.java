@@ -29,7 +29,9 @@ class PlantedBugsTest {
     @Nightly
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void a_planted_bug_is_found_within_a_thousand_seeds(String bug) throws Exception {
-        assertThat(run(BugSearch.class, SHORT, bug).output()).containsPattern("seed \\d+ found " + bug);
+        SimulatorProcess.Result result = run(BugSearch.class, SHORT, bug);
+        assertThat(result.output()).containsPattern("seed \\d+ FAILED");
+        assertThat(result.status()).isOne();
     }
 
     /** The long tier divides the bugs among several units. */
