@@ -113,6 +113,9 @@ final class ReadRunner {
     private void answerOrFail(Request request, Args args, boolean all, long latestMillis) {
         try {
             answer(request, args, all, latestMillis);
+        } catch (ScriptWatch.Closed _) {
+            // A read-only script has changed nothing, so another replica can run it.
+            group.refusals.one(request, args, new RaftFailure.NotLeader(null));
         } catch (RuntimeException | Error bug) {
             // The remaining reads must still be answered.
             LOG.error("a read failed: {}", request.spec().name(), bug);

@@ -268,6 +268,19 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     @Test
+    void a_read_only_script_that_the_closing_of_its_replica_ends_is_routed_again() {
+        ask("EVAL_RO", "while true do end", "0");
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        raft.rounds.remove().ready(index);
+        await().until(leader::isBusy);
+
+        onLoop(leader::close);
+
+        await().until(() -> !told.isEmpty());
+        assertThat(told).containsExactly("not executed");
+    }
+
+    @Test
     void a_write_that_arrives_just_after_a_script_does_not_overtake_one_that_has_waited_for_it() {
         busyMillis = 600_000;
         ask("EVAL_RO", "while true do end", "0");
