@@ -35,6 +35,8 @@ final class FeatureGate {
             .collect(Collectors.toMap(command -> command.spec().name(),
                     command -> Objects.requireNonNull(command.requires())));
     private static final long POLL_MILLIS = 200;
+    /** A query that takes longer is waiting for an unreachable member. */
+    private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final EntryRunner runner;
     private final Executor executor;
@@ -48,6 +50,7 @@ final class FeatureGate {
     private boolean asking;
     /** True if the members have been queried since this replica became leader. */
     private boolean asked;
+    /** The start of the current query, or the end of the last one. */
     private long askedNanos;
 
     /** @param executor runs tasks on the group's loop */
@@ -121,6 +124,7 @@ final class FeatureGate {
     private void ask(RaftGroup log, long believedNanos) {
         if (!asking && environment.nanos() - askedNanos >= believedNanos) {
             asking = true;
+            askedNanos = environment.nanos();
             var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
                 asking = false;
                 askedNanos = environment.nanos();
@@ -183,7 +187,10 @@ final class FeatureGate {
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
             case TRANSACTIONS -> !leads ? "" : unsupported(feature,
                     lowestReported.supports(feature) ? "TRYAGAIN" : ErrorCode.NO_TRANSACTIONS.line());
-            case TRANSACTION_BRANCHES -> leads ? unsupported(feature, ErrorCode.NO_BRANCHES.line()) : "";
+            // A frontend can copy the values instead, so its client need not wait for an unreachable member.
+            case TRANSACTION_BRANCHES -> !leads ? ""
+                    : isOverdue() ? ErrorCode.NO_BRANCHES.line(cannot(feature.action()))
+                    : unsupported(feature, ErrorCode.NO_BRANCHES.line());
             case SESSIONS -> leads ? unsupported(feature, "ERR") : "";
             case FOLLOW, SLOT_MIGRATION -> finalized ? "TRYAGAIN " + cannot(feature.action())
                     : "ERR " + environment.version().unfinalizedReason();
@@ -193,9 +200,13 @@ final class FeatureGate {
         };
     }
 
-    /** A frontend caches {@code code} as "unsupported", so the reply is TRYAGAIN until the members have reported. */
+    private boolean isOverdue() {
+        return asking && environment.nanos() - askedNanos > OVERDUE_NANOS;
+    }
+
+    /** A frontend caches {@code code} as "unsupported", so the reply is TRYAGAIN while the members could allow it. */
     private String unsupported(Feature feature, String code) {
-        return asked ? code + " " + cannot(feature.action())
+        return asked || !environment.version().supports(feature) ? code + " " + cannot(feature.action())
                 : "TRYAGAIN checking whether all members can " + feature.action();
     }
 

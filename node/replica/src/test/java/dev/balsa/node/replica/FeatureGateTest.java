@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,11 +27,25 @@ class FeatureGateTest extends LoopSteps {
     private static final MemberFormats OLD = new MemberFormats(ClusterVersion.V1.advertised(), true);
     private static final MemberFormats NEW = new MemberFormats(ClusterVersion.V2.advertised(), true);
     private static final MemberFormats NOT_HEARD = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
+    private static final Args PREPARE = Args.of("BALSA PREPARE 1 2 3 4 5 6 7 8 9 10 11".split(" ", -1));
 
+    private volatile ClusterVersion allowed = ClusterVersion.NEWEST;
+    private volatile long nanos;
+    private final Surroundings node = new Surroundings(System::currentTimeMillis) {
+        @Override
+        public ClusterVersion version() {
+            return allowed;
+        }
+
+        @Override
+        public long nanos() {
+            return nanos;
+        }
+    };
     private final SlotGroup group = new SlotGroup("g0",
             new SlotGroupConfig(
                     16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
-            loop, new Surroundings(System::currentTimeMillis),
+            loop, node,
             new EntryRunner(
                     new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
                     {}, System::nanoTime),
@@ -153,6 +168,26 @@ class FeatureGateTest extends LoopSteps {
         submit(lend);
         assertThat(answers).hasSize(2).allSatisfy(answer -> assertThat(answer).contains("TRYAGAIN"));
         assertThat(raft.proposed).isEmpty();
+    }
+
+    @Test
+    void before_the_finalization_a_branch_is_refused_without_waiting_for_the_members() {
+        allowed = ClusterVersion.V3;
+        raft.silent = true;
+        lead(group);
+        submit(PREPARE);
+        assertThat(answers).singleElement().asString().startsWith("-NOBRANCH ");
+    }
+
+    @Test
+    void a_branch_waits_for_a_silent_member_for_less_than_the_timeout_of_its_client() {
+        raft.silent = true;
+        lead(group);
+        submit(PREPARE);
+        assertThat(answers.removeLast()).startsWith("-TRYAGAIN ");
+        nanos = TimeUnit.MILLISECONDS.toNanos(500);
+        submit(PREPARE);
+        assertThat(answers.removeLast()).startsWith("-NOBRANCH ");
     }
 
     private void leadAgain(MemberFormats formats) {

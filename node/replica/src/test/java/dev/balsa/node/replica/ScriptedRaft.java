@@ -24,6 +24,8 @@ final class ScriptedRaft implements RaftGroup {
     LocalReads localReads = LocalReads.NONE;
     /** The members stay below cluster version 3, so that the leader proposes no entry of its own. */
     MemberFormats formats = new MemberFormats(ClusterVersion.V2.advertised(), true);
+    /** Whether queries of the members never end. */
+    boolean silent;
 
     @Override
     public String name() {
@@ -92,7 +94,7 @@ final class ScriptedRaft implements RaftGroup {
 
     @Override
     public CompletableFuture<MemberFormats> memberFormats() {
-        return CompletableFuture.completedFuture(formats);
+        return silent ? new CompletableFuture<>() : CompletableFuture.completedFuture(formats);
     }
 
     @Override
