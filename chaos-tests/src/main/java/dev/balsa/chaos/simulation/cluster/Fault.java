@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /** What can happen to a cluster: failures, and the commands of an operator. */
 @SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
@@ -73,6 +74,10 @@ enum Fault {
     static final List<Fault> SHRINKING = List.of(REMOVE, REPLACE, REPLICAS);
     /** What an operator does. */
     static final List<Fault> COMMANDS = List.copyOf(EnumSet.range(SNAPSHOT, FINALIZE_UPGRADE));
+    /** The time in which a node starts, although its requests to the other members time out. */
+    private static final int START_MILLIS = 6_000;
+    /** The time in which a node without a leader probes the other members. */
+    private static final int PROBE_MILLIS = 4_000;
 
     private final Action action;
 
@@ -107,9 +112,9 @@ enum Fault {
     /** The guarantees hold only while a majority keeps its data, so the other replicas must be complete. */
     private static void wipe(Target target) throws IOException, InterruptedException {
         Server victim = target.victim();
-        if (target.random.nextInt(4) == 0) {
-            // The victim's configuration does not name this leader.
-            Server joined = target.announced(target.cluster.join());
+        // The victim's configuration does not name this leader.
+        Server joined = target.random.nextInt(4) == 0 ? target.announced(target.cluster.join()) : null;
+        if (joined != null) {
             target.awaitControllers();
             target.operate("lead", 0, joined.machine().host());
         }
@@ -119,7 +124,20 @@ enum Fault {
                 && Convergence.groups(target.cluster).stream().allMatch(group -> group.members().size() >= 3)) {
             victim.wipe();
             target.stop(List.of(victim), _ -> {});
+            if (joined != null) {
+                // The victim misses its cluster at the start, and later has to find it without the leader's help.
+                deafenFor(target, victim, START_MILLIS, Cluster::isServer);
+                deafenFor(target, victim, PROBE_MILLIS, joined.machine()::equals);
+            }
         }
+    }
+
+    private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)
+            throws InterruptedException {
+        Runnable heal = target.cluster.network()
+                .partition((from, to) -> to.equals(victim.machine()) && senders.test(from));
+        Thread.sleep(millis);
+        heal.run();
     }
 
     private static void pause(Target target) throws InterruptedException {
