@@ -34,10 +34,15 @@ class ModuleTypesInClusterTest {
                 List<List<String>> unit = i % 4 == 0 ? List.of(valid(requests), valid(requests), valid(requests))
                         : List.of(i % 4 == 1 ? inScript(valid(requests)) : valid(requests));
                 List<Reply> expected = new ArrayList<>();
-                for (List<String> request : unit) {
-                    expected.add(one.call(request));
+                List<Reply> actual = new ArrayList<>(run(three, unit));
+                for (int at = 0; at < unit.size(); at++) {
+                    List<Reply> candidates = candidates(one, unit.get(at));
+                    expected.add(masked(one.call(unit.get(at)), candidates));
+                    if (at < actual.size()) {
+                        actual.set(at, masked(actual.get(at), candidates));
+                    }
                 }
-                assertThat(run(three, unit)).as("seed %d: %.500s", seed, unit).isEqualTo(expected);
+                assertThat(actual).as("seed %d: %.500s", seed, unit).isEqualTo(expected);
             }
             for (Reply key : ((Reply.Elements) one.call("KEYS", "*")).items()) {
                 String name = ((Reply.Bulk) key).bytes();
@@ -45,6 +50,19 @@ class ModuleTypesInClusterTest {
             }
         }
         node.stop();
+    }
+
+    /** Returns the elements among which the request picks at random. */
+    private static List<Reply> candidates(EngineServer server, List<String> request) throws IOException {
+        int at = request.indexOf("vrandmember");
+        return at >= 0 && server.call("VRANGE", request.get(at + 1), "-", "+") instanceof Reply.Elements all
+                ? all.items() : List.of();
+    }
+
+    private static Reply masked(Reply reply, List<Reply> candidates) {
+        return reply instanceof Reply.Elements(char type, List<Reply> items)
+                ? new Reply.Elements(type, items.stream().map(item -> masked(item, candidates)).toList())
+                : candidates.contains(reply) ? new Reply.Status("any element") : reply;
     }
 
     private static List<String> valid(RandomRequests requests) {
