@@ -153,6 +153,8 @@ class Redis8SessionDifferentialTest {
             // The texts of these errors differ.
             case "cluster|migration", "cluster|count-failure-reports", "cluster|replicas", "cluster|slaves" ->
                     !accepted && their.contains("(error)");
+            // Redis quotes an unknown name only up to its first zero byte.
+            case "acl|dryrun" -> our.replaceFirst("\0[^']*' not found", "' not found").equals(their);
             // The error names the alternative.
             case "cluster|reset" -> our.contains("balsa cluster remove");
             case "acl|load", "acl|save" -> our.contains("not configured to use an ACL file");
