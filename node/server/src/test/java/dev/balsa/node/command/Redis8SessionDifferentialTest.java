@@ -145,6 +145,11 @@ class Redis8SessionDifferentialTest {
 
     private static boolean isListed(String name, String prelude, List<String> request, String our, String their) {
         boolean accepted = !our.contains("(error)");
+        // Redis checks the characters of a client's name, library or version only up to the first zero byte.
+        if (name.matches("client.set(name|info)|hello") && our.contains("cannot contain spaces")
+                && request.stream().anyMatch(word -> word.contains("\0"))) {
+            return true;
+        }
         return switch (name) {
             // Redis omits this error while other replies are waiting to be sent.
             case "auth", "hello" -> our.contains("WRONGPASS") && !their.contains("(error)");
