@@ -50,7 +50,9 @@ final class FeatureGate {
     private boolean asking;
     /** True if the members have been queried since this replica became leader. */
     private boolean asked;
-    /** The start of the current query, or the end of the last one. */
+    /** The start of the current query. */
+    private long askingSinceNanos;
+    /** The end of the last query. */
     private long askedNanos;
 
     /** @param executor runs tasks on the group's loop */
@@ -124,7 +126,7 @@ final class FeatureGate {
     private void ask(RaftGroup log, long believedNanos) {
         if (!asking && environment.nanos() - askedNanos >= believedNanos) {
             asking = true;
-            askedNanos = environment.nanos();
+            askingSinceNanos = environment.nanos();
             var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
                 asking = false;
                 askedNanos = environment.nanos();
@@ -185,13 +187,12 @@ final class FeatureGate {
         return switch (feature) {
             case CLUSTER_CHANGES -> finalized ? "" : "ERR " + environment.version().unfinalizedReason();
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
-            case TRANSACTIONS -> !leads ? "" : unsupported(feature,
+            case TRANSACTIONS -> !leads ? "" : unsupported(feature, asked,
                     lowestReported.supports(feature) ? "TRYAGAIN" : ErrorCode.NO_TRANSACTIONS.line());
             // A frontend can copy the values instead, so its client need not wait for an unreachable member.
             case TRANSACTION_BRANCHES -> !leads ? ""
-                    : isOverdue() ? ErrorCode.NO_BRANCHES.line(cannot(feature.action()))
-                    : unsupported(feature, ErrorCode.NO_BRANCHES.line());
-            case SESSIONS -> leads ? unsupported(feature, "ERR") : "";
+                    : unsupported(feature, asked || isOverdue(), ErrorCode.NO_BRANCHES.line());
+            case SESSIONS -> leads ? unsupported(feature, asked, "ERR") : "";
             case FOLLOW, SLOT_MIGRATION -> finalized ? "TRYAGAIN " + cannot(feature.action())
                     : "ERR " + environment.version().unfinalizedReason();
             default -> !leads ? "" : finalized ? "TRYAGAIN " + cannot("run '" + spec.name() + "'")
@@ -201,12 +202,12 @@ final class FeatureGate {
     }
 
     private boolean isOverdue() {
-        return asking && environment.nanos() - askedNanos > OVERDUE_NANOS;
+        return asking && environment.nanos() - askingSinceNanos > OVERDUE_NANOS;
     }
 
     /** A frontend caches {@code code} as "unsupported", so the reply is TRYAGAIN while the members could allow it. */
-    private String unsupported(Feature feature, String code) {
-        return asked || !environment.version().supports(feature) ? code + " " + cannot(feature.action())
+    private String unsupported(Feature feature, boolean decided, String code) {
+        return decided || !environment.version().supports(feature) ? code + " " + cannot(feature.action())
                 : "TRYAGAIN checking whether all members can " + feature.action();
     }
 
