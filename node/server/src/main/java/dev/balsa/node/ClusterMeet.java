@@ -26,7 +26,7 @@ record ClusterMeet(NodeView node, ReplicaRegistry groups, BiFunction<String, Arg
 
     // CLUSTER MEET host port [bus-port]
     void run(AdminCall call) {
-        Long port = call.number(3, "Invalid base port specified: " + call.args().text(3));
+        Long port = call.number(3, "Invalid base port specified: " + call.args().cText(3));
         if (port == null) {
             return;
         }

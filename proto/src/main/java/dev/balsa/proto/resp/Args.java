@@ -67,6 +67,17 @@ public final class Args {
         return new String(array, offsets[i], lengths[i], StandardCharsets.ISO_8859_1);
     }
 
+    /** Argument {@code i} up to its first zero byte, which is how Redis quotes it in an error. */
+    public String cText(int i) {
+        return cText(text(i));
+    }
+
+    /** The text up to its first zero byte. */
+    public static String cText(String text) {
+        int zero = text.indexOf('\0');
+        return zero < 0 ? text : text.substring(0, zero);
+    }
+
     /** Parses argument {@code i} as an integer by Redis' rules; returns {@link Long#MIN_VALUE} if it is invalid. */
     public long number(int i) {
         int length = lengths[i];

@@ -10,6 +10,7 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.AclLog;
 import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.frontend.Rejections;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -134,7 +135,7 @@ final class AclCommands {
         }
         String name = args.text(2).toLowerCase(Locale.ROOT);
         if (!Categories.ALL.contains(name)) {
-            reply.error("ERR Unknown category '" + args.text(2) + "'");
+            reply.error("ERR Unknown category '" + Rejections.shown(args, 2) + "'");
             return;
         }
         List<String> found = client.frontend().commands().entries().stream()
@@ -166,13 +167,13 @@ final class AclCommands {
     private static void dryRun(Client client, Args args, RespWriter reply) {
         Account account = client.frontend().users().find(args.text(2));
         if (account == null) {
-            reply.error("ERR User '" + args.text(2) + "' not found");
+            reply.error("ERR User '" + args.cText(2) + "' not found");
             return;
         }
         Args asked = RequestBytes.tail(args, 3);
         CommandEntry entry = client.frontend().commands().find(asked);
         if (entry == null) {
-            reply.error("ERR Command '" + args.text(3) + "' not found");
+            reply.error("ERR Command '" + args.cText(3) + "' not found");
             return;
         }
         if (!entry.spec().accepts(asked.count())) {

@@ -132,7 +132,7 @@ final class ClientCommands {
     private static void setInfo(Session session, Args args, RespWriter reply) {
         boolean name = args.is(2, "LIB-NAME");
         if (!name && !args.is(2, "LIB-VER")) {
-            reply.error("ERR Unrecognized option '" + args.text(2) + "'");
+            reply.error("ERR Unrecognized option '" + args.cText(2) + "'");
         } else if (!isPrintable(args, 3)) {
             reply.error("ERR " + args.text(2) + " cannot contain spaces, newlines or special characters.");
         } else {

@@ -76,8 +76,9 @@ final class ClientFilter {
                 yield skipsSelf || args.is(at, "NO") ? _ -> true : refused(SessionCommands.SYNTAX_ERROR);
             }
             case "type" -> ClientCommands.isType(value) ? c -> ClientCommands.isOfType(c, value)
-                    : refused("ERR Unknown client type '" + value + "'");
-            case "user" -> asking.frontend().users().find(value) == null ? refused("ERR No such user '" + value + "'")
+                    : refused("ERR Unknown client type '" + args.cText(at) + "'");
+            case "user" -> asking.frontend().users().find(value) == null
+                    ? refused("ERR No such user '" + args.cText(at) + "'")
                     : c -> c.session().account().name().equals(value);
             case "maxage", "idle" -> number == Long.MIN_VALUE
                     ? refused("ERR " + name + " is not an integer or out of range")

@@ -121,7 +121,7 @@ final class Login {
                     return;
                 }
             } else {
-                reply.error("ERR Syntax error in HELLO option '" + args.text(i) + "'");
+                reply.error("ERR Syntax error in HELLO option '" + args.cText(i) + "'");
                 return;
             }
         }

@@ -79,17 +79,16 @@ public final class Rejections {
         }
         StringBuilder words = new StringBuilder();
         for (int i = 1; i < args.count() && words.length() < SHOWN_BYTES; i++) {
-            String word = args.text(i);
+            String word = args.cText(i);
             int room = SHOWN_BYTES - words.length();
             words.append('\'').append(word, 0, Math.min(word.length(), room)).append("' ");
         }
         return "ERR unknown command '" + shown(args, 0) + "', with args beginning with: " + words;
     }
 
-    /** The part of an argument that Redis echoes in errors: up to the first zero byte. */
-    private static String shown(Args args, int i) {
-        String word = args.text(i);
-        int end = word.indexOf('\0') < 0 ? word.length() : word.indexOf('\0');
-        return word.substring(0, Math.min(end, SHOWN_BYTES));
+    /** The part of an unknown name that Redis quotes in an error. */
+    public static String shown(Args args, int i) {
+        String word = args.cText(i);
+        return word.substring(0, Math.min(word.length(), SHOWN_BYTES));
     }
 }

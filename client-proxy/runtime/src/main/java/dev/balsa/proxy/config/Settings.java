@@ -1,6 +1,7 @@
 package dev.balsa.proxy.config;
 
 import dev.balsa.proto.command.Glob;
+import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.config.Directive.Effect;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -170,7 +171,7 @@ public final class Settings {
         for (Change change : changes) {
             Directive directive = table.find(change.name());
             if (directive == null) {
-                return "ERR Unknown option or number of arguments for CONFIG SET - '" + change.name() + "'";
+                return "ERR Unknown option or number of arguments for CONFIG SET - '" + Args.cText(change.name()) + "'";
             }
             if (checked.containsKey(directive.name())) {
                 return failed(change.name(), "duplicate parameter");

@@ -57,7 +57,7 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
     private void graph(AdminCall call) {
         LatencyEvents.History history = events.history(call.word(2));
         if (history == null) {
-            call.reply().error("ERR No samples available for event '" + call.args().text(2) + "'");
+            call.reply().error("ERR No samples available for event '" + call.args().cText(2) + "'");
             return;
         }
         long now = wallMillis.getAsLong() / 1000;

@@ -281,7 +281,7 @@ public final class PsyncServer {
                     greeting.functionsOnly = !value.isEmpty();
                 }
                 default -> {
-                    call.reply().error("ERR Unrecognized REPLCONF option: " + call.args().text(i));
+                    call.reply().error("ERR Unrecognized REPLCONF option: " + call.args().cText(i));
                     return;
                 }
             }

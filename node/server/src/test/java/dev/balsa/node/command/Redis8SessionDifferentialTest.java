@@ -136,30 +136,43 @@ class Redis8SessionDifferentialTest {
         String our = session(ports.ours(), protocol, prelude, request);
         String newer = session(ports.newer(), protocol, prelude, request);
         String older = session(ports.older(), protocol, prelude, request);
-        if (!our.equals(newer) && !our.equals(older) && !isListed(name, prelude, request, our, newer)) {
+        if (our.equals(newer) || our.equals(older) || isListed(name, prelude, request, our, newer)) {
+            return;
+        }
+        List<String> parsed = request.stream().map(word -> asParsed(name, word)).toList();
+        String expected = parsed.equals(request) ? newer : session(ports.newer(), protocol, prelude, parsed);
+        if (!our.equals(expected) && !isListed(name, prelude, parsed, our, expected)) {
             unexplained.putIfAbsent(name + our.contains("(error)") + newer.contains("(error)"),
                     String.format(Locale.ROOT, "%n%s; %.90s in RESP%d%n  ours   %.200s%n  theirs %.200s", prelude,
                             request, protocol, our, newer));
         }
     }
 
+    /** Returns the word that means to Redis what the given one means to Balsa. */
+    private static String asParsed(String name, String word) {
+        if (name.matches("cluster.(count|get)keysinslot|slowlog.get|wait.*") && word.equals("+1")) {
+            return "1";
+        }
+        if (name.matches("acl.(genpass|log)|client.*|hello|select") && word.equals("" + Long.MIN_VALUE)) {
+            return "x";
+        }
+        // Redis checks the characters of a client's name, library or version only up to the first zero byte.
+        return name.matches("client.set(name|info)|hello") ? word.replace('\0', ' ') : word;
+    }
+
     private static boolean isListed(String name, String prelude, List<String> request, String our, String their) {
         boolean accepted = !our.contains("(error)");
-        // Redis checks the characters of a client's name, library or version only up to the first zero byte.
-        if (name.matches("client.set(name|info)|hello") && our.contains("cannot contain spaces")
-                && request.stream().anyMatch(word -> word.contains("\0"))) {
-            return true;
-        }
         return switch (name) {
             // Redis omits this error while other replies are waiting to be sent.
             case "auth", "hello" -> our.contains("WRONGPASS") && !their.contains("(error)");
-            // The log is always on.
-            case "waitaof" -> their.contains("appendonly is disabled") || !accepted && their.contains("out of range");
+            // The log is always on, and a negative number of replicas counts as 0, as it does for WAIT.
+            case "waitaof" -> their.contains("appendonly is disabled") || their.contains("out of range")
+                    && (!accepted || request.get(2).startsWith("-"));
             // The texts of these errors differ.
             case "cluster|migration", "cluster|count-failure-reports", "cluster|replicas", "cluster|slaves" ->
                     !accepted && their.contains("(error)");
-            // Redis quotes an unknown name only up to its first zero byte.
-            case "acl|dryrun" -> our.replaceFirst("\0[^']*' not found", "' not found").equals(their);
+            // The Lua compiler names a zero byte in its error.
+            case "eval", "eval_ro", "script|load" -> our.replace(" near 'char(0)'", "").equals(their);
             // The error names the alternative.
             case "cluster|reset" -> our.contains("balsa cluster remove");
             case "acl|load", "acl|save" -> our.contains("not configured to use an ACL file");
@@ -168,14 +181,15 @@ class Redis8SessionDifferentialTest {
                     && (accepted || our.contains("progress")) || our.contains("progress");
             // The pipelined RESET may end the tracking before the invalidation is sent.
             case "flushall", "flushdb" -> prelude.contains("TRACKING") && accepted;
-            // Forms that Redis rejects: Valkey's filters, a plus sign, a subscription in a transaction.
+            // Forms that Redis rejects: Valkey's filters, any argument, a subscription in a transaction.
             case "client|list" -> their.contains("syntax error");
-            case "lolwut", "slowlog|get" -> accepted;
+            case "lolwut" -> accepted;
             case "ssubscribe" -> prelude.equals("MULTI") && accepted;
             // Client IDs and cursors are server-specific.
             case "client|tracking" -> request.contains("REDIRECT") && (our + their).contains("does not exist");
             case "client|kill", "client|unblock" -> request.stream().anyMatch(word -> word.matches("[0-9]+"));
-            case "scan" -> accepted && !request.get(1).equals("0");
+            case "scan" -> accepted && (!request.get(1).equals("0")
+                    || request.contains("COUNT") && !their.contains("(error)"));
             default -> false;
         };
     }

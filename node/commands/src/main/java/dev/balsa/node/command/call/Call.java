@@ -457,8 +457,6 @@ public final class Call {
 
     /** Returns argument {@code i} up to its first zero byte, as a C format string would print it. */
     public String cText(int i) {
-        String text = args.text(i);
-        int zero = text.indexOf('\0');
-        return zero < 0 ? text : text.substring(0, zero);
+        return args.cText(i);
     }
 }
