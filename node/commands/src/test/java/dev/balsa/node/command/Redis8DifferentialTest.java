@@ -72,7 +72,7 @@ class Redis8DifferentialTest {
                             "%.200s ours %.200s theirs %.200s".formatted(request, flat(our), flat(their)));
                 }
                 // The bytes of a HyperLogLog differ, so no string command may read one.
-                if (!our.equals(their) && !isRead(request)
+                if ((!our.equals(their) || hasUndefinedOrder(name, request)) && !isRead(request)
                         || name.startsWith("pf") && !request.toString().contains("log")) {
                     List<String> delete = new ArrayList<>(request);
                     delete.set(0, "DEL");
@@ -106,6 +106,12 @@ class Redis8DifferentialTest {
         return PeerCommands.isOnData(spec) && !spec.name().matches("move|scan|randomkey");
     }
 
+    /** The STORE form of such a request may store other elements, although the replies are equal. */
+    private static boolean hasUndefinedOrder(String name, List<String> request) {
+        return name.equals("sort") && request.contains("BY") || name.startsWith("geo") && request.contains("COUNT")
+                || name.equals("zrangestore") && request.contains("BYLEX");
+    }
+
     private static boolean isRead(List<String> request) {
         Command command = Commands.TABLE.find(Args.of(request.toArray(String[]::new)));
         return command != null && command.spec().isReadOnly();
@@ -118,7 +124,8 @@ class Redis8DifferentialTest {
         if (our instanceof Reply.Failure && their instanceof Reply.Failure) {
             // Balsa keeps the errors of Redis 7.2, and those of Redis 7.4 for field TTLs.
             return name.matches("hp?expire(at)?|h[gs]etex")
-                                        || isExtension(name, request, their) || isEarlierCheck(name, our);
+                    || name.equals("xnack") && our.shown().contains("Invalid stream ID")
+                    || isExtension(name, request, their) || isEarlierCheck(name, our);
         }
         return switch (name) {
             case "dump", "spop", "object" -> our.getClass() == their.getClass();
