@@ -11,6 +11,7 @@ import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,6 +211,22 @@ class ChangeStreamTest {
     private static Set<String> texts(Reply list) {
         return new TreeSet<>(((Reply.Elements) list).items().stream()
                 .map(item -> ((Reply.Bulk) item).bytes()).toList());
+    }
+
+    /** A Redis replica keeps a key whose expiry time has passed until its master deletes the key. */
+    @Test
+    void every_expiry_time_in_the_past_appears_as_a_deletion() throws IOException {
+        try (EngineServer engine = new EngineServer(1_700_000_000_000L)) {
+            for (String command : List.of("PEXPIRE", "PEXPIREAT")) {
+                for (long time : List.of(0L, -1L, Long.MIN_VALUE)) {
+                    engine.call("SET", "k", "v");
+                    RecordedStream stream = new RecordedStream(engine);
+                    engine.call(command, "k", "" + time);
+                    assertThat(stream.bytes()).asString(StandardCharsets.ISO_8859_1).as("%s %d", command, time)
+                            .endsWith("DEL\r\n$1\r\nk\r\n");
+                }
+            }
+        }
     }
 
     @Test

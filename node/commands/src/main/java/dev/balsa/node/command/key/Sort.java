@@ -238,9 +238,13 @@ final class Sort {
             if (Double.isNaN(score)) {
                 return false;
             }
-            if (score == 0 && storeAt > 0 && isEmptyWeight(i)) {
+            if (score == 0 && isEmptyWeight(i)) {
                 // Redis 8 refuses to sort an empty string as a number.
-                call.rewrite().result(storeAt);
+                if (storeAt > 0) {
+                    call.rewrite().result(storeAt);
+                } else {
+                    call.rewrite().replaceCommand();
+                }
             }
             elements.score(i, score);
         }

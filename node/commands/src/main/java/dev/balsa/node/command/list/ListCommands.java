@@ -185,9 +185,13 @@ public final class ListCommands {
             return;
         }
         long count = Math.max(call.number(), -Long.MAX_VALUE);
+        Args args = call.args();
+        if (count != call.number()) {
+            // Newer servers refuse the lowest integer.
+            call.rewrite().add("LREM", args.copy(1), count, args.copy(3));
+        }
         int ref = call.findOrZero(1, ValueType.LIST);
         if (ref != MISSING) {
-            Args args = call.args();
             long most = count == 0 ? Long.MAX_VALUE : Math.abs(count);
             call.reply().integer(
                     call.list(1, ref).remove(args.array(), args.offset(3), args.length(3), most, count < 0));

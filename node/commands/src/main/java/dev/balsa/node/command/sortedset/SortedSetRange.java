@@ -7,6 +7,7 @@ import dev.balsa.node.engine.LexRange;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.value.Score;
 import dev.balsa.proto.resp.Args;
+import java.util.List;
 
 /**
  * A range given by the arguments of ZRANGE and related commands, and its selection: {@link #count} members starting at
@@ -80,6 +81,12 @@ final class SortedSetRange {
 
     int count() {
         return count;
+    }
+
+    /** The selection as the arguments start and stop of an ascending range. */
+    List<Integer> ranks() {
+        int lowest = isReverse() ? start - count + 1 : start;
+        return count == 0 ? List.of(1, 0) : List.of(lowest, lowest + count - 1);
     }
 
     // -- arguments ------------------------------------------------------------------------------------------------
@@ -162,6 +169,17 @@ final class SortedSetRange {
         return true;
     }
 
+    /** Returns whether a score bound has a form that newer servers refuse, such as leading space or no digits. */
+    boolean hasLenientBound(int at) {
+        return by == By.SCORE && (isLenient(at) || isLenient(at + 1));
+    }
+
+    private boolean isLenient(int i) {
+        Args args = call.args();
+        int skipped = isExclusive(i) ? 1 : 0;
+        return Double.isNaN(Score.parse(args.array(), args.offset(i) + skipped, args.length(i) - skipped));
+    }
+
     private boolean isExclusive(int i) {
         Args args = call.args();
         return args.length(i) > 0 && args.array()[args.offset(i)] == '(';
@@ -184,6 +202,17 @@ final class SortedSetRange {
     }
 
     // -- selection ------------------------------------------------------------------------------------------------
+
+    /** Returns whether this is a lexicographic range over different scores, which each server selects differently. */
+    boolean isUndefinedIn(SortedSets sets) {
+        if (by != By.LEX || sets.size() < 2) {
+            return false;
+        }
+        sets.seek(0);
+        double lowest = sets.score();
+        sets.seek(sets.size() - 1);
+        return sets.score() != lowest;
+    }
 
     /** Computes the members that the range selects in a set. */
     void select(SortedSets sets) {

@@ -114,7 +114,11 @@ public final class SortedSetRangeCommands {
         if (sets == null) {
             return;
         }
+        Args args = call.args();
         range.select(sets);
+        if (range.hasLenientBound(3) || range.isUndefinedIn(sets)) {
+            call.rewrite().add("ZRANGESTORE", args.copy(1), args.copy(2), range.ranks());
+        }
         ScoredMembers members = new ScoredMembers();
         for (int i = 0; i < range.count(); i++) {
             if (i == 0) {
@@ -124,7 +128,6 @@ public final class SortedSetRangeCommands {
             }
             sets.copyTo(members, sets.score());
         }
-        Args args = call.args();
         sets.store(call.db(), args.array(), args.offset(1), args.length(1), members, members.byScore());
         call.reply().integer(members.count());
     }
@@ -135,12 +138,19 @@ public final class SortedSetRangeCommands {
         if (!range.readsEnds(2, 3)) {
             return;
         }
+        boolean lenient = range.hasLenientBound(2);
+        if (lenient) {
+            call.rewrite().replaceCommand();
+        }
         int ref = call.findOrZero(1, ValueType.ZSET);
         if (ref != MISSING) {
             Args args = call.args();
             SortedSets sets = call.sortedSets();
             sets.openForWrite(call.db(), args.array(), args.offset(1), args.length(1), ref);
             range.select(sets);
+            if (lenient || range.isUndefinedIn(sets)) {
+                call.rewrite().add("ZREMRANGEBYRANK", args.copy(1), range.ranks());
+            }
             sets.remove(range.start(), range.count());
             call.reply().integer(range.count());
         }
