@@ -16,7 +16,7 @@ final class OldForms {
     private OldForms() {}
 
     /**
-     * Returns the command with absolute times in place of relative ones.
+     * Returns the command in a form that Balsa accepts, with absolute times in place of relative ones.
      *
      * @param name the command name, in upper case
      * @param came the time at which it arrived from the source, in milliseconds since the epoch
@@ -34,8 +34,16 @@ final class OldForms {
             case "SET" -> option(command, 3, came);
             case "GETEX" -> option(command, 2, came);
             case "RESTORE" -> restore(command, came);
+            case "HGETDEL", "HPERSIST" -> withFieldsKeyword(command);
             default -> command;
         };
+    }
+
+    /** Valkey 9.1 accepts any word in place of FIELDS, and replicates it. */
+    private static Args withFieldsKeyword(Args command) {
+        List<byte[]> words = RequestBytes.words(command);
+        words.set(2, MigrationTarget.word("FIELDS"));
+        return args(words);
     }
 
     private static byte[] absoluteTime(Args command, int word, long unit, LongSupplier came) {

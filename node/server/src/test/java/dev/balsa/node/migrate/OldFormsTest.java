@@ -23,6 +23,8 @@ class OldFormsTest {
         "RESTORE k 10 x REPLACE, RESTORE k 5010 x REPLACE ABSTTL",
         "RESTORE k 0 x, RESTORE k 0 x",
         "RESTORE k 10 x absttl, RESTORE k 10 x absttl",
+        "HGETDEL k x 1 f, HGETDEL k FIELDS 1 f",
+        "HPERSIST k x 1 f, HPERSIST k FIELDS 1 f",
         "INCR k, INCR k"
     })
     void a_span_becomes_a_instant(String sent, String taken) {
