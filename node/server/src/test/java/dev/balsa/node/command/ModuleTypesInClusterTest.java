@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,8 +75,15 @@ class ModuleTypesInClusterTest {
                 && !command.isServedElsewhere() ? request : valid(requests);
     }
 
-    /** The script declares no key, so that the node has to discover them. */
+    /**
+     * The script declares no key, so that the node has to discover them. A request with an invalid key count has none
+     * to discover, and may get another error in a script.
+     */
     private static List<String> inScript(List<String> request) {
+        Args args = Args.of(request.toArray(String[]::new));
+        if (SpecTable.keys(Objects.requireNonNull(Commands.TABLE.find(args)).spec(), args, _ -> {}) < 0) {
+            return request;
+        }
         List<String> words = new ArrayList<>(List.of("EVAL", "return redis.pcall(unpack(ARGV))", "0"));
         words.addAll(request);
         return words;
