@@ -60,8 +60,15 @@ final class ClaimEffect {
         if (!claimed.isEmpty()) {
             claim(out, index, args, "0", claimed, options(args, at, nowMillis));
         }
-        if (!others.isEmpty()) {
-            claim(out, index, args, Long.toString(Long.MAX_VALUE), others, List.of("JUSTID"));
+        List<String> options = new ArrayList<>(List.of("JUSTID"));
+        // LASTID takes effect even if no entry is claimed.
+        for (int i = at; claimed.isEmpty() && i + 1 < args.count(); i++) {
+            if (args.is(i, "LASTID")) {
+                options.addAll(List.of("LASTID", args.text(++i)));
+            }
+        }
+        if (!others.isEmpty() || options.contains("LASTID")) {
+            claim(out, index, args, Long.toString(Long.MAX_VALUE), others, options);
         }
     }
 

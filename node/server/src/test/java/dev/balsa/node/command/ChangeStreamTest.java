@@ -230,6 +230,19 @@ class ChangeStreamTest {
     }
 
     @Test
+    void xclaim_moves_the_last_id_even_if_it_claims_nothing() throws IOException {
+        try (EngineServer engine = new EngineServer(1_700_000_000_000L)) {
+            engine.call("XGROUP", "CREATE", "s", "g", "0", "MKSTREAM");
+            for (String request : List.of("XCLAIM s g c 0 5-5 LASTID 7-1", "XCLAIM s g c 0 lastid 8-1")) {
+                RecordedStream stream = new RecordedStream(engine);
+                List<String> words = List.of(request.split(" ", -1));
+                engine.call(words);
+                assertThat(stream.bytes()).asString(StandardCharsets.ISO_8859_1).contains("LASTID", words.getLast());
+            }
+        }
+    }
+
+    @Test
     void the_size_of_an_effect_follows_the_command_and_its_reply_and_not_the_value() throws IOException {
         try (EngineServer engine = new EngineServer(1_700_000_000_000L)) {
             fillLargeValues(engine);
