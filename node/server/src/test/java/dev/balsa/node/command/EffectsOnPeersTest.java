@@ -60,7 +60,8 @@ class EffectsOnPeersTest {
         for (InputStream effects = new ByteArrayInputStream(stream.bytes()); effects.available() > 0; ) {
             List<String> effect = ((Reply.Elements) Reply.read(effects)).items().stream()
                     .map(word -> ((Reply.Bulk) word).bytes()).toList();
-            if (peer.call(effect).shown() instanceof String reply && reply.contains("(error)")) {
+            String reply = peer.call(effect).shown();
+            if (reply.contains("(error)")) {
                 problems.add(effect + " got " + reply);
             }
         }
