@@ -66,7 +66,7 @@ class Redis8DifferentialTest {
                 if (!(our instanceof Reply.Failure)) {
                     unanswered.remove(name);
                 }
-                if (!isPermitted(name, request, our, their)
+                if (!isPermitted(name, request, our, their) && !readsHugeScoreAsPosition(name, request, ours)
                         && !our.equals(olderReply(request, ours, older))) {
                     unexplained.putIfAbsent(name + " " + their.getClass() + our.getClass(),
                             "%.200s ours %.200s theirs %.200s".formatted(request, flat(our), flat(their)));
@@ -146,6 +146,14 @@ class Redis8DifferentialTest {
             default -> false;
         } || differences.allow(request, our, their) || isExtension(name, request, their) || isEarlierCheck(name, our)
                 || Differences.refusedHere(request, our);
+    }
+
+    /** Redis converts a score to an unsigned integer, and Balsa to a signed one. No position has such a score. */
+    private static boolean readsHugeScoreAsPosition(String name, List<String> request, EngineServer ours)
+            throws IOException {
+        return name.matches("geo(hash|pos|dist)") && request.size() > 1
+                && ours.call("ZCOUNT", request.get(1), "" + Long.MAX_VALUE, "+inf") instanceof Reply.Whole(long count)
+                && count > 0;
     }
 
     /** Forms that Redis 8.8 rejects and Redis 7.2 or Valkey accepts. */
