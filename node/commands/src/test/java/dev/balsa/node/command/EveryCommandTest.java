@@ -32,13 +32,18 @@ class EveryCommandTest {
         RandomRequests requests = new RandomRequests(seed);
         TreeMap<String, String> thrown = new TreeMap<>();
         TreeMap<String, Integer> succeeded = new TreeMap<>();
+        // The generic tests are only as good as these requests.
+        List<String> required = Commands.TABLE.specs().all().stream()
+                .filter(spec -> RandomRequests.isOfModuleType(spec) && !spec.name().endsWith("loadchunk"))
+                .map(CommandSpec::name).toList();
         try (EngineServer engine = new EngineServer(System.currentTimeMillis())) {
             EncodingLimits limits = EncodingLimits.DEFAULT;
             for (String directive : EncodingLimits.DIRECTIVES) {
                 limits = directive.endsWith("entries") ? limits.with(directive, 6) : limits;
             }
             engine.limits(limits);
-            for (int i = 0; i < REQUESTS; i++) {
+            // A few commands succeed so seldom that some seeds need more requests.
+            for (int i = 0; i < REQUESTS || i < 10 * REQUESTS && !succeeded.keySet().containsAll(required); i++) {
                 List<String> request = requests.next();
                 engine.protocol(2 + i / 500 % 2);
                 try {
@@ -54,10 +59,7 @@ class EveryCommandTest {
         }
         System.out.println("succeeded: " + succeeded);
         assertThat(thrown.values()).as("seed " + seed).isEmpty();
-        // The generic tests are only as good as these requests.
-        assertThat(succeeded).containsKeys(Commands.TABLE.specs().all().stream()
-                .filter(spec -> RandomRequests.isOfModuleType(spec) && !spec.name().endsWith("loadchunk"))
-                .map(CommandSpec::name).toArray(String[]::new));
+        assertThat(succeeded.keySet()).as("seed " + seed).containsAll(required);
     }
 
     @Test
