@@ -33,8 +33,6 @@ class BackupsGoOnTest {
     private static final int CLIENTS = 2;
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** A single group pauses no writes, so its recovery point includes those that arrive during one read barrier. */
-    private static final Duration BARRIER_MAX = Duration.ofSeconds(1);
     private static final Pattern MOMENT = Pattern.compile("as of (\\S+)");
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -66,7 +64,7 @@ class BackupsGoOnTest {
             awaitRecoveryPoint(place, end.minusSeconds(2));
             assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
             for (Instant at : List.of(before, between, after, end.minusSeconds(2))) {
-                assertWhole(place, at, transfers, Duration.ZERO);
+                assertWhole(place, at, transfers);
             }
         }
     }
@@ -93,9 +91,8 @@ class BackupsGoOnTest {
                 cuts.addAll(List.of(before, after));
             }
             transfers.stop();
-            assertWhole(place, cuts.removeFirst(), transfers, BARRIER_MAX);
             for (Instant at : cuts) {
-                assertWhole(place, at, transfers, Duration.ZERO);
+                assertWhole(place, at, transfers);
             }
             assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
         }
@@ -140,7 +137,7 @@ class BackupsGoOnTest {
         return Cli.balsa("restore", place.toString(), "--at", at.toString(), "--rdb", dump.toString());
     }
 
-    private void assertWhole(Path place, Instant at, Transfers transfers, Duration overshoot) throws IOException {
+    private void assertWhole(Path place, Instant at, Transfers transfers) throws IOException {
         String said = restore(place, at);
         Matcher moment = MOMENT.matcher(said);
         assertThat(moment.find()).as(said).isTrue();
@@ -152,8 +149,7 @@ class BackupsGoOnTest {
                 }
             });
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
-                long millis = Instant.parse(moment.group(1)).toEpochMilli();
-                assertThat(transfers.verify(socket, millis, millis + overshoot.toMillis())).as(said).isEmpty();
+                assertThat(transfers.verify(socket, Instant.parse(moment.group(1)).toEpochMilli())).as(said).isEmpty();
             }
         }
     }

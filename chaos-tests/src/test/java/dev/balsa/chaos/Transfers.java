@@ -70,14 +70,9 @@ final class Transfers {
      * recovery point.
      */
     List<String> verify(RespSocket restored, long momentMillis) throws IOException {
-        return verify(restored, momentMillis, momentMillis);
-    }
-
-    /** @param latestMillis no transfer that began after this time may be in the state */
-    List<String> verify(RespSocket restored, long momentMillis, long latestMillis) throws IOException {
         List<String> wrong = new ArrayList<>();
         for (Client client : clients) {
-            client.verify(restored, momentMillis, latestMillis, wrong);
+            client.verify(restored, momentMillis, wrong);
         }
         return wrong;
     }
@@ -148,8 +143,7 @@ final class Transfers {
             return done;
         }
 
-        synchronized void verify(RespSocket restored, long moment, long latest, List<String> wrong)
-                throws IOException {
+        synchronized void verify(RespSocket restored, long moment, List<String> wrong) throws IOException {
             long sum = 0;
             long out = 0;
             long in = 0;
@@ -173,8 +167,8 @@ final class Transfers {
             if (in < done && ended[(int) in + 1] < moment) {
                 wrong.add("client " + number + ": transfer " + (in + 1) + " was done before " + moment + " and is lost");
             }
-            if (out > 0 && began[(int) out] > latest) {
-                wrong.add("client " + number + ": transfer " + out + " began after " + latest + " and is there");
+            if (out > 0 && began[(int) out] > moment) {
+                wrong.add("client " + number + ": transfer " + out + " began after " + moment + " and is there");
             }
         }
 
