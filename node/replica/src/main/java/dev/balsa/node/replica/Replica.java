@@ -171,6 +171,11 @@ public final class Replica implements AutoCloseable {
         return slots.runner().appliedIndex();
     }
 
+    /** Returns the log time of the last applied entry; only on the group's loop. */
+    public long logMillis() {
+        return slots.runner().logMillis();
+    }
+
     public ApplyListeners listeners() {
         return slots.runner().listeners();
     }

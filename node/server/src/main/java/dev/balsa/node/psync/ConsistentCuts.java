@@ -23,8 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /*
- * With one group, every log index is a consistent cut. With several, all leaders are queried twice for their commit
- * index (a double collect):
+ * With one group, every log index is a consistent cut. The cut follows a linearizable read. Its time is the start of
+ * that read, or the log time of the last entry if that is later: an entry is stamped after its writes have arrived, and
+ * follows all writes that were acknowledged by then.
+ *
+ * With several groups, all leaders are queried twice for their commit index (a double collect):
  *
  *     group 0   ... 17 |            | 17
  *     group 1   ... 52 |    cut     | 52
@@ -106,9 +109,12 @@ public final class ConsistentCuts {
     private long ofOne() {
         GroupEffects group = effects.getFirst();
         stream.hold(group);
-        long millis = System.currentTimeMillis();
-        long last = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
-        return hasAllGroups() ? stream.mark(Map.of(group, last), what(millis, Map.of(group.id(), last))) : -1;
+        long asked = System.currentTimeMillis();
+        GroupEffects.Applied last = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        // The log time is in the future after a clock has been set back.
+        long millis = Math.min(Math.max(asked, last.logMillis()), System.currentTimeMillis());
+        return hasAllGroups() ? stream.mark(Map.of(group, last.index()), what(millis, Map.of(group.id(), last.index())))
+                : -1;
     }
 
     /** A group that this node has not opened yet may serve writes already. */

@@ -115,13 +115,16 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         return onlyGroup.getAsBoolean() && group.state().slots().holdsAll();
     }
 
-    /** Completes with the applied index once the stream has received all entries committed so far. Any thread. */
-    CompletableFuture<Long> catchUp() {
+    /** The index and the log time of the last applied entry. */
+    record Applied(long index, long logMillis) {}
+
+    /** Completes once the stream has received all entries committed so far. Any thread. */
+    CompletableFuture<Applied> catchUp() {
         return group.newest(state -> state.cluster().map()).thenApplyAsync(map -> {
             newestMap = map;
             long last = group.appliedIndex();
             stream.assignIndex(this, last);
-            return last;
+            return new Applied(last, group.logMillis());
         }, group.loop());
     }
 
