@@ -25,6 +25,11 @@ public final class Rewrite {
         this.wanted = wanted;
     }
 
+    /** Returns whether a consumer reads the change stream. If not, a command need not work out its effect. */
+    public boolean isWanted() {
+        return wanted;
+    }
+
     /** Suppresses the command's own text; the effect consists of what is added. */
     public void replaceCommand() {
         if (wanted) {

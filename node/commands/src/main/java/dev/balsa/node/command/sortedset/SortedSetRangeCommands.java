@@ -116,7 +116,7 @@ public final class SortedSetRangeCommands {
         }
         Args args = call.args();
         range.select(sets);
-        if (range.hasLenientBound(3) || range.isUndefinedIn(sets)) {
+        if (call.rewrite().isWanted() && (range.hasLenientBound(3) || range.isUndefinedIn(sets))) {
             call.rewrite().add("ZRANGESTORE", args.copy(1), args.copy(2), range.ranks());
         }
         ScoredMembers members = new ScoredMembers();
@@ -138,7 +138,8 @@ public final class SortedSetRangeCommands {
         if (!range.readsEnds(2, 3)) {
             return;
         }
-        boolean lenient = range.hasLenientBound(2);
+        boolean replicated = call.rewrite().isWanted();
+        boolean lenient = replicated && range.hasLenientBound(2);
         if (lenient) {
             call.rewrite().replaceCommand();
         }
@@ -148,7 +149,7 @@ public final class SortedSetRangeCommands {
             SortedSets sets = call.sortedSets();
             sets.openForWrite(call.db(), args.array(), args.offset(1), args.length(1), ref);
             range.select(sets);
-            if (lenient || range.isUndefinedIn(sets)) {
+            if (lenient || (replicated && range.isUndefinedIn(sets))) {
                 call.rewrite().add("ZREMRANGEBYRANK", args.copy(1), range.ranks());
             }
             sets.remove(range.start(), range.count());
