@@ -151,9 +151,12 @@ class Redis8DifferentialTest {
     /** Redis converts a score to an unsigned integer, and Balsa to a signed one. No position has such a score. */
     private static boolean readsHugeScoreAsPosition(String name, List<String> request, EngineServer ours)
             throws IOException {
-        return name.matches("geo(hash|pos|dist)") && request.size() > 1
-                && ours.call("ZCOUNT", request.get(1), "" + Long.MAX_VALUE, "+inf") instanceof Reply.Whole(long count)
-                && count > 0;
+        if (!name.matches("geo(hash|pos|dist)") || request.size() < 3) {
+            return false;
+        }
+        Reply huge = ours.call("ZRANGEBYSCORE", request.get(1), "" + Long.MAX_VALUE, "+inf");
+        return huge instanceof Reply.Elements members
+                && request.stream().skip(2).map(Reply.Bulk::new).anyMatch(members.items()::contains);
     }
 
     /** Forms that Redis 8.8 rejects and Redis 7.2 or Valkey accepts. */

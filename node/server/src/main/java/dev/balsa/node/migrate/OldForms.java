@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
- * Redis replicates relative TTLs before version 7, and absolute expiry times since. Commands may wait in the spool, so
+ * Normalizes replicated commands. Redis replicates relative TTLs before version 7. Commands may wait in the spool, so
  * relative times are converted to absolute ones. Stateless.
  */
 final class OldForms {
@@ -21,7 +21,7 @@ final class OldForms {
      * @param name the command name, in upper case
      * @param came the time at which it arrived from the source, in milliseconds since the epoch
      */
-    static Args dated(String name, Args command, LongSupplier came) {
+    static Args normalize(String name, Args command, LongSupplier came) {
         return switch (name) {
             case "EXPIRE", "PEXPIRE" -> {
                 List<byte[]> words = RequestBytes.words(command);
@@ -34,7 +34,7 @@ final class OldForms {
             case "SET" -> option(command, 3, came);
             case "GETEX" -> option(command, 2, came);
             case "RESTORE" -> restore(command, came);
-            case "HGETDEL", "HPERSIST" -> withFieldsKeyword(command);
+            case "HGETDEL", "HPERSIST" -> command.is(2, "FIELDS") ? command : withFieldsKeyword(command);
             default -> command;
         };
     }

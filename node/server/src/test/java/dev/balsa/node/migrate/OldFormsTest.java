@@ -29,7 +29,7 @@ class OldFormsTest {
     })
     void a_span_becomes_a_instant(String sent, String taken) {
         Args command = Args.of(sent.split(" "));
-        Args dated = OldForms.dated(command.text(0), command, () -> 5_000);
+        Args dated = OldForms.normalize(command.text(0), command, () -> 5_000);
         StringBuilder text = new StringBuilder(dated.text(0));
         for (int i = 1; i < dated.count(); i++) {
             text.append(' ').append(dated.text(i));

@@ -5,6 +5,7 @@ import dev.balsa.node.lua.LuaTable;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.lua.value.Numbers;
+import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -84,7 +85,7 @@ final class LuaReply {
         if (table.get(ReplyValues.ERR) instanceof LuaString error) {
             out.error(error.toString());
         } else if (table.get(ReplyValues.OK) instanceof LuaString ok) {
-            out.simple(oneLine(ok).split("\0", 2)[0]);
+            out.simple(Args.cText(oneLine(ok)));
         } else if (table.get(DOUBLE) instanceof Double d) {
             out.real(d);
         } else if (table.get(BIG_NUMBER) instanceof LuaString digits) {
