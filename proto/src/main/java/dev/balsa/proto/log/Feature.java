@@ -43,6 +43,8 @@ public enum Feature {
     EXACT_ACCESS(V4, "check the permissions for an index in a transaction"),
     /** A blocked command runs only if its group still owns all its keys, including the destination of a move. */
     WAITER_OWNERSHIP(V4, "reroute blocked moves after a slot migration"),
+    /** Corrected effects of unusual commands. The IDs of the change feed depend on the number of effects. */
+    EXACT_EFFECTS(V4, "replicate the exact effects of unusual commands"),
     /** Each group executes its own commands of a cross-group transaction. */
     TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies");
 

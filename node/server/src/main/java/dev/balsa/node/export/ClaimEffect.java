@@ -47,7 +47,9 @@ final class ClaimEffect {
         }
     }
 
-    static void write(EffectOutput out, int index, Args args, byte[] reply, long nowMillis) throws IOException {
+    /** @param keepsLastId whether LASTID is written even if no entry is claimed, although it always takes effect */
+    static void write(EffectOutput out, int index, Args args, byte[] reply, long nowMillis, boolean keepsLastId)
+            throws IOException {
         List<String> claimed = ids(RespReply.parse(reply, 0, reply.length));
         List<String> others = new ArrayList<>();
         int at = FIRST_ID;
@@ -61,8 +63,7 @@ final class ClaimEffect {
             claim(out, index, args, "0", claimed, options(args, at, nowMillis));
         }
         List<String> options = new ArrayList<>(List.of("JUSTID"));
-        // LASTID takes effect even if no entry is claimed.
-        for (int i = at; claimed.isEmpty() && i + 1 < args.count(); i++) {
+        for (int i = at; keepsLastId && claimed.isEmpty() && i + 1 < args.count(); i++) {
             if (args.is(i, "LASTID")) {
                 options.addAll(List.of("LASTID", args.text(++i)));
             }

@@ -11,6 +11,7 @@ import dev.balsa.node.state.RemoteKeys;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
@@ -261,7 +262,7 @@ public final class Effects implements ChangeRecorder {
         } else if (word.equals("XAUTOCLAIM")) {
             ClaimEffect.writeAuto(out, database, args, reply, now);
         } else if (word.equals("XCLAIM")) {
-            ClaimEffect.write(out, database, args, reply, now);
+            ClaimEffect.write(out, database, args, reply, now, call.supports(Feature.EXACT_EFFECTS));
         } else if (Effect.concerns(command, args, call.db())) {
             if (changed) {
                 Effect.write(out, database, word, args, call.db());
@@ -269,12 +270,15 @@ public final class Effects implements ChangeRecorder {
         } else if (existed || !word.equals("GETEX")) {
             // GETEX of a missing key changes nothing, and has not even parsed its time.
             long deadline = timed ? TimedCommand.expireAt(word, args, now) : TimedCommand.NONE;
-            if (deadline != TimedCommand.NONE && deadline <= now) {
+            // PEXPIREAT always sets a time, even if that is the value of NONE.
+            boolean expires = deadline != TimedCommand.NONE
+                    || (word.equals("PEXPIREAT") && call.supports(Feature.EXACT_EFFECTS));
+            if (expires && deadline <= now) {
                 // The command deleted its key, or its condition did not hold.
                 if (existed && !exists(call)) {
                     delete(database, args.copy(1));
                 }
-            } else if (timed && (deadline != TimedCommand.NONE || word.equals("RESTORE"))) {
+            } else if (timed && (expires || word.equals("RESTORE"))) {
                 TimedCommand.write(out, database, word, args, deadline, call.keyspace());
             } else {
                 writeAsSent(call);

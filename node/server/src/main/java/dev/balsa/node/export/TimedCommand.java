@@ -44,7 +44,7 @@ final class TimedCommand {
             case "SETEX", "EXPIRE" -> number(args, 2) * 1000 + nowMillis;
             case "PSETEX", "PEXPIRE" -> number(args, 2) + nowMillis;
             case "EXPIREAT" -> number(args, 2) * 1000;
-            case "PEXPIREAT" -> Math.max(number(args, 2), NONE + 1);
+            case "PEXPIREAT" -> number(args, 2);
             case "RESTORE" -> restored(args, nowMillis);
             default -> throw new IllegalArgumentException(word);
         };

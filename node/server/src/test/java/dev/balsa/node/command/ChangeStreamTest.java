@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
@@ -26,6 +27,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Properties of the change stream over every write command of the table, with time passing. */
 @Integration
@@ -239,6 +242,36 @@ class ChangeStreamTest {
                 engine.call(words);
                 assertThat(stream.bytes()).asString(StandardCharsets.ISO_8859_1).contains("LASTID", words.getLast());
             }
+        }
+    }
+
+    /** Nodes of the third release apply the same entries, and a change has the same ID in the feed of every node. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PEXPIREAT l -9223372036854775808        | PEXPIREAT l -9223372036854775808
+            LREM l -9223372036854775808 x           | LREM l -9223372036854775808 x
+            SORT l BY weight*                       | SORT l BY weight*
+            ZREMRANGEBYSCORE missing ( 1            | ZREMRANGEBYSCORE missing ( 1
+            ZREMRANGEBYLEX z - +                    | ZREMRANGEBYLEX z - +
+            ZRANGESTORE copy z - + BYLEX            | ZRANGESTORE copy z - + BYLEX
+            XCLAIM s g c 0 LASTID 7-1               | ''
+            """)
+    void the_effects_of_the_third_release_change_only_at_version_4(String request, String released) throws IOException {
+        assertThat(effectsAt(ClusterVersion.V3, request)).isEqualTo(released);
+        assertThat(effectsAt(ClusterVersion.V4, request)).isNotEqualTo(released);
+    }
+
+    private static String effectsAt(ClusterVersion version, String request) throws IOException {
+        try (EngineServer engine = new EngineServer(1_700_000_000_000L)) {
+            engine.version(version);
+            engine.call("RPUSH", "l", "1");
+            engine.call("SET", "weight1", "");
+            engine.call("ZADD", "z", "1", "a", "2", "b");
+            engine.call("XGROUP", "CREATE", "s", "g", "0", "MKSTREAM");
+            RecordedStream stream = new RecordedStream(engine);
+            engine.call(request.split(" ", -1));
+            return new String(stream.bytes(), StandardCharsets.ISO_8859_1).replaceAll("[*$]\\d+\r\n", "")
+                    .replace("\r\n", " ").replace("SELECT 0", "").strip();
         }
     }
 

@@ -242,7 +242,7 @@ final class Sort {
                 // Redis 8 refuses to sort an empty string as a number.
                 if (storeAt > 0) {
                     call.rewrite().result(storeAt);
-                } else {
+                } else if (call.supports(Feature.EXACT_EFFECTS)) {
                     call.rewrite().replaceCommand();
                 }
             }

@@ -186,7 +186,7 @@ public final class ListCommands {
         }
         long count = Math.max(call.number(), -Long.MAX_VALUE);
         Args args = call.args();
-        if (count != call.number()) {
+        if (count != call.number() && call.supports(Feature.EXACT_EFFECTS)) {
             // Newer servers refuse the lowest integer.
             call.rewrite().add("LREM", args.copy(1), count, args.copy(3));
         }

@@ -14,6 +14,7 @@ import dev.balsa.node.command.sortedset.SortedSetRange.Direction;
 import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
@@ -116,7 +117,7 @@ public final class SortedSetRangeCommands {
         }
         Args args = call.args();
         range.select(sets);
-        if (call.rewrite().isWanted() && (range.hasLenientBound(3) || range.isUndefinedIn(sets))) {
+        if (mayRewrite(call) && (range.hasLenientBound(3) || range.isUndefinedIn(sets))) {
             call.rewrite().add("ZRANGESTORE", args.copy(1), args.copy(2), range.ranks());
         }
         ScoredMembers members = new ScoredMembers();
@@ -138,8 +139,7 @@ public final class SortedSetRangeCommands {
         if (!range.readsEnds(2, 3)) {
             return;
         }
-        boolean replicated = call.rewrite().isWanted();
-        boolean lenient = replicated && range.hasLenientBound(2);
+        boolean lenient = mayRewrite(call) && range.hasLenientBound(2);
         if (lenient) {
             call.rewrite().replaceCommand();
         }
@@ -149,11 +149,16 @@ public final class SortedSetRangeCommands {
             SortedSets sets = call.sortedSets();
             sets.openForWrite(call.db(), args.array(), args.offset(1), args.length(1), ref);
             range.select(sets);
-            if (lenient || (replicated && range.isUndefinedIn(sets))) {
+            if (lenient || (mayRewrite(call) && range.isUndefinedIn(sets))) {
                 call.rewrite().add("ZREMRANGEBYRANK", args.copy(1), range.ranks());
             }
             sets.remove(range.start(), range.count());
             call.reply().integer(range.count());
         }
+    }
+
+    /** Returns whether a range that a Redis replica could refuse or select differently is replicated by ranks. */
+    private static boolean mayRewrite(Call call) {
+        return call.rewrite().isWanted() && call.supports(Feature.EXACT_EFFECTS);
     }
 }
