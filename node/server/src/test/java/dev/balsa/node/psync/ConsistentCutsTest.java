@@ -10,6 +10,7 @@ import dev.balsa.testkit.Integration;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ class ConsistentCutsTest {
             try (RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS)) {
                 client.ask("DBSIZE");
             }
-            return new Socket("127.0.0.1", port);
+            return new Socket(InetAddress.getLoopbackAddress(), port);
         }, Socket::isConnected);
     }
 
