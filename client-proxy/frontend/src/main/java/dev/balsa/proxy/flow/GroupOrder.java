@@ -1,6 +1,7 @@
 package dev.balsa.proxy.flow;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.route.Pending;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ final class GroupOrder {
     private static final int PLACES = 64;
     private static final int[] NOTHING = {};
     private static final @Nullable Object[] NO_PATHS = {};
+    private static final @Nullable Backend[] NO_BACKENDS = {};
 
     private int[] writes = NOTHING;
     private int[] freeReads = NOTHING;
@@ -22,6 +24,9 @@ final class GroupOrder {
     private int[] leasedReads = NOTHING;
     /** The path that the free reads have taken; see {@code Router.path}. */
     private @Nullable Object[] readPaths = NO_PATHS;
+    /** The backend that the writes have taken, and its group. */
+    private @Nullable Backend[] writeBackends = NO_BACKENDS;
+    private int[] writeGroups = NOTHING;
     /** The database and protocol of the last request; see {@link #link}. */
     private int[] links = NOTHING;
 
@@ -63,6 +68,23 @@ final class GroupOrder {
     /** Returns whether a read on this path could overtake those in flight, for example at a new leader. */
     boolean isOtherPath(int group, Object path) {
         return readPaths.length > 0 && !path.equals(readPaths[place(group)]);
+    }
+
+    /**
+     * Returns the backend for a write: that of the writes in flight, if there are any. After a leader change that
+     * backend refuses them all, whereas the current one would execute this write ahead of the others.
+     */
+    @Nullable Backend backendOf(Pending write, @Nullable Backend current) {
+        if (writeBackends.length == 0) {
+            writeBackends = new @Nullable Backend[PLACES];
+            writeGroups = new int[PLACES];
+        }
+        int place = place(write.group());
+        if (!write.followsWrite() || writeGroups[place] != write.group() || writeBackends[place] == null) {
+            writeBackends[place] = current;
+            writeGroups[place] = write.group();
+        }
+        return writeBackends[place];
     }
 
     /** Returns whether requests are in flight with another database or protocol, each of which has its own links. */
@@ -129,6 +151,8 @@ final class GroupOrder {
             orderedReads = NOTHING;
             leasedReads = NOTHING;
             readPaths = NO_PATHS;
+            writeBackends = NO_BACKENDS;
+            writeGroups = NOTHING;
             links = NOTHING;
         }
     }

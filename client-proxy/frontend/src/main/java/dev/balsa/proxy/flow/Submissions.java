@@ -113,6 +113,8 @@ public final class Submissions implements Split.Owner {
         }
         if (session.isFrontend()) {
             router.submitHere(pending, args);
+        } else if (pending.entry().writes() && pending.group() >= 0 && session.mode() == Mode.PLAIN) {
+            router.submitTo(order.backendOf(pending, router.backendOf(pending.group())), pending, args);
         } else {
             router.submit(pending, args);
         }

@@ -194,21 +194,24 @@ public final class Router {
     }
 
     private void submit(Pending pending, Args args, boolean passesOn) {
-        if (pending.unblocked() != null) {
-            answerUnblocked(pending);
-            return;
-        }
         int group = pending.group();
         Backend backend = pending.isLeased() ? view.local(group) : null;
         if (backend == null && group != SlotMap.NONE) {
             backend = passesOn ? view.backend(group) : backendOf(group);
         }
-        if (backend != null) {
+        submitTo(backend, pending, args);
+    }
+
+    /** Like {@link #submit}, with the backend of the command's group, or null if the group has none. */
+    public void submitTo(@Nullable Backend backend, Pending pending, Args args) {
+        if (pending.unblocked() != null) {
+            answerUnblocked(pending);
+        } else if (backend != null) {
             pending.servedBy(backend);
             // A cluster-aware client or a frontend is better off retrying on another node.
             pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
             backend.submit(pending, args);
-        } else if (mode == Mode.CLUSTER && group != SlotMap.NONE) {
+        } else if (mode == Mode.CLUSTER && pending.group() != SlotMap.NONE) {
             pending.notExecuted(new Refusal.NotLeader(""), args);
         } else {
             fail(pending, SlotMap.NOT_SERVED);

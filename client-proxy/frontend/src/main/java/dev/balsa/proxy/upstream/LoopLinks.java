@@ -110,24 +110,32 @@ final class LoopLinks {
 
     /** Returns whether writes of the group are in flight to another node, or their outcome is still being recovered. */
     private boolean mustWait(String address, int group) {
+        boolean returnedWrites = false;
         if (!address.equals(writersAt.get(group))) {
             writersAt.put(group, address);
-            leave(group, address);
+            returnedWrites = leave(group, address);
         }
         if (leaders.leadsHere(group)) {
             upstreams.leave(group);
             return true;
         }
-        return sessionRecovery.isRunning(group);
+        return returnedWrites || sessionRecovery.isRunning(group);
     }
 
-    /** Called when the group has a new leader; stops sending its writes to other nodes. */
-    void leave(int group, String leader) {
+    /**
+     * Called when the group has a new leader; stops sending its writes to other nodes.
+     *
+     * @return whether any were in flight there. Those that were not sent yet have been refused, and need no recovery.
+     */
+    boolean leave(int group, String leader) {
+        boolean inFlight = false;
         for (NodeLink link : all()) {
             if (link.key().group() == group && !link.key().address().equals(leader)) {
+                inFlight |= link.hasInFlight();
                 link.leave();
             }
         }
+        return inFlight;
     }
 
     SessionRecovery sessionRecovery() {

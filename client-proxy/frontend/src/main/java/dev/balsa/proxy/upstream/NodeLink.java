@@ -574,9 +574,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         resumption.begin();
     }
 
-    /** Closes a link with a session after a leader change. The new leader knows the outcome of the writes in flight. */
+    /**
+     * Closes a link after a leader change, unless its writes would then have an unknown outcome: they have a session,
+     * whose replies the new leader knows, or they have not been sent.
+     */
     void leave() {
-        if (numbers.count()) {
+        if (numbers.count() || state != State.READY) {
             close("another node leads the group");
         }
     }

@@ -67,6 +67,26 @@ class RetryOrderTest {
         }
     }
 
+    @Test
+    void a_write_does_not_overtake_those_that_wait_at_the_former_leader() throws Exception {
+        List<Held> held = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(1, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.routeTimeoutMillis(60_000);
+            FakeGroup successor = new FakeGroup(null);
+            cluster.groups.getFirst().refuse = (request, args) -> held.add(new Held(request, RequestBytes.copy(args)));
+            client.send("APPEND", "a", "1");
+            await().until(() -> held.size() == 1);
+
+            cluster.onward = successor;
+            client.send("APPEND", "a", "23");
+            await().until(() -> held.size() + successor.served == 2);
+            held.forEach(write -> write.request.notExecuted(new Request.Refusal.NotLeader(""), write.args));
+
+            assertThat(client.replies(2)).containsExactly(":1", ":3");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"SET a 1, GET a", "SET a 1, DEL a", "GET a, SET a 1", "GET a, MGET a b"})
     void a_new_request_waits_for_one_that_is_retried_in_the_old_group(String first, String second) throws Exception {

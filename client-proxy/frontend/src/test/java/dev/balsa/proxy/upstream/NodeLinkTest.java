@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeLinkTest {
     /** Considers a node down only when its connection closes, however long the machine stalls. */
@@ -164,6 +166,32 @@ class NodeLinkTest {
             await().atMost(20, TimeUnit.SECONDS).until(() -> begun.parts.get() > 0);
             node.dropConnections();
             assertThat(begun.outcome()).startsWith("unknown");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_does_not_overtake_those_that_are_not_yet_sent_to_the_former_leader(boolean connected)
+            throws Exception {
+        try (ScriptedNode former = new ScriptedNode(_ -> "+OK\r\n");
+                ScriptedNode successor = new ScriptedNode(_ -> "+OK\r\n")) {
+            leaders.leader = former.address();
+            Upstreams upstreams = new Upstreams(CALM, leaders);
+            upstreams.resumeMillis(20_000);
+            Backend group = upstreams.group(5);
+            if (connected) {
+                assertThat(write("SET a 0").on(group).outcome()).isEqualTo("+OK");
+            }
+            Asked first = write("SET a 1");
+            Asked second = write("SET a 2");
+            loop.submit(() -> {
+                first.to(group);
+                leaders.leader = successor.address();
+                second.to(group);
+            }).get();
+            assertThat(List.of(first, second)).extracting(Asked::outcome)
+                    .containsExactly("NotLeader() SET a 1", "NotLeader() SET a 2");
+            assertThat(write("SET a 1").on(group).outcome()).isEqualTo("+OK");
         }
     }
 
