@@ -7,6 +7,7 @@ import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Recorder;
+import dev.balsa.chaos.workload.Worker;
 import dev.balsa.chaos.workload.Workload;
 import dev.balsa.chaos.workload.Workload.Operation;
 import dev.balsa.chaos.workload.Workloads;
@@ -36,7 +37,7 @@ final class Clients {
     private final Recorder recorder;
     private final Lock gate;
     private final Random random;
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Worker> threads = new ArrayList<>();
     private final AtomicReferenceArray<@Nullable Client> connections;
     private volatile boolean stop;
 
@@ -74,13 +75,13 @@ final class Clients {
     void start() {
         for (int i = 0; i < plan.clients(); i++) {
             int number = i;
-            threads.add(Thread.ofPlatform().daemon().name(kind.name() + "-" + i).start(() -> work(number)));
+            threads.add(Worker.start(kind.name() + "-" + i, () -> work(number)));
         }
     }
 
     void stop() throws InterruptedException {
         stop = true;
-        for (Thread thread : threads) {
+        for (Worker thread : threads) {
             thread.join();
         }
     }

@@ -22,6 +22,7 @@ import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.nemesis.Arena;
 import dev.balsa.chaos.nemesis.Fault;
 import dev.balsa.chaos.nemesis.Journey;
+import dev.balsa.chaos.workload.Worker;
 import dev.balsa.chaos.workload.Workloads;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import java.io.IOException;
@@ -228,9 +229,8 @@ public final class Runner {
                 all.stream().map(Clients::recorder).toList(), plan.seed(), progress);
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
-        Thread breaking = Thread.ofPlatform().daemon().name("nemesis")
-                .start(plan.travel() == null ? nemesis
-                        : () -> nemesis.travel(plan.groups(), plan.seconds(), Objects.requireNonNull(plan.travel())));
+        Worker breaking = Worker.start("nemesis", plan.travel() == null ? nemesis
+                : () -> nemesis.travel(plan.groups(), plan.seconds(), Objects.requireNonNull(plan.travel())));
         Pressure pressure = new Pressure();
         work(all, pressure, second -> plan.travel() != null ? breaking.isAlive()
                 : second <= plan.seconds() || breaking.isAlive() && (backups.isPending()

@@ -23,7 +23,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
     private final int clients;
     private final IntFunction<NodeProcess.Ports> target;
     private final AtomicBoolean running = new AtomicBoolean(true);
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Worker> threads = new ArrayList<>();
     /** The numbers whose SET was acknowledged, by client. */
     private final List<List<Long>> acknowledgedSets = new ArrayList<>();
     private final AtomicLongArray acknowledgedIncrements;
@@ -46,7 +46,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
     public void start() {
         for (int c = 0; c < clients; c++) {
             int client = c;
-            threads.add(Thread.ofPlatform().daemon().name("client-" + c).start(() -> run(client)));
+            threads.add(Worker.start("client-" + c, () -> run(client)));
         }
     }
 
@@ -115,18 +115,12 @@ public final class AcknowledgedWrites implements AutoCloseable {
     /** Stops the clients and waits for them. */
     public void stop() {
         running.set(false);
-        for (Thread thread : threads) {
-            joinUninterruptibly(thread);
-        }
-    }
-
-    private static void joinUninterruptibly(Thread thread) {
-        while (thread.isAlive()) {
-            try {
+        try {
+            for (Worker thread : threads) {
                 thread.join();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException("interrupted while waiting for " + thread.getName(), e);
             }
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("interrupted while waiting for the clients", e);
         }
     }
 
