@@ -18,6 +18,7 @@ import dev.balsa.testkit.Prerequisites;
 import dev.balsa.testkit.Seed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -38,6 +39,7 @@ class ChaosRoundTest {
     private static final int SECONDS_PER_RECOVERY_POINT = 120;
     private static final int SECONDS_PER_FAULT_MAX = 30;
     private static final int BUG_SECONDS = 25;
+    private static final int BUG_RUNS_MAX = 3;
     private static final int CLOCK_SECONDS = 15;
     private static final int HOSTILE_SECONDS = 30;
     /** Workloads that saturate the machine and would starve the others. */
@@ -48,6 +50,9 @@ class ChaosRoundTest {
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
+
+    /** The number of runs that have missed a planted bug. */
+    private int misses;
 
     @Test
     void all_workloads_hold_through_the_faults() throws Exception {
@@ -100,10 +105,29 @@ class ChaosRoundTest {
         assertThat(result.digests()).as(result.plan().command()).isEmpty();
     }
 
+    /** The random faults of a short run can all miss the bug, so a miss is followed by a run with the next seed. */
+    private Result assertCaught(Callable<Result> run) throws Exception {
+        Result result = run.call();
+        while (!result.caught() && ++misses < BUG_RUNS_MAX) {
+            System.out.println("missed by " + result.plan().command());
+            result = run.call();
+        }
+        assertThat(result.caught()).as(result.plan().command()).isTrue();
+        return result;
+    }
+
+    private long seed() {
+        return SEED + misses;
+    }
+
+    private Path out() {
+        return directory.resolve(Long.toString(seed()));
+    }
+
     @Test
     void reads_that_ask_nobody_are_caught() throws Exception {
-        Result result = run(List.of("register"), Faults.named(List.of("pause")), BUG_SECONDS, "stale-reads");
-        assertThat(result.caught()).as(result.plan().command()).isTrue();
+        Result result = assertCaught(
+                () -> run(List.of("register"), Faults.named(List.of("pause")), BUG_SECONDS, "stale-reads"));
         assertThat(result.plan().out().resolve("verdicts.edn")).hasContent("{\"register\" :invalid}");
     }
 
@@ -111,8 +135,8 @@ class ChaosRoundTest {
     @Test
     void writes_that_wait_for_no_disk_are_caught() throws Exception {
         Prerequisites.require(BlockDisk.available(), "root, for disks that lose power");
-        Result result = run(List.of("set", "register"), Faults.named(List.of("power-all")), BUG_SECONDS, "no-fsync");
-        assertThat(result.caught()).as(result.plan().command()).isTrue();
+        assertCaught(
+                () -> run(List.of("set", "register"), Faults.named(List.of("power-all")), BUG_SECONDS, "no-fsync"));
     }
 
     @Nightly
@@ -127,8 +151,7 @@ class ChaosRoundTest {
     @Nightly
     @Test
     void searches_in_a_stale_index_are_caught() throws Exception {
-        Result result = run(List.of("search"), Faults.named(List.of("kill-leader")), BUG_SECONDS, "stale-index");
-        assertThat(result.caught()).as(result.plan().command()).isTrue();
+        assertCaught(() -> run(List.of("search"), Faults.named(List.of("kill-leader")), BUG_SECONDS, "stale-index"));
     }
 
     @Nightly
@@ -136,11 +159,10 @@ class ChaosRoundTest {
     void gaps_that_subscribers_cannot_see_are_caught() throws Exception {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
         // Enough clients that some subscribe on a node: a partition does not affect the proxy.
-        Plan plan = new Plan(3, 2, 2 * BUG_SECONDS, List.of("pubsub"), Faults.named(List.of("partition-leader")), false,
-                0, 18, 12, 1, SEED, "hides-gaps", directory, List.of(), null, null);
-        Result result = new Runner(plan, System.out::println).run();
+        Result result = assertCaught(() -> new Runner(new Plan(3, 2, 2 * BUG_SECONDS, List.of("pubsub"),
+                Faults.named(List.of("partition-leader")), false, 0, 18, 12, 1, seed(), "hides-gaps", out(), List.of(),
+                null, null), System.out::println).run());
         System.out.println(result.parts().getFirst().verdict().summary());
-        assertThat(result.caught()).as(result.plan().command()).isTrue();
     }
 
     @Nightly
@@ -160,10 +182,8 @@ class ChaosRoundTest {
     @CsvSource({"early-commit, loss", "stale-lease, partition-halves"})
     void broken_leases_are_caught(String bug, String fault) throws Exception {
         // A replica drops even a broken lease at its election timeout.
-        Result result = runWithLeases("replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug,
-                "election-timeout-millis 2000");
-
-        assertThat(result.caught()).as(result.plan().command()).isTrue();
+        assertCaught(() -> runWithLeases("replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug,
+                "election-timeout-millis 2000"));
     }
 
     private Result runWithLeases(String mode, List<String> workloads, String faults, int seconds, String bug,
@@ -171,7 +191,7 @@ class ChaosRoundTest {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
         List<String> directives = Stream.concat(Stream.of("read-consistency " + mode), Stream.of(more)).toList();
         Plan plan = new Plan(3, 2, seconds, workloads, Faults.named(List.of(faults.split(",", -1))), false, 0, 10, 30,
-                1, SEED, bug, directory, directives, null, null);
+                1, seed(), bug, out(), directives, null, null);
         return new Runner(plan, System.out::println).run();
     }
 
@@ -181,8 +201,8 @@ class ChaosRoundTest {
 
     private Result run(List<String> workloads, List<Fault> faults, boolean everyFault, int backupPoints, int seconds,
             String bug) throws Exception {
-        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, backupPoints, 5, 12, 1, SEED, bug,
-                directory, List.of(), null, null);
+        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, backupPoints, 5, 12, 1, seed(), bug,
+                out(), List.of(), null, null);
         System.out.println(plan.command());
         return new Runner(plan, System.out::println).run();
     }
