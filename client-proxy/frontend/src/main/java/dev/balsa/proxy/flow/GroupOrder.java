@@ -3,6 +3,7 @@ package dev.balsa.proxy.flow;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.route.Pending;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,9 @@ final class GroupOrder {
     private int[] leasedReads = NOTHING;
     /** The path that the free reads have taken; see {@code Router.path}. */
     private @Nullable Object[] readPaths = NO_PATHS;
-    /** The backend that the writes have taken, and its group. */
-    private @Nullable Backend[] writeBackends = NO_BACKENDS;
-    private int[] writeGroups = NOTHING;
+    /** The backend that the writes and the ordered reads have taken, and its group. */
+    private @Nullable Backend[] backends = NO_BACKENDS;
+    private int[] backendGroups = NOTHING;
     /** The database and protocol of the last request; see {@link #link}. */
     private int[] links = NOTHING;
 
@@ -70,21 +71,31 @@ final class GroupOrder {
         return readPaths.length > 0 && !path.equals(readPaths[place(group)]);
     }
 
+    /** Returns whether writes, or the reads that follow them, are in flight, and {@link #backendOf} has seen them. */
+    boolean hasBackend(int group) {
+        return backends.length > 0 && backendGroups[place(group)] == group && backends[place(group)] != null
+                && (hasWrites(group) || hasOrderedReads(group));
+    }
+
+    /** Returns whether a request to this backend could overtake them, because the leader has moved to or from here. */
+    boolean isOtherBackend(int group, @Nullable Backend current) {
+        return !Objects.equals(current, backends[place(group)]);
+    }
+
     /**
-     * Returns the backend for a write: that of the writes in flight, if there are any. After a leader change that
-     * backend refuses them all, whereas the current one would execute this write ahead of the others.
+     * Returns the backend for a write, or for a read that follows one. It is not the current one if the leader has
+     * changed since the caller checked {@link #isOtherBackend}. Must be called before {@link #submitted}.
      */
-    @Nullable Backend backendOf(Pending write, @Nullable Backend current) {
-        if (writeBackends.length == 0) {
-            writeBackends = new @Nullable Backend[PLACES];
-            writeGroups = new int[PLACES];
+    @Nullable Backend backendOf(int group, @Nullable Backend current) {
+        if (backends.length == 0) {
+            backends = new @Nullable Backend[PLACES];
+            backendGroups = new int[PLACES];
         }
-        int place = place(write.group());
-        if (!write.followsWrite() || writeGroups[place] != write.group() || writeBackends[place] == null) {
-            writeBackends[place] = current;
-            writeGroups[place] = write.group();
+        if (!hasBackend(group)) {
+            backends[place(group)] = current;
+            backendGroups[place(group)] = group;
         }
-        return writeBackends[place];
+        return backends[place(group)];
     }
 
     /** Returns whether requests are in flight with another database or protocol, each of which has its own links. */
@@ -151,8 +162,8 @@ final class GroupOrder {
             orderedReads = NOTHING;
             leasedReads = NOTHING;
             readPaths = NO_PATHS;
-            writeBackends = NO_BACKENDS;
-            writeGroups = NOTHING;
+            backends = NO_BACKENDS;
+            backendGroups = NOTHING;
             links = NOTHING;
         }
     }

@@ -2,6 +2,7 @@ package dev.balsa.proxy.flow;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -77,6 +78,7 @@ public final class Submissions implements Split.Owner {
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
         return routedBy != router.slots() || order.mustWait(entry, group)
+                || order.hasBackend(group) && order.isOtherBackend(group, router.backendOf(group))
                 || order.isOtherLink(group, database, protocol) && !router.isLocal(group)
                 || (order.hasLeasedReads(group) ? !router.isLeasable(entry, group)
                         : order.hasReads(group) && order.isOtherPath(group, router.path(group)))
@@ -106,6 +108,9 @@ public final class Submissions implements Split.Owner {
         boolean afterRead = order.hasReads(pending.group()) || order.hasOrderedReads(pending.group());
         pending.ordering(followerMayServe, order.hasWrites(pending.group()))
                 .readOrdering(afterRead, tryLease(pending));
+        boolean ordered = (pending.entry().writes() || pending.followsWrite()) && pending.group() >= 0
+                && session.mode() == Mode.PLAIN;
+        Backend backend = ordered ? order.backendOf(pending.group(), router.backendOf(pending.group())) : null;
         order.submitted(pending);
         if (pending.isPipelined() && !pending.entry().writes()) {
             pending.keepRequest(args);
@@ -113,8 +118,8 @@ public final class Submissions implements Split.Owner {
         }
         if (session.isFrontend()) {
             router.submitHere(pending, args);
-        } else if (pending.entry().writes() && pending.group() >= 0 && session.mode() == Mode.PLAIN) {
-            router.submitTo(order.backendOf(pending, router.backendOf(pending.group())), pending, args);
+        } else if (ordered) {
+            router.submitTo(backend, pending, args);
         } else {
             router.submit(pending, args);
         }

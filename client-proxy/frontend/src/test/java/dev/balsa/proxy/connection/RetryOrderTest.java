@@ -68,22 +68,23 @@ class RetryOrderTest {
     }
 
     @Test
-    void a_write_does_not_overtake_those_that_wait_at_the_former_leader() throws Exception {
+    void no_request_overtakes_a_write_that_waits_at_the_former_leader() throws Exception {
         List<Held> held = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(1, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             cluster.settings.routeTimeoutMillis(60_000);
             FakeGroup successor = new FakeGroup(null);
-            cluster.groups.getFirst().refuse = (request, args) -> held.add(new Held(request, RequestBytes.copy(args)));
-            client.send("APPEND", "a", "1");
-            await().until(() -> held.size() == 1);
-
-            cluster.onward = successor;
-            client.send("APPEND", "a", "23");
-            await().until(() -> held.size() + successor.served == 2);
+            cluster.groups.getFirst().refuse = (request, args) -> {
+                cluster.onward = successor;
+                return held.add(new Held(request, RequestBytes.copy(args)));
+            };
+            client.send("APPEND a 1\r\nAPPEND a 23\r\nGET a\r\n".getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> !held.isEmpty());
+            // The connection's loop has then dispatched the whole pipeline, or has made it wait.
+            cluster.loops().submit(() -> {}).sync();
             held.forEach(write -> write.request.notExecuted(new Request.Refusal.NotLeader(""), write.args));
 
-            assertThat(client.replies(2)).containsExactly(":1", ":3");
+            assertThat(client.replies(3)).containsExactly(":1", ":3", "$3 123");
         }
     }
 
