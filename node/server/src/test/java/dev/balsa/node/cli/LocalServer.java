@@ -7,14 +7,14 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 
 /** Static helpers that talk to a local Balsa or redis-server. */
-final class LocalServer {
+public final class LocalServer {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private LocalServer() {}
 
     /** Connects as soon as the server responds and has a leader. */
-    static RespClient connect(int port) {
+    public static RespClient connect(int port) {
         return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS);
             // Not PING, which a node answers without a leader; its writes would then wait and finally be rejected.

@@ -2,9 +2,9 @@ package dev.balsa.node.psync;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.node.cli.LocalServer;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.testkit.Integration;
 import java.io.BufferedReader;
@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,13 +75,9 @@ class ConsistentCutsTest {
         }
     }
 
-    private static Socket connect(int port) {
-        return await().atMost(1, TimeUnit.MINUTES).ignoreExceptions().until(() -> {
-            try (RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS)) {
-                client.ask("DBSIZE");
-            }
-            return new Socket(InetAddress.getLoopbackAddress(), port);
-        }, Socket::isConnected);
+    private static Socket connect(int port) throws IOException {
+        LocalServer.connect(port).close();
+        return new Socket(InetAddress.getLoopbackAddress(), port);
     }
 
     /** Requests the stream of a backup, and returns it once its offset is fixed. */

@@ -1,5 +1,6 @@
 package dev.balsa.node.psync;
 
+import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Integration
 class PsyncServerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int TIMEOUT_MILLIS = 20_000;
 
     /** Covers each way of replicating a write: verbatim, with its time, by its effect, and by its result. */
     private static final String WRITES = """
@@ -163,14 +163,6 @@ class PsyncServerTest {
 
     private RedisServer follower(LocalNode node) throws IOException {
         return RedisServer.start(redisDirectory, "--replicaof", "127.0.0.1", "" + node.port());
-    }
-
-    private static RespClient connect(int port) {
-        return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-            RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS);
-            client.ask("DBSIZE");
-            return client;
-        }, client -> true);
     }
 
     private static void write(RespClient balsa, String tag) throws IOException {
