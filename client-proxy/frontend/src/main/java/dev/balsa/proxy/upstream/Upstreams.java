@@ -26,14 +26,7 @@ public final class Upstreams implements AutoCloseable {
 
     /** Follows the timeout for recovering the outcome of writes after their leader is lost; 0 disables recovery. */
     public void follow(Settings of) {
-        of.onChange("write-recovery-timeout-millis", value -> {
-            resumeMillis(Long.parseLong(value));
-            return null;
-        });
-    }
-
-    void resumeMillis(long millis) {
-        resumeMillis = millis;
+        of.followNumber("write-recovery-timeout-millis", millis -> resumeMillis = millis);
     }
 
     long resumeMillis() {

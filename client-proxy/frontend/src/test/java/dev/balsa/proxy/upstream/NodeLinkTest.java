@@ -13,6 +13,9 @@ import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.ReadQuorum;
+import dev.balsa.proxy.config.ConnectionDirectives;
+import dev.balsa.proxy.config.DirectiveTable;
+import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.ChannelConfig;
@@ -177,7 +180,8 @@ class NodeLinkTest {
                 ScriptedNode successor = new ScriptedNode(_ -> "+OK\r\n")) {
             leaders.leader = former.address();
             Upstreams upstreams = new Upstreams(CALM, leaders);
-            upstreams.resumeMillis(20_000);
+            DirectiveTable table = new DirectiveTable(ConnectionDirectives.ALL, Map.of());
+            upstreams.follow(new Settings(table, name -> table.find(name).initial(), List.of()));
             Backend group = upstreams.group(5);
             if (connected) {
                 assertThat(write("SET a 0").on(group).outcome()).isEqualTo("+OK");
