@@ -35,6 +35,8 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     public final List<String> leaders = new ArrayList<>();
     /** If not null, all slots have moved, and this backend leads to their leaders. */
     public volatile @Nullable FakeGroup onward;
+    /** Runs before each lookup of a backend. */
+    public volatile Runnable beforeLookup = () -> {};
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final ClusterMap map;
     private volatile SlotMap slots;
@@ -96,6 +98,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
 
     @Override
     public @Nullable Backend backend(int group) {
+        beforeLookup.run();
         FakeGroup way = onward;
         return way == null ? groups.get(group - 1) : way;
     }

@@ -3,7 +3,6 @@ package dev.balsa.proxy.flow;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.route.Pending;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,31 +70,20 @@ final class GroupOrder {
         return readPaths.length > 0 && !path.equals(readPaths[place(group)]);
     }
 
-    /** Returns whether writes, or the reads that follow them, are in flight, and {@link #backendOf} has seen them. */
-    boolean hasBackend(int group) {
-        return backends.length > 0 && backendGroups[place(group)] == group && backends[place(group)] != null
-                && (hasWrites(group) || hasOrderedReads(group));
-    }
-
-    /** Returns whether a request to this backend could overtake them, because the leader has moved to or from here. */
-    boolean isOtherBackend(int group, @Nullable Backend current) {
-        return !Objects.equals(current, backends[place(group)]);
-    }
-
-    /**
-     * Returns the backend for a write, or for a read that follows one. It is not the current one if the leader has
-     * changed since the caller checked {@link #isOtherBackend}. Must be called before {@link #submitted}.
-     */
-    @Nullable Backend backendOf(int group, @Nullable Backend current) {
+    /** Records the backend of the first write. */
+    void writesTake(int group, @Nullable Backend backend) {
         if (backends.length == 0) {
             backends = new @Nullable Backend[PLACES];
             backendGroups = new int[PLACES];
         }
-        if (!hasBackend(group)) {
-            backends[place(group)] = current;
-            backendGroups[place(group)] = group;
-        }
-        return backends[place(group)];
+        backends[place(group)] = backend;
+        backendGroups[place(group)] = group;
+    }
+
+    /** Returns the recorded backend while writes, or the reads that follow them, are in flight; otherwise null. */
+    @Nullable Backend backendOfWrites(int group) {
+        boolean recorded = backends.length > 0 && backendGroups[place(group)] == group;
+        return recorded && (hasWrites(group) || hasOrderedReads(group)) ? backends[place(group)] : null;
     }
 
     /** Returns whether requests are in flight with another database or protocol, each of which has its own links. */

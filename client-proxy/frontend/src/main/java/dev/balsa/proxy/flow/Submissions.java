@@ -77,12 +77,17 @@ public final class Submissions implements Split.Owner {
             }
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
-        return routedBy != router.slots() || order.mustWait(entry, group)
-                || order.hasBackend(group) && order.isOtherBackend(group, router.backendOf(group))
+        return routedBy != router.slots() || order.mustWait(entry, group) || hasWritesAtFormerLeader(group)
                 || order.isOtherLink(group, database, protocol) && !router.isLocal(group)
                 || (order.hasLeasedReads(group) ? !router.isLeasable(entry, group)
                         : order.hasReads(group) && order.isOtherPath(group, router.path(group)))
                 || detours > DETOURS_MAX && !order.hasWrites(group) && order.hasLeaderRequests(group);
+    }
+
+    /** Detects a leader that has moved to or from this node. The links keep the order between two other nodes. */
+    private boolean hasWritesAtFormerLeader(int group) {
+        Backend taken = order.backendOfWrites(group);
+        return taken != null && !taken.equals(router.backendOf(group));
     }
 
     /** Like {@link #mustWait(CommandEntry, Args, int)}, for every part. */
@@ -110,7 +115,7 @@ public final class Submissions implements Split.Owner {
                 .readOrdering(afterRead, tryLease(pending));
         boolean ordered = (pending.entry().writes() || pending.followsWrite()) && pending.group() >= 0
                 && session.mode() == Mode.PLAIN;
-        Backend backend = ordered ? order.backendOf(pending.group(), router.backendOf(pending.group())) : null;
+        Backend backend = ordered ? pinBackend(pending.group()) : null;
         order.submitted(pending);
         if (pending.isPipelined() && !pending.entry().writes()) {
             pending.keepRequest(args);
@@ -123,6 +128,16 @@ public final class Submissions implements Split.Owner {
         } else {
             router.submit(pending, args);
         }
+    }
+
+    /** Keeps the backend of the writes in flight, because the leader may have changed since {@link #mustWait}. */
+    private @Nullable Backend pinBackend(int group) {
+        Backend backend = order.backendOfWrites(group);
+        if (backend == null) {
+            backend = router.backendOf(group);
+            order.writesTake(group, backend);
+        }
+        return backend;
     }
 
     /** A read that has been refused may be followed by requests that were admitted without its reservation. */

@@ -13,9 +13,11 @@ import dev.balsa.testkit.RawClient;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of pipelined requests that are retried in another group. */
 class RetryOrderTest {
@@ -67,21 +69,26 @@ class RetryOrderTest {
         }
     }
 
-    @Test
-    void no_request_overtakes_a_write_that_waits_at_the_former_leader() throws Exception {
+    @ParameterizedTest(name = "the leader changes {0} lookups after the first write")
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void no_request_overtakes_a_write_that_waits_at_the_former_leader(int lookups) throws Exception {
         List<Held> held = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(1, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             cluster.settings.routeTimeoutMillis(60_000);
             FakeGroup successor = new FakeGroup(null);
-            cluster.groups.getFirst().refuse = (request, args) -> {
-                cluster.onward = successor;
-                return held.add(new Held(request, RequestBytes.copy(args)));
+            AtomicInteger left = new AtomicInteger(lookups);
+            cluster.beforeLookup = () -> {
+                if (!held.isEmpty() && left.getAndDecrement() == 0) {
+                    cluster.onward = successor;
+                }
             };
+            cluster.groups.getFirst().refuse = (request, args) -> held.add(new Held(request, RequestBytes.copy(args)));
             client.send("APPEND a 1\r\nAPPEND a 23\r\nGET a\r\n".getBytes(StandardCharsets.US_ASCII));
             await().until(() -> !held.isEmpty());
             // The connection's loop has then dispatched the whole pipeline, or has made it wait.
             cluster.loops().submit(() -> {}).sync();
+            cluster.onward = successor;
             held.forEach(write -> write.request.notExecuted(new Request.Refusal.NotLeader(""), write.args));
 
             assertThat(client.replies(3)).containsExactly(":1", ":3", "$3 123");
