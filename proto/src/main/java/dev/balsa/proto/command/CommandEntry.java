@@ -46,6 +46,11 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         return !spec.isReadOnly();
     }
 
+    /** Returns whether the command concerns whole databases, or state that every group stores. */
+    public boolean needsAllGroups() {
+        return kind == Kind.ALL_GROUPS || kind == Kind.ONLY_GROUP;
+    }
+
     static CommandEntry of(CommandSpec spec, int index) {
         boolean debug = spec.name().equals("debug") || spec.name().startsWith("debug|");
         return new CommandEntry(spec, kindOf(spec), index, singleKeyAt(spec), debug, runsScript(spec));

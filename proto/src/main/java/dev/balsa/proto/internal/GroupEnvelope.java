@@ -31,6 +31,16 @@ public final class GroupEnvelope {
         return RequestBytes.tail(args, WORDS);
     }
 
+    /** Encodes the id of a group that the sender takes for the only one. Earlier releases ignore the sign. */
+    public static String onlyGroup(int group) {
+        return "+" + group;
+    }
+
+    /** Returns whether the id has the form of {@link #onlyGroup}. */
+    public static boolean assumesOneGroup(Args args) {
+        return args.length(2) > 0 && args.array()[args.offset(2)] == '+';
+    }
+
     /** Returns the group id, or -1 if the argument is not a valid id. */
     public static int group(Args args) {
         try {

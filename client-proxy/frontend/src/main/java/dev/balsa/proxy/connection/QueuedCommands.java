@@ -9,6 +9,7 @@ final class QueuedCommands {
     private int groupCount;
     private volatile int count;
     private boolean mayWrite;
+    private boolean needsAllGroups;
     private boolean aborted;
 
     /** Resets the summary for a new transaction. */
@@ -16,6 +17,7 @@ final class QueuedCommands {
         groupCount = 0;
         count = 0;
         mayWrite = false;
+        needsAllGroups = false;
         aborted = false;
     }
 
@@ -29,6 +31,7 @@ final class QueuedCommands {
             return;
         }
         mayWrite |= writes;
+        needsAllGroups |= entry.needsAllGroups() || entry.kind() == CommandEntry.Kind.SEARCH;
         int before = count;
         count = before + 1;
         switch (entry.kind()) {
@@ -50,6 +53,11 @@ final class QueuedCommands {
     /** True if any queued command may write. */
     boolean mayWrite() {
         return mayWrite;
+    }
+
+    /** True if any queued command concerns all groups. */
+    boolean needsAllGroups() {
+        return needsAllGroups;
     }
 
     /** The command table indexes of the queued commands that a group executes, in order. */

@@ -431,11 +431,18 @@ final class RequestDispatcher implements Requests {
         return entry.kind() == CommandEntry.Kind.PUBSUB
                 ? !isPaused(entry, inner) && subscriptions.execute(entry, inner)
                 : toGroup(entry, inner, group, SlotMap.NONE,
-                        numbers.replies(answers, entry, inner, group, answers.lastPlace() + 1));
+                        numbers.replies(answers, entry, inner, group, answers.lastPlace() + 1),
+                        session.isFrontend() && GroupEnvelope.assumesOneGroup(args));
     }
 
     @Override
     public boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink) {
+        boolean needsAll = entry.needsAllGroups() || queue.needsAllGroups() && TransactionReplies.areOf(entry);
+        return toGroup(entry, args, group, slot, sink, needsAll && session.mode() == Mode.PLAIN);
+    }
+
+    private boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink,
+            boolean assumesOneGroup) {
         if (within != null) {
             router.submit(take(entry).target(group, slot), args);
             return true;
@@ -455,7 +462,8 @@ final class RequestDispatcher implements Requests {
         if (confirmedTerm == InboundWitness.WAIT) {
             return false;
         }
-        Pending pending = take(entry, counted(entry, sink)).target(group, slot).confirmedTerm(confirmedTerm);
+        Pending pending = take(entry, counted(entry, sink)).target(group, slot).confirmedTerm(confirmedTerm)
+                .assumesOneGroup(assumesOneGroup);
         if (entry.runsScript()) {
             pending.script(scripts.takeSent());
             if (!frontend.monitors().none()) {

@@ -13,6 +13,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * A keyless command over several groups: DBSIZE, KEYS, RANDOMKEY, SCAN, FLUSHDB, FLUSHALL, scripts and functions. Owned
@@ -199,11 +200,11 @@ final class EveryGroup {
     private void randomKey(int[] groups, Args args) {
         Args sizeRequest = Args.of("DBSIZE");
         CommandEntry sizes = router.commands().find(sizeRequest);
+        Args kept = RequestBytes.copy(args);
         if (sizes == null) {
-            randomKeyOf(groups, new long[groups.length], args);
+            randomKeyOf(groups, new long[groups.length], kept);
             return;
         }
-        Args kept = RequestBytes.copy(args);
         new GroupRequests(router, whole) {
             @Override
             protected void complete(byte[][] replies) {
@@ -216,18 +217,25 @@ final class EveryGroup {
         }.submit(sizes, groups, sizeRequest);
     }
 
-    private void randomKeyOf(int[] groups, long[] weights, Args args) {
+    private void randomKeyOf(int[] groups, long[] weights, Args kept) {
         int favourite = pick(weights);
         new GroupRequests(router, whole) {
             @Override
             protected void complete(byte[][] replies) {
-                byte[] best = replies[favourite];
-                for (int i = 0; i < replies.length && ReplyBytes.isNil(best, 0); i++) {
-                    best = replies[i];
+                byte[] key = firstKey(replies[favourite], replies);
+                if (ReplyBytes.isNil(key, 0) && router.mode() == Mode.PLAIN) {
+                    // The keys may have migrated, also to a group that was not asked.
+                    new EverySlot(router, whole, kept, all -> answer(firstKey(key, all))).start(groups);
+                } else {
+                    answer(key);
                 }
-                whole.reply(best, 0, best.length);
             }
-        }.submit(whole.entry(), groups, args);
+        }.submit(whole.entry(), groups, kept);
+    }
+
+    private static byte[] firstKey(byte[] preferred, byte[][] others) {
+        return Stream.concat(Stream.of(preferred), Arrays.stream(others)).filter(reply -> !ReplyBytes.isNil(reply, 0))
+                .findFirst().orElse(preferred);
     }
 
     private static int pick(long[] weights) {
@@ -245,6 +253,10 @@ final class EveryGroup {
 
     private RespWriter writer() {
         return new RespWriter(256).protocol(whole.protocol());
+    }
+
+    private void answer(byte[] reply) {
+        whole.reply(reply, 0, reply.length);
     }
 
     private void answer(RespWriter out) {

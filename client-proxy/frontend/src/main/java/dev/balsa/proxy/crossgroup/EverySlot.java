@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
  */
 
 /**
- * DBSIZE, KEYS, FLUSHDB and FLUSHALL for a non-cluster client, which must visit each slot exactly once. Single use, on
- * an event loop.
+ * A non-cluster client's command that must visit each slot exactly once, such as DBSIZE or FLUSHALL. Single use, on an
+ * event loop.
  */
 final class EverySlot {
     private static final long AGAIN_MILLIS = 5;

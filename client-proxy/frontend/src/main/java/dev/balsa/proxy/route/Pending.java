@@ -53,6 +53,7 @@ public final class Pending implements Request {
     private boolean followsRead;
     private long confirmedTerm;
     private boolean leased;
+    private boolean assumesOneGroup;
 
     private boolean passedOn;
 
@@ -95,6 +96,7 @@ public final class Pending implements Request {
         followsRead = false;
         confirmedTerm = 0;
         leased = false;
+        assumesOneGroup = false;
         passedOn = false;
         split = null;
         servedBy = null;
@@ -165,6 +167,16 @@ public final class Pending implements Request {
     public Pending confirmedTerm(long term) {
         confirmedTerm = term;
         return this;
+    }
+
+    public Pending assumesOneGroup(boolean assumes) {
+        assumesOneGroup = assumes;
+        return this;
+    }
+
+    @Override
+    public boolean assumesOneGroup() {
+        return assumesOneGroup;
     }
 
     /**

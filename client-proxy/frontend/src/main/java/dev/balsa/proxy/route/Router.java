@@ -206,6 +206,8 @@ public final class Router {
     public void submitTo(@Nullable Backend backend, Pending pending, Args args) {
         if (pending.unblocked() != null) {
             answerUnblocked(pending);
+        } else if (pending.assumesOneGroup() && !answersForAll(pending.group())) {
+            pending.notExecuted(new Refusal.Migrating(0), args);
         } else if (backend != null) {
             pending.servedBy(backend);
             // A cluster-aware client or a frontend is better off retrying on another node.
@@ -216,6 +218,12 @@ public final class Router {
         } else {
             fail(pending, SlotMap.NOT_SERVED);
         }
+    }
+
+    /** A group may have been added since the request was routed, or its frontend may have an outdated map. */
+    private boolean answersForAll(int group) {
+        SlotMap slots = view.slots();
+        return slots.single() == group && (isAlone(slots) || !limits.spansGroups());
     }
 
     /** Replies to a request that was refused while it was being unblocked, and so is not blocked on any backend. */
@@ -346,7 +354,8 @@ public final class Router {
         int group = entry == null ? KEYLESS : groupOf(entry, args);
         if (entry != null && CrossGroupCommand.isTransaction(entry) && spansGroups()) {
             CrossGroupCommand all = new CrossGroupCommand(commands(), pending.database(), args);
-            group = all.fitsOneGroup(slots()) ? all.coordinatorGroup(slots()) : SEVERAL;
+            boolean fits = all.fitsOneGroup(slots()) || pending.assumesOneGroup() && isAlone(slots());
+            group = fits ? all.coordinatorGroup(slots()) : SEVERAL;
         } else if (group == KEYLESS && (entry == null || entry.kind() == CommandEntry.Kind.ADMIN)) {
             // For example a transaction, whose keys are not visible here.
             group = view.slots().groupOf(why.slot());

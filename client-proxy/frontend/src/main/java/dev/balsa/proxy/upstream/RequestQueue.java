@@ -1,5 +1,6 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
@@ -59,11 +60,11 @@ final class RequestQueue {
             Args kept = RequestBytes.copy(args);
             entry.kept = kept;
             added += argumentBytes(kept);
-            begin(kept, words, origin, group);
+            begin(request, kept, words, origin, group);
         } else if (words == 0 && args.isRespArray()) {
             bytes.append(args.array(), args.start(), args.end() - args.start());
         } else {
-            begin(args, words, origin, group);
+            begin(request, args, words, origin, group);
             RequestBytes.appendArguments(args, frame);
         }
         if (frame.length() > 0) {
@@ -80,20 +81,23 @@ final class RequestQueue {
     }
 
     /** Writes the array header and the envelopes, which add {@code words} arguments. */
-    private void begin(Args args, int words, long origin, int group) {
+    private void begin(Request request, Args args, int words, long origin, int group) {
         frame.array((long) args.count() + words);
         if (origin != 0) {
-            envelope(InternalCommand.FROM, origin);
+            envelope(InternalCommand.FROM).bulk(origin);
         }
-        if (group >= 0) {
-            envelope(InternalCommand.GROUP, group);
+        if (group >= 0 && request.assumesOneGroup()) {
+            envelope(InternalCommand.GROUP).bulk(GroupEnvelope.onlyGroup(group));
+        } else if (group >= 0) {
+            envelope(InternalCommand.GROUP).bulk(group);
         }
     }
 
-    private void envelope(InternalCommand command, long number) {
+    /** Writes an envelope up to its argument. */
+    private RespWriter envelope(InternalCommand command) {
         frame.bulk(InternalCommand.CONTAINER);
         frame.bulk(command.word());
-        frame.bulk(number);
+        return frame;
     }
 
     /** The length of a RESP array without its first line. */

@@ -64,6 +64,11 @@ public interface RequestContext {
         return 0;
     }
 
+    /** True if the command concerns all groups, and its frontend knows of this one only. */
+    default boolean assumesOneGroup() {
+        return false;
+    }
+
     /** True if the client has enabled CLIENT TRACKING. */
     default boolean tracksKeys() {
         return false;

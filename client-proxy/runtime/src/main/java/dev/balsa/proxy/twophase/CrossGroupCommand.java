@@ -83,8 +83,7 @@ public final class CrossGroupCommand {
 
     /** Returns whether the command affects whole databases, or scripts, which every group stores. */
     public boolean needsAllGroups() {
-        return steps.stream().map(step -> step.entry.kind())
-                .anyMatch(kind -> kind == CommandEntry.Kind.ALL_GROUPS || kind == CommandEntry.Kind.ONLY_GROUP);
+        return steps.stream().anyMatch(step -> step.entry.needsAllGroups());
     }
 
     /** Returns whether the command may use keys that it does not name, other than through a script. */

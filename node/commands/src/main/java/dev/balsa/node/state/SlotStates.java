@@ -156,6 +156,11 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
         return outgoing;
     }
 
+    /** Returns the first slot that the group does not hold, or {@link Slots#COUNT}. */
+    public int firstAbsent() {
+        return version == 0 ? Slots.COUNT : held.nextClearBit(0);
+    }
+
     /** Returns a copy of the set of slots that the group holds. */
     public BitSet held() {
         return (BitSet) held.clone();

@@ -4,6 +4,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.raft.RaftFailure;
@@ -46,7 +47,8 @@ final class Refusals {
 
     /** Rejects a request unless the group holds the slots of all its keys and none of them is locked. */
     static boolean rejectIfNotOwned(Request request, Args args, ReplicaState state) {
-        int slot = CommandSlots.barred(Commands.TABLE, args, state, 0);
+        int slot = request.assumesOneGroup() && state.slots().firstAbsent() < Slots.COUNT ? state.slots().firstAbsent()
+                : CommandSlots.barred(Commands.TABLE, args, state, 0);
         if (slot != CommandSlots.HERE) {
             slotUnavailable(request, args, state, slot);
         }

@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
@@ -11,6 +12,7 @@ import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -95,6 +97,29 @@ final class SlotMigrationStateTest {
         }
         put.add(DumpPayload.dump(from, from.find(key, 0, key.length)));
         target.apply(target.state.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
+    }
+
+    @Test
+    void a_group_answers_for_all_groups_only_while_it_holds_every_slot() {
+        List<String> outcomes = new ArrayList<>();
+        Args size = Args.of("DBSIZE");
+        FakeRequest request = new FakeRequest(loop, Commands.TABLE.find(size).spec()) {
+            @Override
+            public boolean assumesOneGroup() {
+                return true;
+            }
+
+            @Override
+            protected void ended(String outcome) {
+                outcomes.add(outcome);
+            }
+        };
+        copy();
+        assertThat(Refusals.rejectIfNotOwned(request, size, source.state)).isFalse();
+
+        source.apply("BALSA SLOTS FENCE 7 1 " + SLOT, "BALSA SLOTS GIVEN 7");
+        assertThat(Refusals.rejectIfNotOwned(request, size, source.state)).isTrue();
+        assertThat(outcomes).containsExactly("not executed");
     }
 
     @Test
