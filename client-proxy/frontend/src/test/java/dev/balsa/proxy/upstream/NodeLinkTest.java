@@ -181,7 +181,8 @@ class NodeLinkTest {
             leaders.leader = former.address();
             Upstreams upstreams = new Upstreams(CALM, leaders);
             DirectiveTable table = new DirectiveTable(ConnectionDirectives.ALL, Map.of());
-            upstreams.follow(new Settings(table, name -> table.find(name).initial(), List.of()));
+            upstreams.follow(
+                    new Settings(table, name -> Objects.requireNonNull(table.find(name)).initial(), List.of()));
             Backend group = upstreams.group(5);
             if (connected) {
                 assertThat(write("SET a 0").on(group).outcome()).isEqualTo("+OK");

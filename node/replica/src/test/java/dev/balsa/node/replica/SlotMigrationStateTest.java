@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,7 +104,7 @@ final class SlotMigrationStateTest {
     void a_group_answers_for_all_groups_only_while_it_holds_every_slot() {
         List<String> outcomes = new ArrayList<>();
         Args size = Args.of("DBSIZE");
-        FakeRequest request = new FakeRequest(loop, Commands.TABLE.find(size).spec()) {
+        FakeRequest request = new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(size)).spec()) {
             @Override
             public boolean assumesOneGroup() {
                 return true;
