@@ -138,8 +138,7 @@ public final class UserDraft {
         List<String> merged = new ArrayList<>();
         StringBuilder open = null;
         for (String word : words) {
-            if (word.startsWith("(") && !word.endsWith(")")) {
-                // As in Redis, a selector that is still open is discarded.
+            if (open == null && word.startsWith("(") && !word.endsWith(")")) {
                 open = new StringBuilder(word);
             } else if (open != null) {
                 open.append(' ').append(word);
@@ -154,12 +153,9 @@ public final class UserDraft {
         return open == null ? merged : null;
     }
 
-    /** The last word that opens a parenthesis and is never closed. */
+    /** The first word that opens a parenthesis and is never closed. */
     public static String unclosed(List<String> words) {
-        String last = "";
-        for (String word : words) {
-            last = word.startsWith("(") && !word.endsWith(")") ? word : last;
-        }
-        return last;
+        return words.reversed().stream().takeWhile(word -> !word.endsWith(")")).filter(word -> word.startsWith("("))
+                .reduce("", (_, earlier) -> earlier);
     }
 }

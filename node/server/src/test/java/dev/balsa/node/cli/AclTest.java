@@ -67,6 +67,16 @@ class AclTest {
         stopNode();
     }
 
+    @Test
+    void a_selector_within_an_open_selector_is_refused() throws Exception {
+        Pair admin = start();
+        for (String rules : List.of("(~x off (~y +get)", "(~x (~y)", "(~x (~y", "(~w +get) (~x +get (~y")) {
+            String[] words = ("ACL SETUSER alice " + rules).split(" ");
+            assertThat(ask(admin.ours(), words)).startsWith("-ERR").isEqualTo(ask(admin.theirs(), words));
+        }
+        stopNode();
+    }
+
     /** Starts a redis-server and a node, and connects to each. */
     private Pair start() throws Exception {
         redis = RedisServer.start(root);
