@@ -53,22 +53,32 @@ final class MembershipModel implements DesiredMembers.Group {
         boolean first = replica.random().nextLong(ANNOUNCE_NANOS) < BOOTSTRAP_NANOS;
         boolean empty = !log.admitted;
         for (String peer : first ? config.initialPeers() : List.<String>of()) {
-            replica.call(peer, leader -> leader.membership().rejoin(self(), empty), _ -> {});
+            replica.call(peer, asked -> asked.membership().answerNew(self(), empty), leader -> {
+                if (leader != null && !leader.isEmpty() && !config.initialPeers().contains(leader)) {
+                    boolean stillEmpty = !log.admitted;
+                    replica.call(leader, asked -> asked.membership().answerNew(self(), stillEmpty), _ -> {});
+                }
+            });
         }
         replica.schedule(() -> seekMembership(cluster), BOOTSTRAP_NANOS);
     }
 
+    /** Returns the leader, or an empty string if it is unknown. */
+    private String answerNew(String member, boolean empty) {
+        rejoin(member, empty);
+        return Objects.requireNonNullElse(replica.leadership().leader(), "");
+    }
+
     /** On the leader: a member that has lost its data is removed before it is added again. */
-    private boolean rejoin(String member, boolean empty) {
+    private void rejoin(String member, boolean empty) {
         boolean listed = members().contains(member);
         if (rejoining || !replica.leadership().isLeader() || (listed && !empty)) {
-            return false;
+            return;
         }
         rejoining = true;
         boolean wanted = Objects.requireNonNullElse(desired.isDesired(member), config.initialPeers().contains(member));
         CompletableFuture<Void> removed = listed ? remove(member) : CompletableFuture.completedFuture(null);
         var _ = (wanted ? removed.thenCompose(_ -> add(member)) : removed).whenComplete((_, _) -> rejoining = false);
-        return true;
     }
 
     /** A quorum confirms the leadership first, so that no deposed leader admits a replica that has lost its data. */

@@ -25,7 +25,7 @@ final class BootstrapProcessor extends RpcRequestProcessor<GetPeersRequest> {
         int slash = from.indexOf('/');
         JRaftGroup group = groups.apply(question.getGroupId());
         if (group == null || slash < 0) {
-            return GroupBootstrap.answer(null, List.of(), "", "");
+            return GroupBootstrap.answer(null, List.of(), null, "", "");
         }
         return group.answerNew(from.substring(0, slash), from.substring(slash + 1));
     }

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>The messages are those of JRaft's CLI service, which is otherwise unused. The request is a GetPeersRequest with
  * {@code address/id} in the leader field. The response is a GetPeersResponse with {@code [id, verdict]} as peers and
  * the initial members ({@code address/id}) as learners. A new replica lists its configured addresses as learners
- * instead, unless it runs an older release, which lists none.
+ * instead, unless it runs an older release, which lists none. A member that does not know the requester as an initial
+ * member lists the leader instead, which may have joined after the requester was configured.
  *
  * <p>Owned by one worker at a time.
  */
@@ -52,6 +53,8 @@ final class GroupBootstrap {
     private final RaftConfig config;
     private final ReplicaIdentity self;
     private Map<String, String> before = Map.of();
+    /** The address of the leader that a peer has named, if it is not a configured peer. */
+    private @Nullable String otherLeader;
     private boolean told;
     private int incomplete;
     private volatile @Nullable String disagreement;
@@ -78,6 +81,7 @@ final class GroupBootstrap {
                     return initialMembers(answer);
                 }
             }
+            notifyOtherLeader(self.id());
             return null;
         }
         var ids = new TreeMap<String, String>();
@@ -105,6 +109,7 @@ final class GroupBootstrap {
                 }
             }
         }
+        notifyOtherLeader(self.id());
         if (differs != null && !differs.equals(disagreement)) {
             LOG.error(differs);
         }
@@ -148,6 +153,22 @@ final class GroupBootstrap {
                 ask(peer, self.id() + OUTSIDE);
             }
         }
+        notifyOtherLeader(self.id() + OUTSIDE);
+    }
+
+    private void notifyOtherLeader(String id) {
+        if (otherLeader != null) {
+            ask(otherLeader, id);
+            otherLeader = null;
+        }
+    }
+
+    private void noteLeader(GetPeersResponse answer) {
+        boolean namesLeader = answer.getLearnersCount() == 1
+                && (verdict(answer) == Verdict.STRANGER || verdict(answer) == Verdict.UNKNOWN);
+        if (namesLeader && !config.initialPeers().contains(answer.getLearners(0))) {
+            otherLeader = answer.getLearners(0);
+        }
     }
 
     private void logOnce(String peer) {
@@ -173,7 +194,11 @@ final class GroupBootstrap {
                 .build();
         try {
             Object answer = port.ask(book.at(peer), question, ASK_MILLIS_MAX);
-            return answer instanceof GetPeersResponse known && known.getPeersCount() == 2 ? known : null;
+            if (answer instanceof GetPeersResponse known && known.getPeersCount() == 2) {
+                noteLeader(known);
+                return known;
+            }
+            return null;
         } catch (RemotingException e) {
             return null;
         } catch (InterruptedException e) {
@@ -200,8 +225,8 @@ final class GroupBootstrap {
     }
 
     /** Builds the response of the replica {@code identity} to the new replica at {@code address} with {@code id}. */
-    static GetPeersResponse answer(
-            @Nullable ReplicaIdentity identity, List<String> configured, String address, String id) {
+    static GetPeersResponse answer(@Nullable ReplicaIdentity identity, List<String> configured,
+            @Nullable String leader, String address, String id) {
         var answer = GetPeersResponse.newBuilder();
         if (identity == null) {
             return answer.addPeers("").addPeers(Verdict.UNKNOWN.name()).build();
@@ -214,6 +239,9 @@ final class GroupBootstrap {
             identity.initialMembers().forEach((founder, founderId) -> answer.addLearners(founder + "/" + founderId));
         } else {
             answer.addPeers((identity.initialMembers().isEmpty() ? Verdict.UNKNOWN : Verdict.STRANGER).name());
+            if (leader != null) {
+                answer.addLearners(leader);
+            }
         }
         return answer.build();
     }

@@ -143,7 +143,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
             membership.rejoin(address);
         }
         boolean waits = identity != null && !identity.member() && !host.mayBootstrap().getAsBoolean();
-        return GroupBootstrap.answer(waits ? null : identity, config.initialPeers(), address, id);
+        return GroupBootstrap.answer(waits ? null : identity, config.initialPeers(), leadership.leader(), address, id);
     }
 
     /** Called before a leader adds this replica. Returns the reason for a refusal, or null if it is ready. */

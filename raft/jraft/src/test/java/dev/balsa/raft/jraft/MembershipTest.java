@@ -142,6 +142,25 @@ final class MembershipTest {
         }
     }
 
+    @Test
+    void a_wiped_member_comes_back_under_a_leader_that_its_configuration_lacks() throws Exception {
+        try (var cluster = TestCluster.calm(root, "newcomer", 3)) {
+            cluster.write(1);
+            List<String> configured = cluster.addresses();
+            Member wiped = cluster.follower();
+            Member added = cluster.addMember();
+            added.start(List.of());
+            cluster.leader().group().addPeer(added.address).get(30, TimeUnit.SECONDS);
+            cluster.handOverTo(added);
+
+            wiped.loseData();
+            wiped.start(configured);
+
+            cluster.awaitMember(wiped);
+            assertThat(wiped.machine.values()).contains(1L);
+        }
+    }
+
     /** The member's configuration may predate its removal, for example if it comes from a snapshot. */
     @Test
     void a_wiped_member_comes_back_when_it_takes_itself_for_one_still() throws Exception {
