@@ -112,6 +112,10 @@ class AllTypesFileTest {
                     Reply done = redis.call("RESTORE", each.getFirst(), "0", each.getLast(), "REPLACE");
                     assertThat(done).as(at).isEqualTo(new Reply.Status("OK"));
                 }
+                if (redis.call("OBJECT", "ENCODING", "moved").shown().equals("\"intset\"")) {
+                    // RESTORE keeps a listpack in which only integers are left. A set operation rebuilds it.
+                    redis.call("SUNIONSTORE", "theirs", "theirs");
+                }
                 String encoding = redis.call("OBJECT", "ENCODING", "theirs").shown();
                 assertThat(redis.call("OBJECT", "ENCODING", "moved").shown()).as(at).isEqualTo(encoding);
                 assertThat(Payload.content(redis, "moved")).as(at).isEqualTo(Payload.content(redis, key));
