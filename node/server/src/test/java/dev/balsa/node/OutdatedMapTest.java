@@ -52,27 +52,32 @@ class OutdatedMapTest {
     private final EventLoopGroup loop = RespServer.newLoops(1);
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
     private final List<RawClient> clients = new ArrayList<>();
-    private LocalNode node;
-    private Proxy proxy;
 
     @AfterEach
-    void stop() throws Exception {
-        resumed.complete(null);
+    void close() throws IOException {
         for (RawClient client : clients) {
             client.close();
         }
-        proxy.close();
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-        node.stop();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void commands_on_whole_databases_cover_the_new_group(int groups) throws Exception {
         int clusterPort = Ports.free();
-        node = LocalNode.start(directory, "--groups", "" + groups, "--cluster-port", "" + clusterPort);
+        LocalNode node = LocalNode.start(directory, "--groups", "" + groups, "--cluster-port", "" + clusterPort);
         LocalServer.connect(node.port()).close();
-        proxy = Proxy.start(ProxyConfig.of(List.of("127.0.0.1:" + clusterPort), "127.0.0.1", 0), loop, () -> {});
+        Proxy proxy = Proxy.start(ProxyConfig.of(List.of("127.0.0.1:" + clusterPort), "127.0.0.1", 0), loop, () -> {});
+        try {
+            addGroupAndCheck(node, proxy, groups);
+        } finally {
+            resumed.complete(null);
+            proxy.close();
+            node.stop();
+        }
+    }
+
+    private void addGroupAndCheck(LocalNode node, Proxy proxy, int groups) throws IOException {
         for (Case each : CASES) {
             prepare(proxy.port(), each.queued);
         }
