@@ -14,6 +14,7 @@ import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,8 @@ class AllTypesFileTest {
                 check(file);
                 try (RedisConnection redis = RedisConnection.loading(file)) {
                     waitUntilLoaded(redis);
-                    assertThat(contents(redis)).as("seed " + seed).isEqualTo(held);
+                    assertThat(withoutLag(contents(redis))).as("seed " + seed).isEqualTo(withoutLag(held));
+                    compareWithRedis8(held, file);
                     assertThat(encodings(redis)).contains(
                             "hash hashtable", "hash listpack", "list quicklist", "set hashtable", "set intset",
                             "stream stream", "string embstr", "string int", "string raw", "zset listpack",
@@ -87,9 +89,25 @@ class AllTypesFileTest {
                 assertThat(redis.call("SAVE")).isEqualTo(new Reply.Status("OK"));
                 check(redis.dump());
                 RdbReader.load(redis.dump(), ours.keyspace(), new Nobody());
-                assertThat(contents(ours)).as("seed " + seed).isEqualTo(held);
+                List<String> loaded = contents(ours);
+                assertThat(withoutLag(loaded)).as("seed " + seed).isEqualTo(withoutLag(held));
+                compareWithRedis8(loaded, redis.dump());
                 compareDumps(ours, redis);
             }
+        }
+    }
+
+    /** Redis 7 counts trimmed entries in the lag of a consumer group, so only Redis 8.8 is asked for the lag. */
+    private static List<String> withoutLag(List<String> contents) {
+        return contents.stream().map(text -> text.replaceAll("\"lag\"\n *12\\) (\\(integer\\) -?\\d+|\\(nil\\))", ""))
+                .toList();
+    }
+
+    private void compareWithRedis8(List<String> ours, Path file) throws IOException {
+        try (RedisConnection redis = new RedisConnection(Reference.REDIS_8_8)) {
+            Files.copy(file, redis.dump());
+            assertThat(redis.call("DEBUG", "RELOAD", "NOSAVE")).isEqualTo(new Reply.Status("OK"));
+            assertThat(ours).as("seed " + seed).isEqualTo(contents(redis));
         }
     }
 
