@@ -42,6 +42,8 @@ class LocksTest {
     private static final long WAIT_MILLIS = 1000;
     /** Redisson's timeout for the reply to a command whose connection was closed. */
     private static final int TIMEOUT_MILLIS = 1500;
+    /** The proxy closes no connection, and each timeout would leak a permit of the semaphore without leases. */
+    private static final int PROXY_TIMEOUT_MILLIS = 30_000;
     private static final int PERMITS = 2;
     private static final int ROOM = 1000;
 
@@ -210,7 +212,8 @@ class LocksTest {
         try {
             for (int i = 0; i < 2 * CLIENTS; i++) {
                 String frontend = i % 2 == 0 ? "node" : "proxy";
-                RedissonClient client = client(CLUSTER.addresses(frontend).getFirst());
+                RedissonClient client = client(CLUSTER.addresses(frontend).getFirst(),
+                        frontend.equals("proxy") ? PROXY_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
                 clients.add(client);
                 for (Crowd crowd : crowds) {
                     for (int number = 0; number < THREADS && crowd.frontend().equals(frontend); number++) {
@@ -220,7 +223,7 @@ class LocksTest {
                     }
                 }
             }
-            // The crowds start in turn: all at once would time out on a cold cluster, and leak every permit.
+            // The crowds start in turn: all at once would time out on a cold cluster.
             for (Crowd crowd : crowds) {
                 crowd.threads.forEach(Thread::start);
                 await().atMost(TIMEOUT).untilAsserted(() ->
@@ -248,11 +251,11 @@ class LocksTest {
         }
     }
 
-    private static RedissonClient client(String address) {
+    private static RedissonClient client(String address, int timeoutMillis) {
         Config config = new Config();
         config.setFairLockWaitTimeout(2 * WAIT_MILLIS);
         config.useSingleServer().setAddress("redis://" + address).setConnectionMinimumIdleSize(1).setConnectionPoolSize(16)
-                .setSubscriptionConnectionMinimumIdleSize(1).setTimeout(TIMEOUT_MILLIS);
+                .setSubscriptionConnectionMinimumIdleSize(1).setTimeout(timeoutMillis);
         return Redisson.create(config);
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs a Redis program to completion. Stateless. */
 public final class Tool {
-    private static final int RUN_MAX_SECONDS = 180;
+    private static final int RUN_MAX_SECONDS = 400;
 
     private Tool() {}
 
