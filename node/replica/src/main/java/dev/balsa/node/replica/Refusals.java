@@ -47,8 +47,8 @@ final class Refusals {
 
     /** Rejects a request unless the group holds the slots of all its keys and none of them is locked. */
     static boolean rejectIfNotOwned(Request request, Args args, ReplicaState state) {
-        int slot = request.assumesOneGroup() && state.slots().firstAbsent() < Slots.COUNT ? state.slots().firstAbsent()
-                : CommandSlots.barred(Commands.TABLE, args, state, 0);
+        int absent = request.assumesOneGroup() ? state.slots().firstAbsent() : Slots.COUNT;
+        int slot = absent < Slots.COUNT ? absent : CommandSlots.barred(Commands.TABLE, args, state, 0);
         if (slot != CommandSlots.HERE) {
             slotUnavailable(request, args, state, slot);
         }
