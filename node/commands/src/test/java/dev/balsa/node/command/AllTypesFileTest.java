@@ -13,8 +13,6 @@ import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +61,7 @@ class AllTypesFileTest {
                     RdbWriter.save(snapshot, file, compressed ? options.withCompression() : options);
                 }
                 check(file);
-                try (RedisConnection redis = RedisConnection.loading(file)) {
+                try (RedisConnection redis = RedisConnection.loading(Reference.REDIS_7_2, file)) {
                     waitUntilLoaded(redis);
                     assertThat(withoutLag(contents(redis))).as("seed " + seed).isEqualTo(withoutLag(held));
                     compareWithRedis8(held, file);
@@ -104,9 +102,7 @@ class AllTypesFileTest {
     }
 
     private void compareWithRedis8(List<String> ours, Path file) throws IOException {
-        try (RedisConnection redis = new RedisConnection(Reference.REDIS_8_8)) {
-            Files.copy(file, redis.dump());
-            assertThat(redis.call("DEBUG", "RELOAD", "NOSAVE")).isEqualTo(new Reply.Status("OK"));
+        try (RedisConnection redis = RedisConnection.loading(Reference.REDIS_8_8, file)) {
             assertThat(ours).as("seed " + seed).isEqualTo(contents(redis));
         }
     }

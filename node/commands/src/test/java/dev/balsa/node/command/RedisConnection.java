@@ -35,10 +35,10 @@ final class RedisConnection extends RespConnection {
     }
 
     /** Connects to a new server that loads the file. */
-    static RedisConnection loading(Path file) throws IOException {
+    static RedisConnection loading(Reference reference, Path file) throws IOException {
         Path directory = Files.createTempDirectory("balsa-redis");
         Files.copy(file, directory.resolve(DUMP));
-        return new RedisConnection(Reference.REDIS_7_2, directory);
+        return new RedisConnection(reference, directory);
     }
 
     /** The file that SAVE writes. */
