@@ -37,6 +37,8 @@ public enum Feature {
 
     /** A script that may write observes no state that is local to a replica. */
     REPRODUCIBLE_SCRIPTS(V4, "hide the local state of replicas from scripts"),
+    /** A lexicographic range over different scores does not depend on the nodes of a replica's tree. */
+    REPRODUCIBLE_RANGES(V4, "select lexicographic ranges over different scores reproducibly"),
     /** DUMP payloads and internal copies keep the properties of a value that its RDB type cannot express. */
     LOSSLESS_COPIES(V4, "copy values with their encodings"),
     /** The ACL check of a logged command finds the exact keys of a request, and the prefixes of an index. */

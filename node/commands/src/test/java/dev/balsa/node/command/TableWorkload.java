@@ -33,6 +33,7 @@ final class TableWorkload {
         workload.transcripts();
         workload.serverCommands();
         workload.shrunkTables();
+        workload.splitTrees();
         for (EncodingLimits limits : List.of(EncodingLimits.DEFAULT, SMALL)) {
             workload.add("FLUSHALL");
             workload.limits(limits);
@@ -106,6 +107,19 @@ final class TableWorkload {
                 add(head + " 0 MATCH *00 COUNT " + count);
             }
         }
+    }
+
+    /** A tree that was filled out of order has other nodes than one that was loaded. */
+    private void splitTrees() {
+        add("FLUSHALL");
+        addMany("ZADD zset", 1_500, i -> i * 389 % 1_009 + " m" + i);
+        for (int bound = 100; bound < 1_000; bound += 10) {
+            String range = " [m" + bound + " (m" + (bound + 9);
+            List.of("ZLEXCOUNT zset" + range, "ZRANGEBYLEX zset [m" + bound + " + LIMIT 0 2",
+                    "ZREVRANGEBYLEX zset (m" + bound + " - LIMIT 0 2").forEach(this::add);
+        }
+        add("ZRANGESTORE stored zset [m3 [m6 BYLEX");
+        add("ZREMRANGEBYLEX zset [m3 [m6");
     }
 
     private void addMany(String head, int count, IntFunction<String> words) {

@@ -335,26 +335,43 @@ public final class SortedSets {
         return below;
     }
 
+    public boolean hasDifferentScores() {
+        if (size < 2) {
+            return false;
+        }
+        seek(0);
+        double lowest = score;
+        seek(size - 1);
+        return score != lowest;
+    }
+
     /**
      * Selects the members in a lexicographic range; returns their number. Members with different scores are not ordered
-     * by name; in that case the first matching run from the low end is selected, or from the high end if
-     * {@code reverse}.
+     * by name. A packed set then selects the first matching run from the low end, or from the high end if
+     * {@code reverse}, and a large set selects the result of a binary search.
+     *
+     * @param reproducible whether that search must be independent of the tree's nodes, which differ between replicas
      */
-    public int selectNames(LexRange range, boolean reverse) {
-        if (large != null) {
-            from = below(large, range.min(), range.array(), false);
-            count = Math.max(0, below(large, range.max(), range.array(), true) - from);
+    public int selectNames(LexRange range, boolean reverse, boolean reproducible) {
+        LargeSortedSet set = large;
+        if (set != null) {
+            boolean byRank = reproducible && hasDifferentScores();
+            from = below(set, range.min(), range.array(), false, byRank);
+            count = Math.max(0, below(set, range.max(), range.array(), true, byRank) - from);
         } else {
             selectPacked(range, reverse);
         }
         return count;
     }
 
-    private static int below(LargeSortedSet set, LexRange.Bound bound, byte[] array, boolean isMax) {
+    private static int below(LargeSortedSet set, LexRange.Bound bound, byte[] array, boolean isMax, boolean byRank) {
+        boolean orEqual = bound.exclusive != isMax;
         return switch (bound.kind) {
             case LOWEST -> 0;
             case HIGHEST -> (int) set.size();
-            case NAME -> set.tree().countBelow(array, bound.offset, bound.length, bound.exclusive != isMax);
+            case NAME -> byRank
+                    ? set.tree().bisectRanks(array, bound.offset, bound.length, orEqual)
+                    : set.tree().countBelow(array, bound.offset, bound.length, orEqual);
         };
     }
 

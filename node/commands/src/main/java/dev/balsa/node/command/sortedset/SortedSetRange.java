@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.engine.LexRange;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.value.Score;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
@@ -205,13 +206,7 @@ final class SortedSetRange {
 
     /** Returns whether this is a lexicographic range over different scores, which each server selects differently. */
     boolean isUndefinedIn(SortedSets sets) {
-        if (by != By.LEX || sets.size() < 2) {
-            return false;
-        }
-        sets.seek(0);
-        double lowest = sets.score();
-        sets.seek(sets.size() - 1);
-        return sets.score() != lowest;
+        return by == By.LEX && sets.hasDifferentScores();
     }
 
     /** Computes the members that the range selects in a set. */
@@ -226,7 +221,7 @@ final class SortedSetRange {
         }
         int all = by == By.SCORE
                 ? sets.selectScores(min, minExclusive, max, maxExclusive)
-                : sets.selectNames(names, isReverse());
+                : sets.selectNames(names, isReverse(), call.supports(Feature.REPRODUCIBLE_RANGES));
         // As in Redis, a negative offset selects nothing, and a negative limit means no limit.
         long left = offset < 0 ? 0 : Math.max(0, all - offset);
         count = (int) (limit < 0 ? left : Math.min(left, limit));

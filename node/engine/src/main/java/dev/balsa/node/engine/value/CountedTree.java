@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * therefore never empty, and no sequence of removals and insertions causes a split or merge at every step.
  *
  * Snapshots: each node records the epoch in which it was written, and the path from the root is copied before the first
- * change (see ValueSpace). No observable behaviour depends on the node boundaries.
+ * change (see ValueSpace). Only the search by name among different scores depends on the node boundaries.
  */
 
 /**
@@ -395,6 +395,31 @@ public final class CountedTree {
         }
     }
 
+    /**
+     * As {@link #countBelow(byte[], int, int, boolean)}, by a binary search over the ranks. The result depends only on
+     * the members, even if different scores leave their names unordered. O(log² n).
+     */
+    public int bisectRanks(byte[] name, int offset, int length, boolean orEqual) {
+        Cursor cursor = new Cursor();
+        int low = 0;
+        int high = size;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            cursor.seek(this, middle);
+            if (isBelow(cursor.ref(), name, offset, length, orEqual)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private boolean isBelow(int ref, byte[] name, int offset, int length, boolean orEqual) {
+        int order = elements.compareName(ValueSpace.offset(ref), name, offset, length);
+        return order < 0 || (orEqual && order == 0);
+    }
+
     /** Number of entries of a node that are not after a member. */
     private int notAfter(Node node, double score, int ref) {
         double[] scores = node.scores;
@@ -437,8 +462,7 @@ public final class CountedTree {
         int high = node.count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = elements.compareName(ValueSpace.offset(node.refs[middle]), name, offset, length);
-            if (order < 0 || (orEqual && order == 0)) {
+            if (isBelow(node.refs[middle], name, offset, length, orEqual)) {
                 low = middle + 1;
             } else {
                 high = middle;

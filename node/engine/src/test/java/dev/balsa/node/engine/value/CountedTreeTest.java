@@ -163,7 +163,9 @@ class CountedTreeTest {
             byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
             long below = names.stream().filter(other -> other.compareTo(name) < 0).count();
             assertThat(set.tree().countBelow(bytes, 0, bytes.length, false)).isEqualTo((int) below);
+            assertThat(set.tree().bisectRanks(bytes, 0, bytes.length, false)).isEqualTo((int) below);
             assertThat(set.tree().countBelow(bytes, 0, bytes.length, true))
+                    .isEqualTo(set.tree().bisectRanks(bytes, 0, bytes.length, true))
                     .isEqualTo((int) below + (model.containsKey(name) ? 1 : 0));
         }
     }
