@@ -1,10 +1,13 @@
 package dev.balsa.node.command;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,11 +37,14 @@ final class RedisConnection extends RespConnection {
         this(Reference.REDIS_7_2);
     }
 
-    /** Connects to a new server that loads the file. */
+    /** Connects to a new server, and waits until it has loaded the file. */
     static RedisConnection loading(Reference reference, Path file) throws IOException {
         Path directory = Files.createTempDirectory("balsa-redis");
         Files.copy(file, directory.resolve(DUMP));
-        return new RedisConnection(reference, directory);
+        RedisConnection redis = new RedisConnection(reference, directory);
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1))
+                .until(() -> redis.call("PING").equals(new Reply.Status("PONG")));
+        return redis;
     }
 
     /** The file that SAVE writes. */
