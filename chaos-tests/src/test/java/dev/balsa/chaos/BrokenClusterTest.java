@@ -140,7 +140,8 @@ class BrokenClusterTest {
         var script = Thread.ofVirtual().start(() -> assertThatCode(() ->
                 cluster.node(1).ports().ask("EVAL_RO", "while true do end", "1", "a")).doesNotThrowAnyException());
         expect("has passed busy-reply-threshold", "BalsaScriptBusy");
-        ask(1, "SCRIPT", "KILL");
+        // After a leadership transfer, the script restarts on the new leader.
+        await().atMost(Until.TIMEOUT).untilAsserted(() -> ask(1, "SCRIPT", "KILL"));
         script.join();
         awaitHealthy();
 

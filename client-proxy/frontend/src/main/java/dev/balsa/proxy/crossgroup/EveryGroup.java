@@ -13,6 +13,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +32,10 @@ final class EveryGroup {
     }
 
     /** Executes the command on these groups, which are ordered by their first slots, and replies. */
-    void start(int[] groups, Args args) {
+    void start(int[] served, Args args) {
+        int[] groups = whole.spec().killsScript()
+                ? IntStream.concat(Arrays.stream(served), router.busyFollowers(whole.entry())).distinct().toArray()
+                : served;
         if (groups.length == 0) {
             nothingHere();
             return;

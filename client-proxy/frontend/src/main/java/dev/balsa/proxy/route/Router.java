@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Routes commands to the backends that serve them. One instance per event loop and mode, owned by the loop. */
@@ -97,11 +98,23 @@ public final class Router {
         SlotMap slots = view.slots();
         return switch (entry.kind()) {
             case KEYED, SPLIT -> slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots) ? slots.single() : KEYLESS;
+            case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots) && !killsOnFollower(entry, slots.single())
+                    ? slots.single() : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
             case ONLY_GROUP -> onlyGroup(slots);
             case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH -> KEYLESS;
         };
+    }
+
+    /** For SCRIPT KILL or FUNCTION KILL, returns the groups whose local followers run a script that no leader knows. */
+    public IntStream busyFollowers(CommandEntry entry) {
+        return view.map().groups().stream().mapToInt(ClusterMap.Group::id)
+                .filter(group -> killsOnFollower(entry, group));
+    }
+
+    private boolean killsOnFollower(CommandEntry entry, int group) {
+        Backend local = entry.spec().killsScript() ? view.local(group) : null;
+        return local != null && local.isBusyAlone() && !view.leadsHere(group);
     }
 
     /** Returns whether one group can answer for all. A group without slots may receive some at any time. */
@@ -443,7 +456,8 @@ public final class Router {
 
     /** Submits a part of a command, which never leaves its group. */
     public void submitPart(Pending part, Args args) {
-        Backend backend = backendOf(part.group());
+        int group = part.group();
+        Backend backend = killsOnFollower(part.entry(), group) ? view.local(group) : backendOf(group);
         if (backend == null) {
             part.notExecuted(new Refusal.NotLeader(""), args);
         } else {

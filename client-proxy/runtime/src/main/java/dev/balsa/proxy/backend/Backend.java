@@ -20,6 +20,11 @@ public interface Backend {
         return false;
     }
 
+    /** As {@link #isBusy}, for a read-only script, which no other replica runs. */
+    default boolean isBusyAlone() {
+        return false;
+    }
+
     /** True if memory is full and no key can be evicted, so commands are not queued for EXEC. Cheap and thread-safe. */
     default boolean isFull() {
         return false;

@@ -348,13 +348,18 @@ public final class EntryRunner {
         scripting.beginRead();
         reply.protocol(request.protocol()).limit(READ_MAX_BYTES);
         Call on = with(readArgs);
-        reach.answers(request, false);
+        reach.answersRead(request);
         on.touches(!request.isNoTouch());
         note(answers && listeners.events().missesWanted(), false);
         long found = on.found();
         long missed = on.missed();
         executeRead(request, on, seed);
         keyspace.changes(null);
+        if (reach.wasDeposed()) {
+            discard(on.takeRest());
+            request.notExecuted(new Request.Refusal.NotLeader(""), readArgs);
+            return true;
+        }
         if (keyspace.sawDue() && !state.source().isFollowed()) {
             discard(on.takeRest());
             return false;

@@ -4,6 +4,7 @@ import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.lua.LimitExceeded;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandFlag;
@@ -35,6 +36,8 @@ final class ScriptReach implements Scripting.Surroundings {
     private @Nullable Request answered;
     private @Nullable ScriptWatch watch;
     private boolean fromLog;
+    private boolean followsLeader;
+    private boolean deposed;
     private SlotStates states = new SlotStates();
 
     /** Creates an environment without the services of a node. */
@@ -77,6 +80,22 @@ final class ScriptReach implements Scripting.Surroundings {
     void answers(@Nullable Request request, boolean logged) {
         answered = request;
         fromLog = logged;
+        followsLeader = false;
+        deposed = false;
+    }
+
+    /** Sets the current request to a read that can be retried on another replica. */
+    void answersRead(Request request) {
+        answers(request, false);
+        followsLeader = !request.followerMayServe();
+    }
+
+    /**
+     * Returns whether a busy script of the current read was aborted because this replica no longer leads. The read must
+     * be retried on the new leader, which is where frontends send SCRIPT KILL.
+     */
+    boolean wasDeposed() {
+        return deposed;
     }
 
     @Override
@@ -89,6 +108,10 @@ final class ScriptReach implements Scripting.Surroundings {
     @Override
     public void goesOn(RunningScript script) {
         if (watch != null) {
+            deposed |= followsLeader && watch.isBusyAlone() && !watch.leads();
+            if (deposed) {
+                throw new LimitExceeded("the leader has changed");
+            }
             watch.goesOn(script);
         }
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supervises a long-running script. The loop keeps serving I/O during the script, other clients get BUSY, and the
- * script can be killed until its first write. Owned by the group's loop, except for {@link #isBusy}.
+ * script can be killed until its first write. Owned by the group's loop, except where noted.
  */
 final class ScriptWatch {
     /** After this time the script yields to the loop, which also serves other groups and the links between members. */
@@ -63,7 +63,7 @@ final class ScriptWatch {
     private volatile boolean snapshotFollows;
     private String self = "";
     private Runnable onStall = () -> {};
-    private boolean logged;
+    private volatile boolean logged;
     /** Whether a script outside the log ends when it resumes. */
     private boolean killed;
     private boolean closed;
@@ -149,6 +149,16 @@ final class ScriptWatch {
     /** Returns whether clients get BUSY: a script has passed the threshold and no kill is pending. Thread-safe. */
     boolean isBusy() {
         return busy;
+    }
+
+    /** As {@link #isBusy}, for a script that runs outside the log, and so on this replica only. Thread-safe. */
+    boolean isBusyAlone() {
+        return busy && !logged;
+    }
+
+    /** Asks Raft, because the group learns of a new role only after the script. */
+    boolean leads() {
+        return log != null && log.leadership().isLeader();
     }
 
     /** Returns whether a script is in progress. This can be true only in tasks that run while the script yields. */
@@ -295,7 +305,7 @@ final class ScriptWatch {
     private void say(Supplier<ByteBuffer> word) {
         RaftGroup group = log;
         long now = System.nanoTime();
-        if (group != null && group.leadership().isLeader() && (saidNanos == 0 || now - saidNanos > WORD_NANOS)) {
+        if (group != null && leads() && (saidNanos == 0 || now - saidNanos > WORD_NANOS)) {
             saidNanos = now;
             group.propose(word.get(), _ -> {});
         }

@@ -134,6 +134,11 @@ public final class SlotGroup implements Backend {
     }
 
     @Override
+    public boolean isBusyAlone() {
+        return group.scripts.isBusyAlone();
+    }
+
+    @Override
     public boolean isFull() {
         return eviction.isFull();
     }

@@ -185,6 +185,11 @@ final class FeedBackend implements Backend {
     }
 
     @Override
+    public boolean isBusyAlone() {
+        return group.backend().isBusyAlone();
+    }
+
+    @Override
     public boolean isFull() {
         return group.backend().isFull();
     }
