@@ -11,27 +11,28 @@ import dev.balsa.proxy.route.Router;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that a client watches, each with its group and the ID of its mark there. Owned by the client's loop. */
 final class WatchedKeys {
     private static final int MAX = 65_536;
+    private static final Comparator<Mark> BY_KEY =
+            Comparator.comparingInt(Mark::database).thenComparing(Mark::key, Arrays::compare);
 
     private final List<Mark> marks = new ArrayList<>();
+    private final Set<Mark> byKey = new TreeSet<>(BY_KEY);
+    private final SortedSet<Integer> groups = new TreeSet<>();
     private List<Mark> asked = List.of();
 
     /** A key and the ID of its mark. ID 0 means no mark, for example during a slot migration, and counts as changed. */
-    @SuppressWarnings("ArrayRecordComponent") // isOf compares the bytes.
-    private record Mark(int group, int database, byte[] key, long id) {
-        boolean isOf(int otherDatabase, byte[] other) {
-            return database == otherDatabase && Arrays.equals(key, other);
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // BY_KEY compares the bytes.
+    private record Mark(int group, int database, byte[] key, long id) {}
 
     /** The group of the first watched key, or {@link SlotMap#NONE} if there is none. */
     int group() {
@@ -39,17 +40,12 @@ final class WatchedKeys {
     }
 
     SortedSet<Integer> groups() {
-        return marks.stream().map(mark -> mark.group).collect(Collectors.toCollection(TreeSet::new));
+        return new TreeSet<>(groups);
     }
 
     /** Returns whether any watched key belongs to another group. */
     boolean anyOutside(int group) {
-        for (Mark mark : marks) {
-            if (mark.group != group) {
-                return true;
-            }
-        }
-        return false;
+        return groups.size() > (groups.contains(group) ? 1 : 0);
     }
 
     int size() {
@@ -67,11 +63,11 @@ final class WatchedKeys {
     /** Returns the request that makes a group mark the keys of WATCH, or null if all are already watched. */
     @Nullable Args ask(int database, Args watch, int ofGroup) {
         List<Mark> wanted = new ArrayList<>();
+        Set<Mark> seen = new TreeSet<>(BY_KEY);
         for (int i = 1; i < watch.count(); i++) {
-            byte[] key = watch.copy(i);
-            if (marks.stream().noneMatch(one -> one.isOf(database, key))
-                    && wanted.stream().noneMatch(one -> one.isOf(database, key))) {
-                wanted.add(new Mark(ofGroup, database, key, 0));
+            Mark mark = new Mark(ofGroup, database, watch.copy(i), 0);
+            if (!byKey.contains(mark) && seen.add(mark)) {
+                wanted.add(mark);
             }
         }
         if (wanted.isEmpty()) {
@@ -110,6 +106,8 @@ final class WatchedKeys {
             Mark one = asked.get(i);
             long id = i + 1 < lines.length ? Long.parseLong(lines[i + 1].substring(1)) : 0;
             marks.add(new Mark(one.group, one.database, one.key, id));
+            byKey.add(marks.getLast());
+            groups.add(one.group);
         }
         asked = List.of();
     }
@@ -135,5 +133,7 @@ final class WatchedKeys {
 
     void clear() {
         marks.clear();
+        byKey.clear();
+        groups.clear();
     }
 }
