@@ -7,6 +7,6 @@ interface Dropped {
 
     boolean isEmpty();
 
-    /** Bytes outside the slabs. */
+    /** Bytes outside the slabs; constant. */
     long bytes();
 }

@@ -65,6 +65,7 @@ public final class Keyspace implements AutoCloseable {
     private final LeavingBlobs leaving;
     private final ArrayDeque<Dropped> dropped = new ArrayDeque<>();
     private long droppedBytes; // estimated size of the dropped structures
+    private long droppedTableBytes; // their exact size outside the slabs
 
     /**
      * @param databases the number of databases; Redis' default is 16
@@ -355,6 +356,7 @@ public final class Keyspace implements AutoCloseable {
             keys += database.table() == table ? 0 : database.size();
         }
         droppedBytes += keys == 0 ? 0 : (long) ((double) slabs.usedBytes() / keys * table.size());
+        droppedTableBytes += table.usedBytes();
         dropped.add(new DroppedTable(this, table));
     }
 
@@ -388,7 +390,7 @@ public final class Keyspace implements AutoCloseable {
         while (left > 0 && view == null && !dropped.isEmpty()) {
             left -= dropped.getFirst().free(left);
             if (dropped.getFirst().isEmpty()) {
-                dropped.removeFirst();
+                droppedTableBytes -= dropped.removeFirst().bytes();
             }
         }
         droppedBytes = dropped.isEmpty() ? 0 : droppedBytes;
@@ -401,10 +403,7 @@ public final class Keyspace implements AutoCloseable {
         for (Database database : databases) {
             bytes += database.tableBytes();
         }
-        for (Dropped one : dropped) {
-            bytes += one.bytes();
-        }
-        return bytes;
+        return bytes + droppedTableBytes;
     }
 
     /**
