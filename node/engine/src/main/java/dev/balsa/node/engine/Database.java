@@ -301,7 +301,7 @@ public final class Database extends KeyPlaces {
         return table == null || table.size() == 0 ? Keyspace.MISSING : new KeyOrder(keyspace, table).random(seed);
     }
 
-    /** A key with a TTL, expired or not, picked by {@code seed}; MISSING if none was found. */
+    /** A key with a TTL, expired or not, picked by {@code seed}; MISSING if there is none. */
     public int randomWithExpiry(long seed) {
         return expiry == null ? Keyspace.MISSING : expiry.random(seed);
     }

@@ -1,7 +1,6 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import java.util.Arrays;
 
 /*
  * The problem: set, change and remove millions of expiry times at the speed of SET, find the earliest one at any time,
@@ -15,8 +14,9 @@ import java.util.Arrays;
  *     expiry time   0x 00 00 01 8f 3a 21 00 00     ->  level 2, bucket 0x21
  *
  * When the wheel's time reaches a bucket of level k > 0, its entries cascade to lower levels. A bucket of level 0
- * covers a single millisecond, so its whole list becomes due together. Entries form doubly linked lists in arrays; a
- * key's blob and its entry refer to each other.
+ * covers a single millisecond, so its whole list becomes due together. Entries form doubly linked lists; a
+ * key's blob and its entry refer to each other. The last entry takes the place of a removed one, so the entries are
+ * dense: a random position is a uniform sample, and the memory follows the number of TTLs.
  *
  *     add, remove, move     O(1), no search: unlinking does not need the list's head
  *     advance               skips empty buckets with a bitmap; moves at most `limit` entries per call, so a million
@@ -37,20 +37,13 @@ final class ExpiryIndex {
     private static final int DUE = LEVELS * BUCKETS; // the list of due entries
     private static final int SENTINELS = DUE + 1;
 
-    private static final int RANDOM_STEPS = 1024;
     private static final int SAMPLES = 32;
     private static final byte FIELDS = 1;
     private static final byte ONLY_FIELDS = 2;
 
     private final Blobs blobs;
-    private int[] refs = new int[SENTINELS + 15]; // a free entry's ref links to the next free one
-    private int[] next = new int[SENTINELS + 15];
-    private int[] previous = new int[SENTINELS + 15];
+    private final ExpiryEntries entries = new ExpiryEntries();
     private final long[] occupied = new long[DUE / 64];
-    private int firstFree;
-    private int entries = SENTINELS;
-    private int size;
-    private byte[] marks = {}; // empty unless an entry is marked
     private int ofFields;
     private int ofFieldsOnly;
     private int sinking; // the bucket of level > 0 that is being cascaded; 0 = none
@@ -59,13 +52,13 @@ final class ExpiryIndex {
     ExpiryIndex(Blobs blobs) {
         this.blobs = blobs;
         for (int i = 0; i < SENTINELS; i++) {
-            next[i] = i;
-            previous[i] = i;
+            entries.addLast();
+            entries.join(i, i);
         }
     }
 
     int size() {
-        return size;
+        return entries.size() - SENTINELS;
     }
 
     /** Number of hashes with at least one field TTL. */
@@ -81,34 +74,22 @@ final class ExpiryIndex {
     /** Marks the entry as that of a hash with field TTLs, until it is moved or removed. */
     void mark(int entry, boolean onlyFields) {
         unmark(entry);
-        if (marks.length <= entry) {
-            marks = Arrays.copyOf(marks, refs.length);
-        }
-        marks[entry] = onlyFields ? ONLY_FIELDS : FIELDS;
+        entries.mark(entry, onlyFields ? ONLY_FIELDS : FIELDS);
         ofFields++;
         ofFieldsOnly += onlyFields ? 1 : 0;
     }
 
     private void unmark(int entry) {
-        if (entry < marks.length && marks[entry] != 0) {
+        if (ofFields > 0 && entries.mark(entry) != 0) {
             ofFields--;
-            ofFieldsOnly -= marks[entry] == ONLY_FIELDS ? 1 : 0;
-            marks[entry] = 0;
-            marks = ofFields == 0 ? new byte[0] : marks;
+            ofFieldsOnly -= entries.mark(entry) == ONLY_FIELDS ? 1 : 0;
+            entries.mark(entry, (byte) 0);
         }
     }
 
-    /** A reference with a TTL, picked by {@code seed}; 0 if none was found within {@link #RANDOM_STEPS}. */
+    /** A reference with a TTL, picked by {@code seed}; 0 if there is none. */
     int random(long seed) {
-        int used = entries - SENTINELS;
-        int start = used == 0 ? 0 : (int) Long.remainderUnsigned(seed, used);
-        for (int i = 0; i < Math.min(used, RANDOM_STEPS); i++) {
-            int entry = SENTINELS + (start + i) % used;
-            if (next[entry] != entry) {
-                return refs[entry];
-            }
-        }
-        return 0;
+        return size() == 0 ? 0 : entries.ref(SENTINELS + (int) Long.remainderUnsigned(seed, size()));
     }
 
     /**
@@ -120,7 +101,7 @@ final class ExpiryIndex {
         int found = 0;
         for (int i = 0; i < SAMPLES; i++) {
             // Multiples of the golden ratio do not resonate with periodic patterns of TTLs.
-            int ref = random(Math.unsignedMultiplyHigh(i * 0x9E3779B97F4A7C15L, entries - SENTINELS));
+            int ref = random(Math.unsignedMultiplyHigh(i * 0x9E3779B97F4A7C15L, size()));
             if (ref != 0) {
                 long at = Slabs.offset(ref);
                 long own = blobs.hasFieldExpiry(at) ? blobs.ownExpiry(at) : blobs.expireAt(at);
@@ -132,41 +113,38 @@ final class ExpiryIndex {
     }
 
     long usedBytes() {
-        return 3L * (16 + 4L * refs.length) + marks.length;
+        return entries.usedBytes();
     }
 
     /** Adds a blob with a positive expiry time; returns the entry, which must be stored in the blob. */
     int add(int ref, long deadlineMillis) {
-        int entry = firstFree;
-        if (entry != 0) {
-            firstFree = refs[entry];
-        } else {
-            if (entries == refs.length) {
-                grow();
-            }
-            entry = entries++;
-        }
-        refs[entry] = ref;
+        int entry = entries.addLast();
+        entries.ref(entry, ref);
         link(bucket(deadlineMillis), entry);
-        size++;
         return entry;
     }
 
     /** Updates an entry whose key has a new blob or a new expiry time. */
     void move(int entry, int ref, long deadlineMillis) {
         unmark(entry);
-        refs[entry] = ref;
+        entries.ref(entry, ref);
         unlink(entry);
         link(bucket(deadlineMillis), entry);
     }
 
+    /** Removes an entry. The entry of another key may change, and is updated in its blob. */
     void remove(int entry) {
         unmark(entry);
         unlink(entry);
-        next[entry] = entry; // free
-        refs[entry] = firstFree;
-        firstFree = entry;
-        size--;
+        int last = entries.size() - 1;
+        if (entry != last) {
+            entries.ref(entry, entries.ref(last));
+            entries.mark(entry, entries.mark(last));
+            entries.join(entries.previous(last), entry);
+            entries.join(entry, entries.next(last));
+            blobs.writeExpiryEntry(Slabs.offset(entries.ref(entry)), entry);
+        }
+        entries.removeLast();
     }
 
     /**
@@ -175,7 +153,7 @@ final class ExpiryIndex {
      */
     int due(long millis, int limit) {
         int left = limit;
-        while (next[DUE] == DUE) {
+        while (entries.next(DUE) == DUE) {
             if (sinking != 0) {
                 left = sink(left);
                 if (left == 0) {
@@ -196,12 +174,12 @@ final class ExpiryIndex {
                 sinking = bucket;
             }
         }
-        return refs[next[DUE]];
+        return entries.ref(entries.next(DUE));
     }
 
     /** A lower bound of all expiry times, accurate to the width of its bucket; Long.MAX_VALUE if there are none. */
     long nextMillis() {
-        if (next[DUE] != DUE || sinking != 0) {
+        if (entries.next(DUE) != DUE || sinking != 0) {
             return Math.max(wheelMillis, 1);
         }
         int bucket = firstOccupied();
@@ -233,7 +211,7 @@ final class ExpiryIndex {
         for (int word = 0; word < occupied.length; word++) {
             while (occupied[word] != 0) {
                 int bucket = word * 64 + Long.numberOfTrailingZeros(occupied[word]);
-                if (next[bucket] != bucket) {
+                if (entries.next(bucket) != bucket) {
                     return bucket;
                 }
                 occupied[word] &= occupied[word] - 1; // emptied by remove, which does not know its bucket
@@ -243,50 +221,33 @@ final class ExpiryIndex {
     }
 
     private void spliceToDue(int bucket) {
-        int first = next[bucket];
-        int last = previous[bucket];
-        int tail = previous[DUE];
-        next[tail] = first;
-        previous[first] = tail;
-        next[last] = DUE;
-        previous[DUE] = last;
-        next[bucket] = bucket;
-        previous[bucket] = bucket;
+        entries.join(entries.previous(DUE), entries.next(bucket));
+        entries.join(entries.previous(bucket), DUE);
+        entries.join(bucket, bucket);
     }
 
     private int sink(int limit) {
         int bucket = sinking;
         int left = limit;
-        for (int entry = next[bucket]; entry != bucket && left > 0; entry = next[bucket], left--) {
+        for (int entry = entries.next(bucket); entry != bucket && left > 0; entry = entries.next(bucket), left--) {
             unlink(entry);
-            link(bucket(blobs.expireAt(Slabs.offset(refs[entry]))), entry);
+            link(bucket(blobs.expireAt(Slabs.offset(entries.ref(entry)))), entry);
         }
-        if (next[bucket] == bucket) {
+        if (entries.next(bucket) == bucket) {
             sinking = 0;
         }
         return left;
     }
 
     private void link(int list, int entry) {
-        int tail = previous[list];
-        next[tail] = entry;
-        previous[entry] = tail;
-        next[entry] = list;
-        previous[list] = entry;
+        entries.join(entries.previous(list), entry);
+        entries.join(entry, list);
         if (list != DUE) {
             occupied[list >> 6] |= 1L << list;
         }
     }
 
     private void unlink(int entry) {
-        next[previous[entry]] = next[entry];
-        previous[next[entry]] = previous[entry];
-    }
-
-    private void grow() {
-        int length = refs.length + (refs.length >> 1);
-        refs = Arrays.copyOf(refs, length);
-        next = Arrays.copyOf(next, length);
-        previous = Arrays.copyOf(previous, length);
+        entries.join(entries.previous(entry), entries.next(entry));
     }
 }

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class KeyspaceTest {
     private static final long NOW = 1_700_000_000_000L;
@@ -334,6 +335,59 @@ class KeyspaceTest {
         int before = database.frequency(find("b"));
         keyspace.time(NOW + 90_000 + 600_000, NOW + 90_000 + 600_000);
         assertThat(database.frequency(find("b"))).isEqualTo(before - 10);
+    }
+
+    @Test
+    void the_memory_and_the_samples_of_ttls_follow_the_keys_that_have_one() {
+        int keys = 100_000;
+        for (int i = 0; i < keys; i++) {
+            set("k" + i, "x", i % 10_000 == 0 ? NOW + 1 + i : 0);
+        }
+        long few = keyspace.usedBytes();
+        for (int i = 0; i < keys; i++) {
+            set("k" + i, "x", NOW + 1 + i);
+        }
+        Set<String> kept = new HashSet<>();
+        for (int i = 0; i < keys; i++) {
+            if (i % 10_000 == 5) {
+                kept.add("k" + i);
+            } else {
+                set("k" + i, "x", 0);
+            }
+        }
+
+        Set<String> sampled = new HashSet<>();
+        new Random(Seed.of(KeyspaceTest.class)).longs(1_000).forEach(seed -> {
+            assertThat(database.randomWithExpiry(seed)).isNotEqualTo(Keyspace.MISSING);
+            sampled.add(key(database.randomWithExpiry(seed)));
+        });
+        assertThat(sampled).isEqualTo(kept);
+        assertThat(keyspace.usedBytes()).isLessThan(few + 8_192);
+
+        keyspace.time(NOW + keys, NOW + keys);
+        while (keyspace.nextExpiryMillis() <= NOW + keys) {
+            keyspace.removeDue(100);
+        }
+        assertThat(database.size()).isEqualTo(keys - kept.size());
+    }
+
+    /** The timeout separates a second from the minutes that a visit of each deleted value would take. */
+    @Test
+    @Timeout(15)
+    void values_that_are_deleted_during_a_snapshot_do_not_slow_down_the_accounting() {
+        byte[] member = new byte[80];
+        try (Snapshot _ = keyspace.snapshot()) {
+            for (int i = 0; i < 200_000 && !Thread.currentThread().isInterrupted(); i++) {
+                long before = keyspace.usedBytes();
+                database.sets().open(bytes("s"), 0, 1, Keyspace.MISSING);
+                database.sets().add(member, 0, member.length);
+                database.remove(bytes("s"), 0, 1);
+                assertThat(keyspace.usedBytes()).isGreaterThan(before);
+            }
+            database.clear();
+        }
+        while (keyspace.reclaim(512)) {}
+        assertThat(keyspace.usedBytes()).isBetween(0L, 16_384L);
     }
 
     private String encoding(String text) {

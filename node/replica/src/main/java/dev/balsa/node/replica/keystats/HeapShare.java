@@ -21,7 +21,7 @@ public final class HeapShare {
 
     /** The bytes per key in a table that has just grown. */
     private static final int KEY_BYTES = 13;
-    private static final int DEADLINE_BYTES = 18;
+    private static final int DEADLINE_BYTES = 13;
 
     private HeapShare() {}
 
