@@ -4,6 +4,7 @@ import dev.balsa.node.engine.value.Decimal;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.function.DoubleBinaryOperator;
 
 /**
  * A buffer of members and scores that are copied from sorted sets into a reply or another sorted set. The names are
@@ -63,6 +64,25 @@ public final class ScoredMembers {
         int at = ensureCapacity(length);
         System.arraycopy(name, offset, bytes, at, length);
         added(at + length, score);
+    }
+
+    void clear() {
+        count = 0;
+    }
+
+    /** Returns each name once, with its scores aggregated in the order of their addition. */
+    ScoredMembers distinct(DoubleBinaryOperator aggregate) {
+        int[] sorted = byName();
+        ScoredMembers result = new ScoredMembers();
+        for (int i = 0; i < count; ) {
+            int member = sorted[i];
+            double score = scores[member];
+            for (i++; i < count && sameName(member, sorted[i]); i++) {
+                score = aggregate.applyAsDouble(score, scores[sorted[i]]);
+            }
+            result.add(bytes, offset(member), length(member), score);
+        }
+        return result;
     }
 
     private int ensureCapacity(int length) {

@@ -250,6 +250,11 @@ public final class SortedSets {
         return large != null ? large.elements().nameLength(element) : listpack.length(place);
     }
 
+    /** The name of the current member; valid until the position changes. */
+    public StringView member() {
+        return large != null ? view.bytes(offset(), length()) : view.entry(place);
+    }
+
     /** Adds the current member to {@code members} with the given score. */
     public void copyTo(ScoredMembers members, double score) {
         if (isNumber()) {

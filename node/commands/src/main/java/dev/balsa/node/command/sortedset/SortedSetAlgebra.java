@@ -4,13 +4,15 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.engine.Database;
-import dev.balsa.node.engine.ScoredMembers;
-import dev.balsa.node.engine.Sets;
+import dev.balsa.node.engine.SortedSetResult;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.log.Feature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
 
 /**
  * One operation on several sorted sets or sets; the members of a set have score 1. Floating-point sums depend on their
@@ -23,7 +25,10 @@ final class SortedSetAlgebra {
     private final List<Input> inputs = new ArrayList<>();
     private Aggregate aggregate = Aggregate.SUM;
     private boolean withScores;
+    /** The name of the member that is being visited. */
     private byte[] name = new byte[64];
+    private int nameLength;
+    private long count;
 
     enum Operation {
         UNION,
@@ -52,13 +57,17 @@ final class SortedSetAlgebra {
     private static final class Input {
         final int ref;
         final boolean isSet;
+        /** Empty if the input is a set. */
+        final SortedSets sorted;
         final long size;
         double weight = 1;
 
-        Input(int ref, boolean isSet, long size) {
+        Input(Call call, int ref, boolean isSet) {
             this.ref = ref;
             this.isSet = isSet;
-            this.size = size;
+            sorted = new SortedSets(call.keyspace());
+            sorted.open(call.db(), isSet ? MISSING : ref);
+            size = isSet ? call.db().sets().size(ref) : sorted.size();
         }
     }
 
@@ -75,7 +84,7 @@ final class SortedSetAlgebra {
         if (ref != MISSING && !isSet && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return false;
         }
-        inputs.add(new Input(ref, isSet, isSet ? db.sets().size(ref) : open(ref).size()));
+        inputs.add(new Input(call, ref, isSet));
         return true;
     }
 
@@ -116,105 +125,71 @@ final class SortedSetAlgebra {
 
     // -- the operations -------------------------------------------------------------------------------------------
 
-    /** Returns the distinct members of the result, unordered. */
-    ScoredMembers run() {
+    /** Computes the result, which is valid during {@code use}. The inputs are read in place. */
+    void run(Consumer<SortedSetResult> use) {
+        try (SortedSetResult result = new SortedSetResult(db, operation == Operation.UNION ? aggregate::of : null)) {
+            select(score -> result.add(name, nameLength, score));
+            use.accept(result);
+        }
+    }
+
+    /** Returns the size of an intersection without building it. */
+    long count() {
+        select(_ -> count++);
+        return count;
+    }
+
+    /** Visits the members of the result. A union visits a member once for each input that contains it. */
+    private void select(DoubleConsumer visitor) {
         if (operation != Operation.DIFF) {
             inputs.sort((a, b) -> Long.compare(a.size, b.size)); // stable
         }
-        return switch (operation) {
-            case UNION -> union();
-            case INTER -> inter();
-            case DIFF -> diff();
-        };
+        if (operation == Operation.UNION) {
+            inputs.forEach(input -> forEach(input, visitor));
+        } else {
+            forEach(inputs.getFirst(), score -> filter(score, visitor));
+        }
     }
 
-    private ScoredMembers union() {
-        ScoredMembers all = new ScoredMembers();
-        for (Input input : inputs) {
-            collect(input, all);
-        }
-        int[] order = all.byName();
-        ScoredMembers result = new ScoredMembers();
-        for (int i = 0; i < all.count(); ) {
-            int member = order[i];
-            double score = all.score(member);
-            for (i++; i < all.count() && all.sameName(member, order[i]); i++) {
-                score = aggregate.of(score, all.score(order[i]));
-            }
-            result.add(all.bytes(), all.offset(member), all.length(member), score);
-        }
-        return result;
-    }
-
-    private ScoredMembers inter() {
-        ScoredMembers left = new ScoredMembers();
-        collect(inputs.getFirst(), left);
-        for (Input input : inputs.subList(1, inputs.size())) {
-            left = kept(left, input, true);
-        }
-        return left;
-    }
-
-    private ScoredMembers diff() {
-        ScoredMembers left = new ScoredMembers();
-        collect(inputs.getFirst(), left);
-        for (Input input : inputs.subList(1, inputs.size())) {
-            left = kept(left, input, false);
-        }
-        return left;
-    }
-
-    /** Keeps the members that the input contains, with aggregated scores, or those that it does not contain. */
-    private ScoredMembers kept(ScoredMembers members, Input input, boolean there) {
-        ScoredMembers kept = new ScoredMembers();
-        SortedSets sorted = input.isSet ? call.sortedSets() : open(input.ref);
-        Sets sets = db.sets();
-        for (int i = 0; i < members.count(); i++) {
-            byte[] bytes = members.bytes();
-            int offset = members.offset(i);
-            int length = members.length(i);
+    /** Passes on a member of the first input that is in all other inputs, or for a difference in none of them. */
+    private void filter(double firstScore, DoubleConsumer visitor) {
+        double score = firstScore;
+        for (int i = 1; i < inputs.size(); i++) {
+            Input input = inputs.get(i);
             boolean found = input.isSet
-                    ? sets.contains(input.ref, bytes, offset, length)
-                    : sorted.find(bytes, offset, length);
-            if (found == there) {
-                double score = found
-                        ? aggregate.of(members.score(i), (input.isSet ? 1 : score(sorted)) * input.weight)
-                        : members.score(i);
-                kept.add(bytes, offset, length, score);
+                    ? db.sets().contains(input.ref, name, 0, nameLength)
+                    : input.sorted.find(name, 0, nameLength);
+            if (found != (operation == Operation.INTER)) {
+                return;
             }
+            score = found ? aggregate.of(score, weighted(input)) : score;
         }
-        return kept;
+        visitor.accept(score);
     }
 
-    /** Adds the members of a set with their weighted scores. */
-    private void collect(Input input, ScoredMembers members) {
-        if (input.size == 0) {
-            return;
-        }
+    /** Visits the members of an input with their weighted scores. */
+    private void forEach(Input input, DoubleConsumer visitor) {
         if (input.isSet) {
-            db.sets().forEach(input.ref, member -> {
-                if (name.length < member.length()) {
-                    name = new byte[member.length()];
-                }
-                members.add(name, 0, member.copy(name), orZero(input.weight));
-            });
-            return;
+            db.sets().forEach(input.ref, member -> visit(input, member, visitor));
+        } else if (input.size > 0) {
+            input.sorted.seek(0);
+            do {
+                visit(input, input.sorted.member(), visitor);
+            } while (input.sorted.step(false));
         }
-        SortedSets sorted = open(input.ref);
-        sorted.seek(0);
-        do {
-            sorted.copyTo(members, orZero(score(sorted) * input.weight));
-        } while (sorted.step(false));
     }
 
-    private double score(SortedSets member) {
-        return aggregate == Aggregate.COUNT ? 1 : member.score();
+    private void visit(Input input, StringView member, DoubleConsumer visitor) {
+        if (name.length < member.length()) {
+            name = new byte[member.length()];
+        }
+        nameLength = member.copy(name);
+        visitor.accept(orZero(weighted(input)));
     }
 
-    private SortedSets open(int ref) {
-        SortedSets sets = call.sortedSets();
-        sets.open(db, ref);
-        return sets;
+    /** Returns the weighted score of the input's current member. */
+    private double weighted(Input input) {
+        return (input.isSet || aggregate == Aggregate.COUNT ? 1 : input.sorted.score()) * input.weight;
     }
 
     /** Infinity times zero and the sum of opposite infinities are NaN, which Redis treats as 0. */

@@ -10,7 +10,6 @@ import static dev.balsa.proto.command.CommandFlag.MOVABLEKEYS;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.sortedset.SortedSetAlgebra.Operation;
-import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.value.Score;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -81,7 +80,7 @@ public final class SortedSetAlgebraCommands {
             }
             limit = call.number();
         }
-        int count = algebra.run().count();
+        long count = algebra.count();
         call.reply().integer(limit == 0 ? count : Math.min(count, limit));
     }
 
@@ -93,21 +92,20 @@ public final class SortedSetAlgebraCommands {
         if (after < 0 || !readsOptions(call, algebra, after, false)) {
             return;
         }
-        ScoredMembers result = algebra.run();
         RespWriter reply = call.reply();
         boolean nested = algebra.withScores() && reply.protocol() > 2;
-        reply.array(algebra.withScores() && !nested ? 2L * result.count() : result.count());
-        int[] order = result.byScore();
-        for (int i = 0; i < result.count(); i++) {
-            int member = order[i];
-            if (nested) {
-                reply.array(2);
-            }
-            reply.bulk(result.bytes(), result.offset(member), result.length(member));
-            if (algebra.withScores()) {
-                reply.real(result.score(member));
-            }
-        }
+        algebra.run(result -> {
+            reply.array(algebra.withScores() && !nested ? 2 * result.size() : result.size());
+            result.forEach((name, offset, length, score) -> {
+                if (nested) {
+                    reply.array(2);
+                }
+                reply.bulk(name, offset, length);
+                if (algebra.withScores()) {
+                    reply.real(score);
+                }
+            });
+        });
     }
 
     // ZUNIONSTORE or ZINTERSTORE destination numkeys key [key ...] [WEIGHTS weight [weight ...]]
@@ -119,11 +117,11 @@ public final class SortedSetAlgebraCommands {
         if (after < 0 || !readsOptions(call, algebra, after, true)) {
             return;
         }
-        ScoredMembers result = algebra.run();
         Args args = call.args();
-        call.sortedSets().store(
-                call.db(), args.array(), args.offset(1), args.length(1), result, result.byScore());
-        call.reply().integer(result.count());
+        algebra.run(result -> {
+            result.store(call.sortedSets(), args.array(), args.offset(1), args.length(1));
+            call.reply().integer(result.size());
+        });
     }
 
     /**

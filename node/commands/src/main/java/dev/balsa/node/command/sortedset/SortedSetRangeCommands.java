@@ -11,7 +11,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.sortedset.SortedSetRange.By;
 import dev.balsa.node.command.sortedset.SortedSetRange.Direction;
-import dev.balsa.node.engine.ScoredMembers;
+import dev.balsa.node.engine.SortedSetResult;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.proto.log.Feature;
@@ -120,17 +120,19 @@ public final class SortedSetRangeCommands {
         if (mayRewrite(call) && (range.hasLenientBound(3) || range.isUndefinedIn(sets))) {
             call.rewrite().add("ZRANGESTORE", args.copy(1), args.copy(2), range.ranks());
         }
-        ScoredMembers members = new ScoredMembers();
-        for (int i = 0; i < range.count(); i++) {
-            if (i == 0) {
-                sets.seek(range.start());
-            } else {
-                sets.step(range.isReverse());
+        try (SortedSetResult result = new SortedSetResult(call.db(), null)) {
+            // Ascending order fills the nodes of the new tree.
+            for (int i = 0; i < range.count(); i++) {
+                if (i == 0) {
+                    sets.seek(range.isReverse() ? range.start() - range.count() + 1 : range.start());
+                } else {
+                    sets.step(false);
+                }
+                result.add(sets);
             }
-            sets.copyTo(members, sets.score());
+            result.store(sets, args.array(), args.offset(1), args.length(1));
+            call.reply().integer(result.size());
         }
-        sets.store(call.db(), args.array(), args.offset(1), args.length(1), members, members.byScore());
-        call.reply().integer(members.count());
     }
 
     // ZREMRANGEBYRANK key start stop, ZREMRANGEBYSCORE or ZREMRANGEBYLEX key min max
