@@ -22,6 +22,8 @@ final class SortedSetAlgebra {
     private final Call call;
     private final Database db;
     private final Operation operation;
+    /** Iterates over one input, while {@link #open} looks up its members in the others. */
+    private final SortedSets walked;
     private final List<Input> inputs = new ArrayList<>();
     private Aggregate aggregate = Aggregate.SUM;
     private boolean withScores;
@@ -57,17 +59,13 @@ final class SortedSetAlgebra {
     private static final class Input {
         final int ref;
         final boolean isSet;
-        /** Empty if the input is a set. */
-        final SortedSets sorted;
         final long size;
         double weight = 1;
 
-        Input(Call call, int ref, boolean isSet) {
+        Input(int ref, boolean isSet, long size) {
             this.ref = ref;
             this.isSet = isSet;
-            sorted = new SortedSets(call.keyspace());
-            sorted.open(call.db(), isSet ? MISSING : ref);
-            size = isSet ? call.db().sets().size(ref) : sorted.size();
+            this.size = size;
         }
     }
 
@@ -75,6 +73,7 @@ final class SortedSetAlgebra {
         this.call = call;
         this.operation = operation;
         db = call.db();
+        walked = new SortedSets(call.keyspace());
     }
 
     /** Adds the set in argument {@code i}. Returns false after replying with an error if the key has another type. */
@@ -84,7 +83,7 @@ final class SortedSetAlgebra {
         if (ref != MISSING && !isSet && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return false;
         }
-        inputs.add(new Input(call, ref, isSet));
+        inputs.add(new Input(ref, isSet, isSet ? db.sets().size(ref) : open(ref).size()));
         return true;
     }
 
@@ -158,11 +157,11 @@ final class SortedSetAlgebra {
             Input input = inputs.get(i);
             boolean found = input.isSet
                     ? db.sets().contains(input.ref, name, 0, nameLength)
-                    : input.sorted.find(name, 0, nameLength);
+                    : open(input.ref).find(name, 0, nameLength);
             if (found != (operation == Operation.INTER)) {
                 return;
             }
-            score = found ? aggregate.of(score, weighted(input)) : score;
+            score = found ? aggregate.of(score, weighted(input, call.sortedSets())) : score;
         }
         visitor.accept(score);
     }
@@ -172,10 +171,11 @@ final class SortedSetAlgebra {
         if (input.isSet) {
             db.sets().forEach(input.ref, member -> visit(input, member, visitor));
         } else if (input.size > 0) {
-            input.sorted.seek(0);
+            walked.open(db, input.ref);
+            walked.seek(0);
             do {
-                visit(input, input.sorted.member(), visitor);
-            } while (input.sorted.step(false));
+                visit(input, walked.member(), visitor);
+            } while (walked.step(false));
         }
     }
 
@@ -184,12 +184,18 @@ final class SortedSetAlgebra {
             name = new byte[member.length()];
         }
         nameLength = member.copy(name);
-        visitor.accept(orZero(weighted(input)));
+        visitor.accept(orZero(weighted(input, walked)));
     }
 
     /** Returns the weighted score of the input's current member. */
-    private double weighted(Input input) {
-        return (input.isSet || aggregate == Aggregate.COUNT ? 1 : input.sorted.score()) * input.weight;
+    private double weighted(Input input, SortedSets position) {
+        return (input.isSet || aggregate == Aggregate.COUNT ? 1 : position.score()) * input.weight;
+    }
+
+    private SortedSets open(int ref) {
+        SortedSets sets = call.sortedSets();
+        sets.open(db, ref);
+        return sets;
     }
 
     /** Infinity times zero and the sum of opposite infinities are NaN, which Redis treats as 0. */
