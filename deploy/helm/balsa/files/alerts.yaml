@@ -52,7 +52,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the key tables fill the Java heap of {{ $labels.subject }}: writes get OOM"
+          summary: "the metadata of values fills the Java heap of {{ $labels.subject }}: writes get OOM"
           description: "Delete keys, or raise -Xmx in BALSA_JAVA_OPTS and restart one node at a time."
           runbook: docs/guides/runbook.md#balsaheapfull
       - alert: BalsaScriptBusy

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.testkit.Nightly;
 import java.io.IOException;
@@ -14,12 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes more keys than the heap can hold tables for. The node survives and behaves as at {@code maxmemory}. */
+/** Writes more than the heap could describe. Only streams need it, and the node then behaves as at {@code maxmemory}. */
 @Nightly
 class FullHeapTest {
     private static final int AT_ONCE = 1_000;
-    /** The tables for this many keys would exceed the heap. */
-    private static final int KEYS_MAX = 8_000_000;
+    /** The metadata of this many streams would exceed the heap. */
+    private static final int KEYS_MAX = 500_000;
+    private static final String STREAM = "redis.call('XADD', key, '1-1', 'f', 'v')";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -34,11 +36,12 @@ class FullHeapTest {
                 int next = 0;
                 String reply = "+OK";
                 for (; reply.equals("+OK") && next < KEYS_MAX; next += AT_ONCE) {
-                    reply = set(client, next);
+                    reply = write(client, next, STREAM);
                 }
-                assertThat(reply).startsWith("-OOM ").contains("Java heap", "-Xmx");
-                assertThat(next).isGreaterThan(1_000_000);
-                assertThat(client.call("MEMORY", "DOCTOR")).contains("key tables");
+                assertThat(reply).startsWith("-OOM ");
+                assertThat(client.call("SET", "more", "1")).startsWith("-OOM ").contains("Java heap", "-Xmx");
+                assertThat(next).isGreaterThan(20_000);
+                assertThat(client.call("MEMORY", "DOCTOR")).contains("metadata of values");
                 assertThat(client.call("SAVE")).isEqualTo("+OK");
 
                 for (int i = 0; i < 2 * AT_ONCE; i++) {
@@ -49,7 +52,7 @@ class FullHeapTest {
                 assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")).isEqualTo("+OK");
                 int most = next;
                 for (; next < most + 50 * AT_ONCE; next += AT_ONCE) {
-                    assertThat(set(client, next)).isEqualTo("+OK");
+                    assertThat(write(client, next, STREAM)).isEqualTo("+OK");
                 }
                 await().atMost(TIMEOUT).until(() -> Integer.parseInt(client.call("DBSIZE").substring(1)),
                         keys -> keys > most - 10 * AT_ONCE && keys < most + AT_ONCE);
@@ -57,14 +60,34 @@ class FullHeapTest {
         }
     }
 
-    private static String set(RespSocket client, int first) throws IOException {
-        String[] words = new String[1 + 2 * AT_ONCE];
-        words[0] = "MSET";
-        for (int i = 0; i < AT_ONCE; i++) {
-            words[1 + 2 * i] = key(first + i);
-            words[2 + 2 * i] = "1";
+    @Test
+    void keys_ttls_hashes_sets_and_sorted_sets_need_no_heap() throws Exception {
+        String all = "local long = string.rep('x', 80) redis.call('SET', key, 1, 'EX', 9999)"
+                + " redis.call('HSETEX', key .. 'h', 'EX', 9999, 'FIELDS', 1, 'f', long)"
+                + " redis.call('SADD', key .. 's', long) redis.call('ZADD', key .. 'z', 1, long)";
+        try (TestCluster cluster = TestCluster.create(directory, 1, 2)) {
+            cluster.jvmOptions(List.of("-Xmx72m", "-Xmn12m"));
+            cluster.startAll();
+            Until.allServe(cluster);
+            NodeProcess node = cluster.node(1);
+            try (RespSocket client = node.ports().connect((int) TIMEOUT.toMillis())) {
+                for (int next = 0; next < 300_000; next += AT_ONCE) {
+                    assertThat(write(client, next, all)).isEqualTo("+OK");
+                }
+            }
+
+            node.kill();
+            node.start();
+            Until.serves(node);
+
+            await().atMost(TIMEOUT).until(() -> node.ports().ask("DBSIZE"), ":1200000"::equals);
         }
-        return client.call(words);
+    }
+
+    /** Runs Lua statements for each of the next keys. */
+    private static String write(RespSocket client, int first, String statements) throws IOException {
+        return client.call("EVAL", "for i = 0, " + (AT_ONCE - 1) + " do local key = KEYS[1] .. i " + statements
+                + " end return redis.status_reply('OK')", "1", "{" + first / AT_ONCE + "}");
     }
 
     /** The keys of one command share a slot. */

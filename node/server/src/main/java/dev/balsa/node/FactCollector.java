@@ -2,6 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.backup.Times;
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.config.Scope;
 import dev.balsa.node.controller.ControllerLoop;
@@ -31,11 +32,12 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
         long now = System.currentTimeMillis();
         ContinuousBackup.Stats backups = services.backups().stats();
         boolean evicts = canEvict();
+        long maxMemory = Long.parseLong(settings.value("maxmemory"));
         Instant certificate = tls.validUntil();
         return new NodeFacts(
                 config.dir().toFile().getUsableSpace(),
                 config.diskReserveBytes(),
-                evicts ? 0 : Long.parseLong(settings.value("maxmemory")),
+                evicts ? 0 : maxMemory == 0 ? MachineMemory.ofThisProcess().dataLimitBytes() : maxMemory,
                 !evicts && groups.stream().mapToLong(group -> group.heapBytes(false)).sum() > HeapShare.MAX_BYTES,
                 groups.stream().anyMatch(group -> group.backend().isBusy()),
                 frontend.get().pause().millisLeft(true, false),

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
@@ -31,7 +32,9 @@ final class GroupSettings implements GroupEnvironment {
     private final ScriptServices scripts;
     private final LongSupplier busyReplyMillis;
     private final LongSupplier snapshotLogBytes;
+    private final long machineLimitBytes = MachineMemory.ofThisProcess().dataLimitBytes();
     private volatile long maxMemoryBytes;
+    private volatile boolean compacts;
     private volatile boolean syncEachBatch = true;
     private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
     private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
@@ -50,6 +53,10 @@ final class GroupSettings implements GroupEnvironment {
         settings.follow("appendfsync", value -> syncEachBatch = value.equals("always"));
         settings.followNumber("maxmemory", bytes -> {
             maxMemoryBytes = bytes;
+            groups.forEach(Replica::evictionChanged);
+        });
+        settings.follow("activedefrag", value -> {
+            compacts = value.equals("yes");
             groups.forEach(Replica::evictionChanged);
         });
         followShared(settings);
@@ -134,7 +141,8 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public String outOfMemory() {
-        return overMaxMemoryBytes() <= 0 ? HeapShare.USED_UP : GroupEnvironment.super.outOfMemory();
+        return overMaxMemoryBytes() <= 0 ? HeapShare.USED_UP
+                : maxMemoryBytes == 0 ? MachineMemory.USED_UP : GroupEnvironment.super.outOfMemory();
     }
 
     private long overHeapShareBytes() {
@@ -154,7 +162,11 @@ final class GroupSettings implements GroupEnvironment {
     private long overMaxMemoryBytes() {
         long max = maxMemoryBytes;
         if (max == 0) {
-            return 0;
+            max = machineLimitBytes;
+            // This runs for each write. Far from the limit, a slightly stale value is sufficient.
+            if (publishedUsedBytes() < max / 2) {
+                return 0;
+            }
         }
         // The base amount makes maxmemory 1 reject every write, even without keys.
         long needed = EMPTY_BYTES;
@@ -162,6 +174,19 @@ final class GroupSettings implements GroupEnvironment {
             needed += group.neededBytes();
         }
         return needed - max;
+    }
+
+    private long publishedUsedBytes() {
+        long bytes = 0;
+        for (Replica group : groups) {
+            bytes += group.publishedUsedBytes();
+        }
+        return bytes;
+    }
+
+    @Override
+    public boolean compacts() {
+        return compacts;
     }
 
     @Override

@@ -29,7 +29,7 @@ final class ChangedKeys {
         }
 
         /** The reference of the key, or {@link Keyspace#MISSING}. */
-        int find(Keyspace keyspace) {
+        long find(Keyspace keyspace) {
             return keyspace.database(database).find(key(), 0, content.capacity());
         }
     }

@@ -56,18 +56,18 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         private long size;
         private long deadlineMillis;
 
-        Followed(Database database, int ref) {
+        Followed(Database database, long ref) {
             type = database.type(ref);
             see(database, ref);
         }
 
-        void see(Database database, int ref) {
+        void see(Database database, long ref) {
             size = SlotRunCommand.size(database, ref);
             deadlineMillis = database.expireAtMillis(ref);
         }
 
         /** Returns whether the key still holds this value and not a replacement. */
-        boolean isAt(Database database, int ref, long nowMillis) {
+        boolean isAt(Database database, long ref, long nowMillis) {
             return ref != Keyspace.MISSING && database.type(ref) == type && canFollow(database, ref)
                     && (deadlineMillis == 0 || deadlineMillis > nowMillis);
         }
@@ -79,17 +79,17 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
     }
 
     /** Fields with a TTL could expire on the target before the command that extends it arrives. */
-    private static boolean canFollow(Database database, int ref) {
+    private static boolean canFollow(Database database, long ref) {
         return SlotRunCommand.size(database, ref) != SlotRunCommand.ANY_SIZE
                 && !database.entry(ref).hasFieldExpiry();
     }
 
-    private boolean isLarge(Database database, int ref) {
+    private boolean isLarge(Database database, long ref) {
         return ref != Keyspace.MISSING && canFollow(database, ref) && database.memoryBytes(ref) > limits.wholeBytes();
     }
 
     /** Returns whether a key must be sent in pieces, and if so starts to manage it. */
-    boolean tryAdd(Name name, Database database, int ref) {
+    boolean tryAdd(Name name, Database database, long ref) {
         if (!isLarge(database, ref)) {
             waiting.remove(name);
             return false;
@@ -108,7 +108,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         List<FrozenValue> values = new ArrayList<>();
         for (Name name : waiting) {
             Database database = keyspace.database(name.database());
-            int ref = name.find(keyspace);
+            long ref = name.find(keyspace);
             if (isLarge(database, ref)) {
                 changed.remove(name);
                 followed.put(name, new Followed(database, ref));
@@ -203,7 +203,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
     /** Records the command's effect on the value. Returns false if it cannot be replayed on the target. */
     private boolean note(Name name, Command command, Call call, int replyFrom) {
         Followed value = Objects.requireNonNull(followed.get(name));
-        int ref = name.database() == call.databaseIndex() ? name.find(call.keyspace()) : Keyspace.MISSING;
+        long ref = name.database() == call.databaseIndex() ? name.find(call.keyspace()) : Keyspace.MISSING;
         if (!value.isAt(call.db(), ref, call.nowMillis())) {
             return false;
         }

@@ -107,7 +107,7 @@ final class SlotCopy {
         return piece;
     }
 
-    private static ByteBuffer key(Database from, int ref) {
+    private static ByteBuffer key(Database from, long ref) {
         byte[] key = new byte[from.keyLength(ref)];
         MemorySegment.copy(from.segment(), ValueLayout.JAVA_BYTE, from.keyOffset(ref), key, 0, key.length);
         return ByteBuffer.wrap(key);
@@ -141,13 +141,13 @@ final class SlotCopy {
         long values = 0;
         for (var names = changed.all().iterator(); names.hasNext() && weighed < WEIGHED_MAX; weighed++) {
             Name name = names.next();
-            int ref = name.find(keyspace);
+            long ref = name.find(keyspace);
             values += ref == Keyspace.MISSING ? 0 : keyspace.database(name.database()).memoryBytes(ref);
         }
         return bytes + values * changed.size() / Math.max(1, weighed);
     }
 
-    private void add(List<byte[]> piece, Name name, Database from, int ref) {
+    private void add(List<byte[]> piece, Name name, Database from, long ref) {
         changed.remove(name);
         sentKeys++;
         room -= KEY_BYTES;

@@ -85,7 +85,7 @@ public final class Branches {
     private static void postponeExpiry(Keyspace keyspace, ExpiringKey key, long toMillis) {
         Database database = keyspace.database(key.database);
         byte[] name = key.name;
-        int ref = database.find(name, 0, name.length);
+        long ref = database.find(name, 0, name.length);
         if (ref != Keyspace.MISSING && isBefore(database.expireAtMillis(ref), toMillis)) {
             database.setExpiry(name, 0, name.length, toMillis);
         }

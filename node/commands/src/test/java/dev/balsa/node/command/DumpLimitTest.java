@@ -19,7 +19,7 @@ class DumpLimitTest {
                 server.call((command + (" " + i * 7_919 + ".5").repeat(arguments)).split(" ", -1));
             }
             Database database = server.keyspace().database(0);
-            int ref = database.find(new byte[] {'k'}, 0, 1);
+            long ref = database.find(new byte[] {'k'}, 0, 1);
             for (int most : List.of(0, 20, 100, 500)) {
                 assertThat(DumpPayload.dump(database, ref, most)).isNull();
             }

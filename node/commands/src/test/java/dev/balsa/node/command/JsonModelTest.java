@@ -87,7 +87,7 @@ class JsonModelTest {
     /** The size that the changes have tracked must be that of the content. Returns whether the document is a tree. */
     private boolean checkCopy() throws IOException {
         Database database = server.keyspace().database(0);
-        int ref = database.find(new byte[] {'d'}, 0, 1);
+        long ref = database.find(new byte[] {'d'}, 0, 1);
         boolean large = database.isLarge(ref);
         if (large) {
             assertThat(new Reply.Whole(database.large(ref).size())).as("seed " + seed)

@@ -92,7 +92,7 @@ class Redis8DifferentialTest {
         older.call("FLUSHALL");
         Database database = ours.keyspace().database(0);
         for (String word : request) {
-            int ref = database.find(word.getBytes(StandardCharsets.ISO_8859_1), 0, word.length());
+            long ref = database.find(word.getBytes(StandardCharsets.ISO_8859_1), 0, word.length());
             if (ref != Keyspace.MISSING) {
                 byte[] payload = DumpPayload.dump(database.entry(ref), RdbDialect.REDIS_7_0);
                 older.call("RESTORE", word, "0", new String(payload, StandardCharsets.ISO_8859_1));

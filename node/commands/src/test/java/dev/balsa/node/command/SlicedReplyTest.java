@@ -153,6 +153,10 @@ class SlicedReplyTest {
             view = null;
         }
         state.keyspace().reclaim(20);
+        if (random.nextInt(20) == 0) {
+            state.keyspace().compaction().start();
+            state.keyspace().compaction().step(500);
+        }
     }
 
     private void begin(String read, List<Reading> into) {

@@ -88,7 +88,7 @@ class ValueCopiesTest {
     private void replace(Method method, String name) {
         byte[] key = name.getBytes(StandardCharsets.ISO_8859_1);
         Database database = copying.state().keyspace().database(0);
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         if (ref == Keyspace.MISSING || database.memoryBytes(ref) > COPIED_MAX_BYTES) {
             return;
         }

@@ -51,7 +51,7 @@ public class KeyspaceBenchmark {
     private final Database db = state.keyspace().database(0);
     private final Slabs slabs = new Slabs(1L << 30, false);
     private final AddressSpace space = AddressSpace.reserve(1L << 20);
-    private final int[] blobs = new int[4096];
+    private final long[] blobs = new long[4096];
     private final Random random = new Random(1);
     private final byte[] value = new byte[64];
     private byte[][] keys = {};
@@ -94,7 +94,7 @@ public class KeyspaceBenchmark {
     }
 
     @Benchmark
-    public int find() {
+    public long find() {
         return db.find(any(), 0, 16);
     }
 
@@ -118,7 +118,7 @@ public class KeyspaceBenchmark {
     }
 
     @Benchmark
-    public int allocateAndFree() {
+    public long allocateAndFree() {
         int place = random.nextInt(blobs.length);
         slabs.free(blobs[place]);
         blobs[place] = slabs.allocate(8 + random.nextInt(120));

@@ -72,7 +72,7 @@ final class BlobView implements EntryView {
 
     @Override
     public LargeValue large() {
-        return large.get(blobs.largeId(at));
+        return large.get(at);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.value.SlotTable;
+import dev.balsa.node.engine.memory.Refs;
+import dev.balsa.node.engine.value.ExtendibleTable;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
@@ -16,8 +17,8 @@ import java.nio.ByteOrder;
  *
  *     flags: bits 0-2 type, 3-4 form, 5 DEADLINE, 6 WIDE_KEY (4-byte length), 7 WIDE_VALUE (4-byte length)
  *
- * The value is the bytes of a string, an integer (INT), a packed collection (LISTPACK, INTSET, TIMED), or the ID of a
- * large value in LargeValues (LARGE). Type and form together are the blob's kind.
+ * The value is the bytes of a string, an integer (INT), a packed collection (LISTPACK, INTSET, TIMED), or the link to
+ * a large value (LARGE; see LargeValues). Type and form together are the blob's kind.
  *
  * A 16-byte key with a 64-byte value has a 6-byte header and occupies 88 bytes; Redis 7 needs a dictEntry, two sds
  * headers and a robj for it.
@@ -28,7 +29,7 @@ import java.nio.ByteOrder;
  */
 
 /** Reads and writes the blobs of keys and values. Immutable: it holds only the memory segment. */
-final class Blobs implements SlotTable.Names {
+final class Blobs implements ExtendibleTable.Names {
     // Forms: the first three apply to strings, the last three to collections.
     static final int INT = 0;
     static final int EMBSTR = 1;
@@ -39,9 +40,9 @@ final class Blobs implements SlotTable.Names {
     static final int TIMED = 2;
     static final int LARGE = 3;
 
-    static final int LARGE_BYTES = 4;
+    static final int LARGE_BYTES = 2 * Refs.BYTES;
 
-    /** Size of the key's own expiry time, stored before the fields of a TIMED hash or after the ID of a large one. */
+    /** Size of the key's own expiry time, before the fields of a TIMED hash or after the roots of a large one. */
     static final int OWN_DEADLINE_BYTES = 8;
 
     private static final int TYPE_MASK = 0x07;

@@ -6,11 +6,11 @@ import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.Prefetch;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database of a keyspace. Keys are passed as slices of byte arrays. A lookup returns a reference (a nonzero int)
+ * One database of a keyspace. Keys are passed as slices of byte arrays. A lookup returns a reference (a nonzero long)
  * that is valid until the next change to any database of the keyspace. Owned by the engine thread.
  */
 public final class Database extends KeyPlaces {
@@ -36,8 +36,8 @@ public final class Database extends KeyPlaces {
      * Returns the reference of a live key, or {@link Keyspace#MISSING}. Has no side effects (for the access statistics
      * see {@link #touch}).
      */
-    public int find(byte[] key, int offset, int length) {
-        int ref = locate(key, offset, length);
+    public long find(byte[] key, int offset, int length) {
+        long ref = locate(key, offset, length);
         return ref == 0 || keyspace.isExpiredKey(Slabs.offset(ref)) ? missed(key, offset, length) : ref;
     }
 
@@ -49,7 +49,7 @@ public final class Database extends KeyPlaces {
     /** Prefetches a key that is about to be looked up. */
     public void prefetch(Prefetch with, byte[] key, int offset, int length) {
         if (table != null) {
-            with.add(table, KeyHash.slot(key, offset, length), KeyHash.hash(key, offset, length), blobs.memory());
+            with.add(blobs.memory(), table.root(KeyHash.slot(key, offset, length)), KeyHash.hash(key, offset, length));
         }
     }
 
@@ -100,14 +100,14 @@ public final class Database extends KeyPlaces {
                 valueLength);
     }
 
-    private void fill(int ref, byte[] value, int valueOffset, int valueLength) {
+    private void fill(long ref, byte[] value, int valueOffset, int valueLength) {
         long to = blobs.valueOffset(Slabs.offset(ref));
         MemorySegment.copy(value, valueOffset, blobs.memory(), ValueLayout.JAVA_BYTE, to, valueLength);
     }
 
     /** Sets an integer value with the given expiry time. */
     public void setInteger(byte[] key, int offset, int length, long value, long deadlineMillis) {
-        int ref = put(locateForWrite(key, offset, length), NUMBER, 0, deadlineMillis);
+        long ref = put(locateForWrite(key, offset, length), NUMBER, 0, deadlineMillis);
         blobs.writeInteger(Slabs.offset(ref), value);
     }
 
@@ -117,7 +117,7 @@ public final class Database extends KeyPlaces {
      * geometrically. Returns the new length.
      */
     public int setRange(byte[] key, int offset, int length, int at, byte[] value, int valueOffset, int valueLength) {
-        int old = locateForWrite(key, offset, length);
+        long old = locateForWrite(key, offset, length);
         long oldAt = Slabs.offset(old);
         int oldLength = old == 0 ? 0 : stringLength(old);
         int newLength = Math.max(oldLength, Math.addExact(at, valueLength));
@@ -130,7 +130,7 @@ public final class Database extends KeyPlaces {
             touchWritten(oldAt);
             to = blobs.valueOffset(oldAt);
         } else {
-            int ref = grown(old, oldLength, newLength);
+            long ref = grown(old, oldLength, newLength);
             to = blobs.valueOffset(Slabs.offset(ref));
         }
         if (at > oldLength) {
@@ -165,7 +165,7 @@ public final class Database extends KeyPlaces {
      * @param intset whether a set's bytes are an intset; otherwise a listpack or PackedFields
      * @param deadlineMillis the expiry time; 0 = none
      */
-    public int putPacked(
+    public long putPacked(
             byte[] key, int offset, int length, ValueType type, boolean intset, int bytes, long deadlineMillis) {
         int kind = Blobs.kind(type, intset ? Blobs.INTSET : Blobs.LISTPACK);
         return put(locateForWrite(key, offset, length), kind, bytes, deadlineMillis);
@@ -176,15 +176,15 @@ public final class Database extends KeyPlaces {
      * as many of the leading bytes as fit. Must be called before every change, even if the length stays the same.
      * Returns the reference.
      */
-    public int resizePacked(byte[] key, int offset, int length, int bytes) {
+    public long resizePacked(byte[] key, int offset, int length, int bytes) {
         return resizeLocated(locateForWrite(key, offset, length), bytes);
     }
 
     /** Replaces the key's value with a large value, which the keyspace then owns; returns the reference. */
-    public int putLarge(byte[] key, int offset, int length, ValueType type, LargeValue value, long deadlineMillis) {
+    public long putLarge(byte[] key, int offset, int length, ValueType type, LargeValue value, long deadlineMillis) {
         int kind = Blobs.kind(type, Blobs.LARGE);
-        int ref = put(locateForWrite(key, offset, length), kind, Blobs.LARGE_BYTES, deadlineMillis);
-        blobs.writeLargeId(Slabs.offset(ref), keyspace.large().add(value));
+        long ref = put(locateForWrite(key, offset, length), kind, Blobs.LARGE_BYTES, deadlineMillis);
+        keyspace.large().attach(Slabs.offset(ref), value);
         return ref;
     }
 
@@ -197,8 +197,8 @@ public final class Database extends KeyPlaces {
      * As {@link #remove(byte[], int, int)}; {@code look} receives the reference before the removal and must not look up
      * another key.
      */
-    public boolean remove(byte[] key, int offset, int length, IntConsumer look) {
-        int ref = table == null ? 0 : locateForWrite(key, offset, length);
+    public boolean remove(byte[] key, int offset, int length, LongConsumer look) {
+        long ref = table == null ? 0 : locateForWrite(key, offset, length);
         if (ref == 0) {
             return false;
         }
@@ -209,12 +209,12 @@ public final class Database extends KeyPlaces {
 
     /** Sets the expiry time of a live key, or removes it if 0; false if there is no such key. */
     public boolean setExpiry(byte[] key, int offset, int length, long deadlineMillis) {
-        int ref = table == null ? 0 : locateForWrite(key, offset, length);
+        long ref = table == null ? 0 : locateForWrite(key, offset, length);
         if (ref == 0) {
             return false;
         }
         if (hasFieldExpiry(ref)) {
-            int timed = resizeLocated(ref, blobs.valueLength(at(ref)));
+            long timed = resizeLocated(ref, blobs.valueLength(at(ref)));
             blobs.writeOwnExpiry(at(timed), deadlineMillis);
             redateFields(timed);
         } else {
@@ -226,58 +226,58 @@ public final class Database extends KeyPlaces {
     // -- field TTLs (FieldExpiry) ----------------------------------------------------------------------------
 
     /** Removes expired fields from the live hash of a key; returns the reference. */
-    int purgeExpiredFields(byte[] key, int offset, int length) {
+    long purgeExpiredFields(byte[] key, int offset, int length) {
         return locateForWrite(key, offset, length);
     }
 
     /** Called after the field TTLs of a live hash have changed; returns the reference. */
-    int redateFields(byte[] key, int offset, int length) {
+    long redateFields(byte[] key, int offset, int length) {
         return redateFields(locate(key, offset, length));
     }
 
     /** As {@link #putPacked}, for a hash with field TTLs; {@code bytes} is the size of its fields. */
-    int putTimed(byte[] key, int offset, int length, int bytes, long ownDeadlineMillis) {
+    long putTimed(byte[] key, int offset, int length, int bytes, long ownDeadlineMillis) {
         int kind = Blobs.kind(ValueType.HASH, Blobs.TIMED);
-        int old = locateForWrite(key, offset, length);
-        int ref = put(old, kind, Blobs.OWN_DEADLINE_BYTES + bytes, ownDeadlineMillis);
+        long old = locateForWrite(key, offset, length);
+        long ref = put(old, kind, Blobs.OWN_DEADLINE_BYTES + bytes, ownDeadlineMillis);
         blobs.writeOwnExpiry(at(ref), ownDeadlineMillis);
         return ref;
     }
 
     /** Adds space for the key's own expiry time to a large hash that gets field TTLs; returns the reference. */
-    int timeLarge(byte[] key, int offset, int length) {
-        int ref = locateForWrite(key, offset, length);
+    long timeLarge(byte[] key, int offset, int length) {
+        long ref = locateForWrite(key, offset, length);
         long own = blobs.expireAt(at(ref));
-        int timed = resizeLocated(ref, Blobs.LARGE_BYTES + Blobs.OWN_DEADLINE_BYTES);
+        long timed = resizeLocated(ref, Blobs.LARGE_BYTES + Blobs.OWN_DEADLINE_BYTES);
         blobs.writeOwnExpiry(at(timed), own);
         return timed;
     }
 
     /** Copies the value of {@code ref} (any type) and its TTL to a key of {@code target}, replacing its value. */
-    public void copy(int ref, Database target, byte[] key, int offset, int length) {
+    public void copy(long ref, Database target, byte[] key, int offset, int length) {
         place(ref, target, key, offset, length, true);
     }
 
     /** As {@link #copy}, and removes the key of {@code ref}; O(1) for large values. The two keys must differ. */
-    public void move(int ref, Database target, byte[] key, int offset, int length) {
+    public void move(long ref, Database target, byte[] key, int offset, int length) {
         byte[] own = blobs.key(at(ref));
         place(ref, target, key, offset, length, false);
         removeLocated(locate(own, 0, own.length), false);
     }
 
-    private void place(int ref, Database target, byte[] key, int offset, int length, boolean copies) {
+    private void place(long ref, Database target, byte[] key, int offset, int length, boolean copies) {
         long from = at(ref);
-        int replaced = target.locateForWrite(key, offset, length);
+        long replaced = target.locateForWrite(key, offset, length);
         if (replaced == ref) {
             return;
         }
         int flags = blobs.flags(from);
         int valueLength = Blobs.isInteger(flags) ? 0 : blobs.valueLength(from);
         LargeValue twin = copies && Blobs.isLarge(flags) ? large(ref).copy() : null;
-        int written = target.put(replaced, Blobs.kind(flags), valueLength, blobs.expireAt(from));
+        long written = target.put(replaced, Blobs.kind(flags), valueLength, blobs.expireAt(from));
         copyValue(from, Slabs.offset(written));
         if (twin != null) {
-            blobs.writeLargeId(Slabs.offset(written), keyspace.large().add(twin));
+            keyspace.large().attach(Slabs.offset(written), twin);
         }
         if (blobs.hasFieldExpiry(at(written))) {
             target.redateFields(written);
@@ -288,7 +288,7 @@ public final class Database extends KeyPlaces {
     public void clear() {
         keyspace.emptied(index);
         if (table != null) {
-            keyspace.drop(table);
+            keyspace.drop(table, expiry);
             table = null;
             expiry = null;
         }
@@ -297,12 +297,12 @@ public final class Database extends KeyPlaces {
     // -- order --------------------------------------------------------------------------------------------------
 
     /** A live key picked by {@code seed}, or MISSING when there is none. */
-    public int random(long seed) {
+    public long random(long seed) {
         return table == null || table.size() == 0 ? Keyspace.MISSING : new KeyOrder(keyspace, table).random(seed);
     }
 
     /** A key with a TTL, expired or not, picked by {@code seed}; MISSING if there is none. */
-    public int randomWithExpiry(long seed) {
+    public long randomWithExpiry(long seed) {
         return expiry == null ? Keyspace.MISSING : expiry.random(seed);
     }
 
@@ -317,11 +317,6 @@ public final class Database extends KeyPlaces {
     public long scan(long cursor, int count, KeyVisitor visitor) {
         return table == null ? KeyOrder.afterOwnSlots(keyspace.slots(), cursor)
                 : new KeyOrder(keyspace, table).scan(cursor, count, visitor);
-    }
-
-    /** Returns a cursor that is equivalent to a result of {@link #scan}, and independent of the table's layout. */
-    public long canonicalCursor(long cursor) {
-        return table == null ? cursor : new KeyOrder(keyspace, table).canonicalCursor(cursor);
     }
 
     /** As {@link #scan}, but visits at most {@code count} keys from the start of one slot. */
@@ -343,19 +338,19 @@ public final class Database extends KeyPlaces {
 
     /** Receives references during a scan; must not change the keyspace. */
     public interface KeyVisitor {
-        void visit(int ref);
+        void visit(long ref);
     }
 
     // -- growing strings ----------------------------------------------------------------------------------------
 
     /** Allocates and links a new blob that starts with the old value (0 = none) and has spare capacity. */
-    private int grown(int old, int oldLength, int newLength) {
+    private long grown(long old, int oldLength, int newLength) {
         long oldAt = Slabs.offset(old);
         long deadline = old == 0 ? 0 : blobs.expireAt(oldAt);
         int more = newLength <= DOUBLING_MAX_BYTES ? newLength : newLength / 4;
         int spare = oldLength == 0 || newLength == oldLength ? 0 : more;
         int room = (int) Math.min(Integer.MAX_VALUE, (long) newLength + spare);
-        int ref = write(Blobs.kind(ValueType.STRING, Blobs.RAW), newLength, room, deadline);
+        long ref = write(Blobs.kind(ValueType.STRING, Blobs.RAW), newLength, room, deadline);
         long to = blobs.valueOffset(Slabs.offset(ref));
         if (old != 0 && Blobs.isInteger(blobs.flags(oldAt))) {
             int length = Decimal.write(blobs.integer(oldAt), digits);

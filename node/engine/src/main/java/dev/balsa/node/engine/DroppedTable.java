@@ -1,33 +1,49 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.value.LeafWalk;
-import dev.balsa.node.engine.value.SlotTable;
+import dev.balsa.node.engine.value.ExtendibleTable;
+import org.jspecify.annotations.Nullable;
 
-/** A table detached from its database, whose blobs are freed leaf by leaf. Owned by the engine thread. */
+/** The key table and the TTL index of an emptied database, which are freed leaf by leaf. Owned by the engine thread. */
 final class DroppedTable implements Dropped {
     private final Keyspace keyspace;
     private final SlotTable table;
-    private final LeafWalk rest;
+    private final @Nullable ExpiryIndex expiry;
+    private int slot;
+    private long position;
+    private int work;
 
-    DroppedTable(Keyspace keyspace, SlotTable table) {
+    DroppedTable(Keyspace keyspace, SlotTable table, @Nullable ExpiryIndex expiry) {
         this.keyspace = keyspace;
         this.table = table;
-        rest = new LeafWalk(table);
+        this.expiry = expiry;
     }
 
     @Override
     public boolean isEmpty() {
-        return rest.isDone();
+        return slot == KeyHash.SLOTS;
     }
 
     @Override
     public long bytes() {
-        return table.usedBytes();
+        return SlotTable.ROOTS_BYTES;
     }
 
-    /** Frees the blobs of at least one leaf; large values among them are queued to be freed later. */
+    /** Large values are queued to be freed later. */
     @Override
     public int free(int limit) {
-        return rest.next(limit, keyspace::freeDropped);
+        work = expiry == null ? 0 : expiry.free(limit);
+        for (; work < limit && !isEmpty(); work++) {
+            position = table.root(slot) == 0 ? ExtendibleTable.END : table.freeLeaf(slot, position, this::freeKey);
+            if (position == ExtendibleTable.END) {
+                position = 0;
+                slot++;
+            }
+        }
+        return work;
+    }
+
+    private void freeKey(long ref) {
+        keyspace.freeDropped(ref);
+        work++;
     }
 }

@@ -67,7 +67,7 @@ public enum EvictionPolicy {
     }
 
     /** The eviction score of a live key; the key with the highest score is evicted first. */
-    public long score(Database database, int ref) {
+    public long score(Database database, long ref) {
         return switch (this) {
             case ALLKEYS_LRU, VOLATILE_LRU -> database.idleSeconds(ref);
             case ALLKEYS_LFU, VOLATILE_LFU -> -database.frequency(ref);

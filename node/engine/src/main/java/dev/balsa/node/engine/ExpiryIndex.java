@@ -1,5 +1,6 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.memory.Slabs;
 
 /*
@@ -21,7 +22,7 @@ import dev.balsa.node.engine.memory.Slabs;
  *     add, remove, move     O(1), no search: unlinking does not need the list's head
  *     advance               skips empty buckets with a bitmap; moves at most `limit` entries per call, so a million
  *                           equal expiry times cause no stall
- *     memory                12 bytes per entry, plus 12 in the blob
+ *     memory                14 bytes per entry, plus 12 in the blob
  *
  * The expiry times themselves are stored in the blobs. For the statistics, the entry of a hash with field TTLs records
  * whether the key also has its own TTL.
@@ -29,7 +30,7 @@ import dev.balsa.node.engine.memory.Slabs;
 
 /** An index of key references by expiry time. Owned by the engine thread. */
 final class ExpiryIndex {
-    /** Size of an entry, excluding the bytes in the blob. */
+    /** The size that MEMORY USAGE reports for an entry. Scripts can store it, so it must not follow the layout. */
     static final int ENTRY_BYTES = 12;
 
     private static final int LEVELS = 8;
@@ -42,14 +43,15 @@ final class ExpiryIndex {
     private static final byte ONLY_FIELDS = 2;
 
     private final Blobs blobs;
-    private final ExpiryEntries entries = new ExpiryEntries();
+    private final ExpiryEntries entries;
     private final long[] occupied = new long[DUE / 64];
     private int ofFields;
     private int ofFieldsOnly;
     private int sinking; // the bucket of level > 0 that is being cascaded; 0 = none
     private long wheelMillis;
 
-    ExpiryIndex(Blobs blobs) {
+    ExpiryIndex(Slabs slabs, Blobs blobs) {
+        entries = new ExpiryEntries(slabs);
         this.blobs = blobs;
         for (int i = 0; i < SENTINELS; i++) {
             entries.addLast();
@@ -88,7 +90,7 @@ final class ExpiryIndex {
     }
 
     /** A reference with a TTL, picked by {@code seed}; 0 if there is none. */
-    int random(long seed) {
+    long random(long seed) {
         return size() == 0 ? 0 : entries.ref(SENTINELS + (int) Long.remainderUnsigned(seed, size()));
     }
 
@@ -101,7 +103,7 @@ final class ExpiryIndex {
         int found = 0;
         for (int i = 0; i < SAMPLES; i++) {
             // Multiples of the golden ratio do not resonate with periodic patterns of TTLs.
-            int ref = random(Math.unsignedMultiplyHigh(i * 0x9E3779B97F4A7C15L, size()));
+            long ref = random(Math.unsignedMultiplyHigh(i * 0x9E3779B97F4A7C15L, size()));
             if (ref != 0) {
                 long at = Slabs.offset(ref);
                 long own = blobs.hasFieldExpiry(at) ? blobs.ownExpiry(at) : blobs.expireAt(at);
@@ -112,12 +114,30 @@ final class ExpiryIndex {
         return found == 0 ? nextMillis() : Math.round(sum / found);
     }
 
-    long usedBytes() {
-        return entries.usedBytes();
+    long heapBytes() {
+        return entries.heapBytes();
+    }
+
+    int free(int limit) {
+        return entries.free(limit);
+    }
+
+    long compact(long position, Relocator relocator) {
+        return entries.compact(position, relocator);
+    }
+
+    /** Ensures that the next {@link #add} needs no memory. */
+    void reserve() {
+        entries.reserve();
+    }
+
+    /** Updates an entry whose blob was copied. */
+    void relink(int entry, long ref) {
+        entries.ref(entry, ref);
     }
 
     /** Adds a blob with a positive expiry time; returns the entry, which must be stored in the blob. */
-    int add(int ref, long deadlineMillis) {
+    int add(long ref, long deadlineMillis) {
         int entry = entries.addLast();
         entries.ref(entry, ref);
         link(bucket(deadlineMillis), entry);
@@ -125,7 +145,7 @@ final class ExpiryIndex {
     }
 
     /** Updates an entry whose key has a new blob or a new expiry time. */
-    void move(int entry, int ref, long deadlineMillis) {
+    void move(int entry, long ref, long deadlineMillis) {
         unmark(entry);
         entries.ref(entry, ref);
         unlink(entry);
@@ -151,7 +171,7 @@ final class ExpiryIndex {
      * Returns a key whose expiry time is at most {@code millis}. Returns 0 if there is none, or after {@code limit}
      * entries were moved (in which case {@link #nextMillis} is due).
      */
-    int due(long millis, int limit) {
+    long due(long millis, int limit) {
         int left = limit;
         while (entries.next(DUE) == DUE) {
             if (sinking != 0) {

@@ -13,7 +13,7 @@ import java.util.List;
  *     the key's blob   flags | expiry slot: the earliest expiry time of the key and its fields | key | value
  *
  *     value, packed    own expiry time: 8 | field, value, expiry time, ... (PackedFields)   ascending, 0 (none) last
- *            large     ID: 4 | own expiry time: 8                         expiry times are stored with the fields
+ *            large     roots: 10 | own expiry time: 8                     expiry times are stored with the fields
  *
  * Lookups and ExpiryIndex compare only the expiry slot with the current time, and examine the hash only when the slot
  * is due. The key has expired if its own expiry time has passed or all of its fields have expired. Otherwise the
@@ -21,13 +21,11 @@ import java.util.List;
  * The order and the random picks of a hash depend only on its live fields, so the time of the removal is not
  * observable.
  *
- *     next O(1); isExpired O(1) packed, O(expired fields) large
+ *     next, isExpired: O(expired fields) packed, O(log fields) large
  */
 
 /** Derives a key's expiry from the TTLs of its fields. Immutable; used by the engine thread and snapshot threads. */
 final class FieldExpiry {
-    private static final int STEP = 64;
-
     private final Blobs blobs;
     private final PackedFields packs;
 
@@ -46,10 +44,10 @@ final class FieldExpiry {
         return blobs.valueOffset(at) + blobs.valueLength(at);
     }
 
-    /** A lower bound of the earliest expiry time of a field; Long.MAX_VALUE if no field has a TTL. */
+    /** The earliest expiry time of a field; Long.MAX_VALUE if no field has a TTL. */
     long next(long at, LargeValues.View large) {
         if (Blobs.isLarge(blobs.flags(at))) {
-            return ((LargeHash) large.get(blobs.largeId(at))).nextExpiry();
+            return ((LargeHash) large.get(at)).expiryOfRank(0);
         }
         long first = pack(at);
         return first == end(at) || expireAt(first) == 0 ? Long.MAX_VALUE : expireAt(first);
@@ -63,29 +61,25 @@ final class FieldExpiry {
                 ? earlier(blobs.ownExpiry(at), nextAfter(at, large, millis)) : due;
     }
 
-    /** The earliest expiry time of a field after {@code millis}; Long.MAX_VALUE if there is none. O(fields). */
+    /** The earliest expiry time of a field after {@code millis}; Long.MAX_VALUE if there is none. */
     long nextAfter(long at, LargeValues.View large, long millis) {
-        long[] next = new long[] {Long.MAX_VALUE};
         if (Blobs.isLarge(blobs.flags(at))) {
-            LargeHash hash = (LargeHash) large.get(blobs.largeId(at));
-            hash.table().forEach(field -> {
-                long deadline = hash.expireAt(field);
-                next[0] = deadline > millis ? Math.min(next[0], deadline) : next[0];
-            });
-            return next[0];
+            LargeHash hash = (LargeHash) large.get(at);
+            return hash.expiryOfRank(hash.expiredBy(millis));
         }
+        long next = Long.MAX_VALUE;
         long end = end(at);
         for (long p = pack(at); p < end; p = packs.next(p, 3)) {
             long deadline = expireAt(p);
-            next[0] = deadline > millis ? Math.min(next[0], deadline) : next[0];
+            next = deadline > millis ? Math.min(next, deadline) : next;
         }
-        return next[0];
+        return next;
     }
 
     /** The number of fields, expired or not. */
     long count(long at, LargeValues.View large) {
         if (Blobs.isLarge(blobs.flags(at))) {
-            return ((LargeHash) large.get(blobs.largeId(at))).size();
+            return ((LargeHash) large.get(at)).size();
         }
         long count = 0;
         for (long p = pack(at); p < end(at); p = packs.next(p, 3)) {
@@ -150,12 +144,7 @@ final class FieldExpiry {
         if (!Blobs.isLarge(blobs.flags(at))) {
             return expiredBytes(at, millis) == end(at) - pack(at);
         }
-        LargeHash hash = (LargeHash) large.get(blobs.largeId(at));
-        boolean[] alive = new boolean[] {hash.timed() < hash.size()};
-        long cursor = 0;
-        do {
-            cursor = hash.table().scan(cursor, STEP, field -> alive[0] |= hash.expireAt(field) > millis);
-        } while (cursor != 0 && !alive[0]);
-        return !alive[0];
+        LargeHash hash = (LargeHash) large.get(at);
+        return hash.expiredBy(millis) == hash.size();
     }
 }

@@ -88,18 +88,18 @@ public final class HashBuilder {
     /** Replaces the key's value with the hash. */
     public void store(byte[] key, int offset, int length, long deadlineMillis) {
         if (large != null) {
-            int ref = db.putLarge(key, offset, length, ValueType.HASH, large, deadlineMillis);
+            long ref = db.putLarge(key, offset, length, ValueType.HASH, large, deadlineMillis);
             if (timed) {
                 db.hashes().open(key, offset, length, ref);
                 db.hashes().keepExpiry();
                 db.redateFields(key, offset, length);
             }
         } else if (timed) {
-            int ref = db.putTimed(key, offset, length, packedBytes(), deadlineMillis);
+            long ref = db.putTimed(key, offset, length, packedBytes(), deadlineMillis);
             write(db.valueOffset(ref) + Blobs.OWN_DEADLINE_BYTES);
             db.redateFields(key, offset, length);
         } else {
-            int ref = db.putPacked(key, offset, length, ValueType.HASH, false, packedBytes(), deadlineMillis);
+            long ref = db.putPacked(key, offset, length, ValueType.HASH, false, packedBytes(), deadlineMillis);
             write(db.valueOffset(ref));
         }
     }

@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 
 /**
  * Operations on hashes in any encoding: {@link PackedFields} (with TTLs, see {@link FieldExpiry}) or {@link LargeHash}.
@@ -27,7 +27,7 @@ public final class Hashes {
     private byte[] key = new byte[0];
     private int keyOffset;
     private int keyLength;
-    private int ref;
+    private long ref;
 
     Hashes(Database db) {
         this.db = db;
@@ -44,22 +44,21 @@ public final class Hashes {
 
     // -- reading ------------------------------------------------------------------------------------------------
 
-    /** Number of fields. O(fields) for a packed hash; O(1) for a large one, unless expired fields await removal. */
-    public long size(int ref) {
+    /** Number of fields. O(fields) for a packed hash; O(1) for a large one, or O(log fields) with TTLs. */
+    public long size(long ref) {
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
-            if (large.nextExpiry() > now()) {
-                return large.size();
+            int expired = large.expiredBy(db.keyspace.expiredUpToMillis());
+            if (expired > 0) {
+                db.keyspace.dependsOnExpiry(large.expiryOfRank(expired - 1));
             }
-            long[] live = new long[1];
-            large.table().forEach(found -> live[0] += isLive(large, found) ? 1 : 0);
-            return live[0];
+            return large.size() - expired;
         }
         return (long) packs.count(pack(ref), end(ref)) / step(ref) - expiredFields(ref);
     }
 
     /** The number of expired fields of a packed hash, which are its first ones. */
-    private int expiredFields(int ref) {
+    private int expiredFields(long ref) {
         int dead = 0;
         if (db.hasFieldExpiry(ref)) {
             long end = end(ref);
@@ -71,11 +70,11 @@ public final class Hashes {
     }
 
     /** Looks up a field. If it exists, {@link #value} and {@link #expireAt} return its value and expiry time. */
-    public boolean find(int ref, byte[] name, int offset, int length) {
+    public boolean find(long ref, byte[] name, int offset, int length) {
         expireAt = 0;
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
-            int found = large.table().find(name, offset, length);
+            long found = large.table().find(name, offset, length);
             if (found == 0 || !isLive(large, found)) {
                 return false;
             }
@@ -109,7 +108,7 @@ public final class Hashes {
     }
 
     /** Visits all fields, in an order that depends only on the log. */
-    public void forEach(int ref, Visitor visitor) {
+    public void forEach(long ref, Visitor visitor) {
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
             large.table().forEach(found -> visit(large, found, visitor));
@@ -125,7 +124,7 @@ public final class Hashes {
     }
 
     /** Returns the names of the fields that have a TTL. O(fields). */
-    public List<byte[]> namesWithExpiry(int ref) {
+    public List<byte[]> namesWithExpiry(long ref) {
         List<byte[]> names = new ArrayList<>();
         if (db.hasFieldExpiry(ref)) {
             forEach(ref, (name, _) -> names.add(name.copy()));
@@ -136,7 +135,7 @@ public final class Hashes {
 
     /** Removes those of the named fields that expire by {@code millis}. For replay, during which nothing expires. */
     public void removeExpired(byte[] hash, List<byte[]> names, long millis) {
-        int found = db.find(hash, 0, hash.length);
+        long found = db.find(hash, 0, hash.length);
         if (found == Keyspace.MISSING || !db.hasFieldExpiry(found)) {
             return;
         }
@@ -148,7 +147,7 @@ public final class Hashes {
         }
     }
 
-    private void visit(LargeHash large, int found, Visitor visitor) {
+    private void visit(LargeHash large, long found, Visitor visitor) {
         if (isLive(large, found)) {
             visitor.visit(large.name(found, field), large.value(found, value));
         }
@@ -158,11 +157,11 @@ public final class Hashes {
      * Picks a field uniformly at random; see {@link #field} and {@link #value}. Returns a nonzero number that
      * identifies the field until the next change.
      */
-    public int random(int ref, long seed) {
+    public long random(long ref, long seed) {
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
-            IntPredicate live = found -> isLive(large, found);
-            int found = large.table().random(seed, size(ref), live);
+            LongPredicate live = found -> isLive(large, found);
+            long found = large.table().random(seed, size(ref), live);
             large.name(found, field);
             large.value(found, value);
             return found;
@@ -181,7 +180,7 @@ public final class Hashes {
      * Visits fields starting at {@code cursor} until at least {@code count} were visited or skipped as expired. A
      * packed hash is visited in one call. Returns the next cursor, or 0 at the end.
      */
-    public long scan(int ref, long cursor, int count, Visitor visitor) {
+    public long scan(long ref, long cursor, int count, Visitor visitor) {
         if (!db.isLarge(ref)) {
             forEach(ref, visitor);
             return 0;
@@ -190,11 +189,11 @@ public final class Hashes {
         return large.table().scan(cursor, count, found -> visit(large, found, visitor));
     }
 
-    private LargeHash large(int ref) {
+    private LargeHash large(long ref) {
         return (LargeHash) db.large(ref);
     }
 
-    private boolean isLive(LargeHash large, int found) {
+    private boolean isLive(LargeHash large, long found) {
         return large.timed() == 0 || !db.keyspace.isExpired(large.expireAt(found));
     }
 
@@ -203,29 +202,25 @@ public final class Hashes {
         return db.keyspace.isExpired(db.keyspace.fields().expireAt(p));
     }
 
-    private long now() {
-        return db.keyspace.nowMillis();
-    }
-
     /** The start offset of the fields of a packed hash. */
-    private long pack(int ref) {
+    private long pack(long ref) {
         return db.valueOffset(ref) + (db.hasFieldExpiry(ref) ? Blobs.OWN_DEADLINE_BYTES : 0);
     }
 
     /** The end offset of the fields of a packed hash. */
-    private long end(int ref) {
+    private long end(long ref) {
         return db.valueOffset(ref) + db.valueLength(ref);
     }
 
     /** The number of entries per field. */
-    private int step(int ref) {
+    private int step(long ref) {
         return db.hasFieldExpiry(ref) ? 3 : 2;
     }
 
     // -- changing -----------------------------------------------------------------------------------------------
 
     /** Selects the hash to change. If {@code ref} is MISSING, the first {@link #put} creates it. */
-    public void open(byte[] key, int offset, int length, int ref) {
+    public void open(byte[] key, int offset, int length, long ref) {
         this.key = key;
         keyOffset = offset;
         keyLength = length;
@@ -239,7 +234,7 @@ public final class Hashes {
     }
 
     /** The reference of the opened hash, for reading. */
-    public int ref() {
+    public long ref() {
         return ref;
     }
 
@@ -291,7 +286,11 @@ public final class Hashes {
         }
         if (isLarge()) {
             LargeHash large = (LargeHash) db.largeForWrite(ref);
-            large.put(name, offset, length, to, toOffset, toLength, deadlineMillis);
+            try {
+                large.put(name, offset, length, to, toOffset, toLength, deadlineMillis);
+            } finally {
+                ref = db.storeRoots(ref, large);
+            }
         }
         if (timed) {
             ref = db.redateFields(key, keyOffset, keyLength);
@@ -379,7 +378,12 @@ public final class Hashes {
             return true;
         }
         if (isLarge()) {
-            ((LargeHash) db.largeForWrite(ref)).remove(name, offset, length);
+            LargeHash large = (LargeHash) db.largeForWrite(ref);
+            try {
+                large.remove(name, offset, length);
+            } finally {
+                ref = db.storeRoots(ref, large);
+            }
         } else {
             int step = step(ref);
             long p = packs.find(pack(ref), end(ref), name, offset, length, step);

@@ -22,17 +22,17 @@ public final class HeldStrings {
     }
 
     private static final class Pin {
-        final int ref;
+        final long ref;
         int readers;
         boolean left;
 
-        Pin(int ref) {
+        Pin(long ref) {
             this.ref = ref;
         }
     }
 
     /** Keeps the string unchanged until {@link Held#close}. */
-    Held hold(int ref) {
+    Held hold(long ref) {
         Pin reading = find(ref);
         if (reading == null) {
             reading = new Pin(ref);
@@ -44,13 +44,13 @@ public final class HeldStrings {
             if (--held.readers == 0) {
                 readings.remove(held);
                 if (held.left) {
-                    frees.inSlices(new int[] {ref}, 1);
+                    frees.inSlices(new long[] {ref}, 1);
                 }
             }
         };
     }
 
-    private @Nullable Pin find(int ref) {
+    private @Nullable Pin find(long ref) {
         for (Pin reading : readings) {
             if (reading.ref == ref) {
                 return reading;
@@ -59,12 +59,12 @@ public final class HeldStrings {
         return null;
     }
 
-    boolean isHeld(int ref) {
+    boolean isHeld(long ref) {
         return !readings.isEmpty() && find(ref) != null;
     }
 
     /** Records that the key no longer refers to the string; false if the string has no readers. */
-    boolean left(int ref) {
+    boolean left(long ref) {
         Pin reading = readings.isEmpty() ? null : find(ref);
         if (reading != null) {
             reading.left = true;

@@ -33,7 +33,7 @@ public final class HyperLogLogs {
         this.length = length;
         this.sparseMaxBytes = sparseMaxBytes;
         memory = db.segment();
-        int ref = db.find(key, offset, length);
+        long ref = db.find(key, offset, length);
         if (ref == Keyspace.MISSING) {
             byte[] empty = HyperLogLog.empty();
             bytes = db.setRange(key, offset, length, 0, empty, 0, empty.length);

@@ -1,7 +1,7 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import dev.balsa.node.engine.value.SlotTable;
+import dev.balsa.node.engine.value.TableCursor;
 
 /** Visits the keys of a table ordered by slot, hash and key. Used for one call; owned by the engine thread. */
 final class KeyOrder {
@@ -17,7 +17,7 @@ final class KeyOrder {
     }
 
     /** A live key picked by {@code seed}, or MISSING when there is none. */
-    int random(long seed) {
+    long random(long seed) {
         KeyWalker.Pick pick = new KeyWalker.Pick((int) (seed >>> 5) & (RANDOM_NEIGHBOURS - 1));
         int start = (int) (seed >>> 32) & (KeyHash.SLOTS - 1);
         walk(start, (seed * 0x9e37_79b9_7f4a_7c15L) >>> 32, KeyHash.SLOTS, pick);
@@ -71,16 +71,6 @@ final class KeyOrder {
         return slot == KeyHash.SLOTS ? 0 : (long) slot << 33;
     }
 
-    /** Advances a cursor inside a slot to the next key, or to the next slot. */
-    long canonicalCursor(long cursor) {
-        int slot = (int) (cursor >>> 33);
-        if (cursor == cursorAt(slot)) {
-            return cursor;
-        }
-        long hash = table.nextHash(slot, cursor & 0xffff_ffffL);
-        return hash < 0 ? cursorAt(slot + 1) : cursorAt(slot) | hash;
-    }
-
     /** As {@link Database#scanSlot}. */
     void scanSlot(int slot, int count, Database.KeyVisitor visitor) {
         walk(slot, 0, slot + 1, new KeyWalker.Limited(visitor, count, true));
@@ -97,31 +87,23 @@ final class KeyOrder {
      * one, or -1 at the end.
      */
     private long walk(int slotFrom, long hashFrom, int slotEnd, KeyWalker walker) {
-        long hash = hashFrom;
-        for (int at = slotFrom; at < slotEnd; at++) {
-            while (hash < 1L << 32) {
-                long[] leaf = table.leaf(at, (int) hash);
-                if (leaf == null || keyspace.slots().hides(at)) {
-                    break;
-                }
-                boolean enough = false;
-                long lastHash = -1;
-                int end = SlotTable.end(leaf);
-                for (int i = SlotTable.lowerBound(leaf, hash); i < end; i = SlotTable.following(leaf, i)) {
-                    long hashThere = SlotTable.hashAt(leaf, i);
-                    if (enough && hashThere != lastHash) {
-                        return (long) at << 33 | hashThere;
-                    }
-                    int ref = SlotTable.refAt(leaf, i);
-                    enough |= !walker.visit(ref, keyspace.isExpiredKey(Slabs.offset(ref)));
-                    lastHash = hashThere;
-                }
-                hash = SlotTable.leafEnd(leaf, (int) hash);
-                if (enough) {
-                    return hash < 1L << 32 ? (long) at << 33 | hash : at + 1 < slotEnd ? (long) (at + 1) << 33 : -1;
-                }
+        for (int slot = slotFrom; slot < slotEnd; slot++) {
+            if (table.root(slot) == 0 || keyspace.slots().hides(slot)) {
+                continue;
             }
-            hash = 0;
+            boolean enough = false;
+            long lastHash = -1;
+            for (TableCursor at = table.cursor(slot, slot == slotFrom ? hashFrom : 0); at.next(); ) {
+                if (enough && at.hash() != lastHash) {
+                    return cursorAt(slot) | at.hash();
+                }
+                long ref = at.ref();
+                enough |= !walker.visit(ref, keyspace.isExpiredKey(Slabs.offset(ref)));
+                lastHash = at.hash();
+            }
+            if (enough) {
+                return slot + 1 < slotEnd ? cursorAt(slot + 1) : -1;
+            }
         }
         return -1;
     }

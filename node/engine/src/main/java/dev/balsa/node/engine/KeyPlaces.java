@@ -2,11 +2,11 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.LargeHash;
-import dev.balsa.node.engine.value.SlotTable;
+import dev.balsa.node.engine.value.TableCursor;
+import dev.balsa.node.engine.value.TableValue;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Returns the reference of a key, expired or not, or 0. The table and the fields above record the position. */
-    int locate(byte[] key, int offset, int length) {
+    long locate(byte[] key, int offset, int length) {
         this.key = key;
         keyOffset = offset;
         keyLength = length;
@@ -42,11 +42,11 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** As {@link #locate}, but first removes the key if it has expired, or else its expired fields. */
-    int locateForWrite(byte[] key, int offset, int length) {
+    long locateForWrite(byte[] key, int offset, int length) {
         if (table == null) {
-            table = new SlotTable(blobs, KeyHash.SLOTS);
+            table = new SlotTable(slabs, blobs, keyspace.leaving(), of -> keyspace.shared(viewIndex, of));
         }
-        int ref = locate(key, offset, length);
+        long ref = locate(key, offset, length);
         long due = ref == 0 ? 0 : blobs.expireAt(at(ref));
         if (due == 0 || !keyspace.isPast(due)) {
             return ref;
@@ -60,26 +60,21 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Allocates and links a value for the located key; the caller writes its bytes. Returns the reference. */
-    int put(int old, int kind, int valueLength, long deadlineMillis) {
-        int large = old != 0 && Blobs.isLarge(blobs.flags(Slabs.offset(old))) ? blobs.largeId(Slabs.offset(old)) : -1;
-        int ref = putOver(old, kind, valueLength, deadlineMillis);
-        if (large >= 0) {
-            keyspace.dropLarge(large);
-        }
-        return ref;
-    }
-
-    private int putOver(int old, int kind, int valueLength, long deadlineMillis) {
+    long put(long old, int kind, int valueLength, long deadlineMillis) {
         long bytes = bytes(kind, valueLength, deadlineMillis);
         boolean inPlace = old != 0
                 && slabs.capacity(old) == Slabs.capacityFor(bytes)
                 && keyspace.changeable(old, viewIndex, slot);
         if (!inPlace) {
-            int ref = write(kind, valueLength, valueLength, deadlineMillis);
-            link(old, ref, deadlineMillis);
+            long ref = write(kind, valueLength, valueLength, deadlineMillis);
+            changed(key, keyOffset, keyLength, old == 0);
+            dropValue(old);
+            relink(old, ref, deadlineMillis);
             return ref;
         }
+        reserveExpiry(deadlineMillis);
         changed(key, keyOffset, keyLength);
+        dropValue(old);
         long at = Slabs.offset(old);
         int entry = Blobs.hasExpiry(blobs.flags(at)) ? blobs.expiryEntry(at) : 0;
         int flags = Blobs.flags(kind, keyLength, valueLength, deadlineMillis != 0);
@@ -89,14 +84,27 @@ abstract sealed class KeyPlaces extends References permits Database {
         return old;
     }
 
+    private void dropValue(long ref) {
+        if (ref != 0 && isLarge(ref)) {
+            keyspace.dropLarge(at(ref));
+        }
+    }
+
+    private void reserveExpiry(long deadlineMillis) {
+        if (deadlineMillis != 0) {
+            expiry().reserve();
+        }
+    }
+
     private long bytes(int kind, int valueLength, long deadlineMillis) {
         return Blobs.bytes(Blobs.flags(kind, keyLength, valueLength, deadlineMillis != 0), keyLength, valueLength);
     }
 
     /** Allocates a blob and writes all but its value and expiry entry. If this throws, nothing else has changed. */
-    int write(int kind, int valueLength, int valueRoom, long deadlineMillis) {
+    long write(int kind, int valueLength, int valueRoom, long deadlineMillis) {
+        reserveExpiry(deadlineMillis);
         int flags = Blobs.flags(kind, keyLength, valueRoom, deadlineMillis != 0);
-        int ref = slabs.allocate(Blobs.bytes(flags, keyLength, valueRoom));
+        long ref = slabs.allocate(Blobs.bytes(flags, keyLength, valueRoom));
         long at = Slabs.offset(ref);
         blobs.writeHead(at, flags, key, keyOffset, keyLength, valueLength);
         blobs.writeClock(at, keyspace.accessClock().first(keyspace.nowMillis()));
@@ -104,25 +112,55 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Replaces {@code old} (0 = none) with {@code ref} and releases the old blob. */
-    void link(int old, int ref, long deadlineMillis) {
+    void link(long old, long ref, long deadlineMillis) {
         changed(key, keyOffset, keyLength, old == 0);
+        relink(old, ref, deadlineMillis);
+    }
+
+    private void relink(long old, long ref, long deadlineMillis) {
         SlotTable keys = keys();
         long oldAt = Slabs.offset(old);
-        boolean shared = keyspace.shared(viewIndex, slot);
         int entry = 0;
         if (old == 0) {
-            keys.insert(ref, keyspace.epoch(), shared);
+            keys.insert(ref);
         } else {
             entry = Blobs.hasExpiry(blobs.flags(oldAt)) ? blobs.expiryEntry(oldAt) : 0;
             blobs.writeClock(Slabs.offset(ref), blobs.clock(oldAt));
             touchWritten(Slabs.offset(ref));
-            keys.replace(ref, keyspace.epoch(), shared);
+            keys.replace(ref);
             keyspace.release(old, viewIndex, slot);
         }
         writeExpiry(ref, entry, deadlineMillis);
     }
 
-    private void writeExpiry(int ref, int entry, long deadlineMillis) {
+    /** Stores the roots of a key's value after a change. Returns the reference, which is new if a view has the old. */
+    long storeRoots(long old, TableValue value) {
+        if (keyspace.large().isCurrent(at(old), value)) {
+            return old;
+        }
+        long ref = old;
+        if (!keyspace.space().changeable(old)) {
+            byte[] name = blobs.key(at(old));
+            if (locate(name, 0, name.length) != old) {
+                throw new IllegalStateException("A value was changed through a stale reference");
+            }
+            ref = slabs.copy(old);
+            keys().replace(ref);
+            relinkExpiry(ref);
+            keyspace.release(old, viewIndex, slot);
+        }
+        keyspace.large().update(at(ref), value);
+        return ref;
+    }
+
+    /** Makes the TTL index refer to the copy of a key's blob. */
+    void relinkExpiry(long copy) {
+        if (Blobs.hasExpiry(blobs.flags(at(copy)))) {
+            expiry().relink(blobs.expiryEntry(at(copy)), copy);
+        }
+    }
+
+    private void writeExpiry(long ref, int entry, long deadlineMillis) {
         long at = Slabs.offset(ref);
         if (deadlineMillis != 0) {
             blobs.writeExpiry(at, deadlineMillis);
@@ -137,7 +175,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         }
     }
 
-    int resizeLocated(int old, int bytes) {
+    long resizeLocated(long old, int bytes) {
         changed(key, keyOffset, keyLength);
         long oldAt = at(old);
         int flags = blobs.flags(oldAt);
@@ -147,7 +185,7 @@ abstract sealed class KeyPlaces extends References permits Database {
             return old;
         }
         long deadline = blobs.expireAt(oldAt);
-        int ref = write(Blobs.kind(flags), bytes, bytes, deadline);
+        long ref = write(Blobs.kind(flags), bytes, bytes, deadline);
         int kept = Math.min(bytes, blobs.valueLength(oldAt));
         long to = blobs.valueOffset(Slabs.offset(ref));
         MemorySegment.copy(blobs.memory(), blobs.valueOffset(oldAt), blobs.memory(), to, kept);
@@ -159,7 +197,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return Slabs.capacityFor(Blobs.bytes(flags, keyLength, valueLength));
     }
 
-    boolean fitsInPlace(int ref, int newLength) {
+    boolean fitsInPlace(long ref, int newLength) {
         long at = Slabs.offset(ref);
         int flags = blobs.flags(at);
         return !Blobs.isInteger(flags)
@@ -169,7 +207,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Sets the expiry slot of the located key; returns the reference. */
-    int redate(int ref, long deadlineMillis) {
+    long redate(long ref, long deadlineMillis) {
         long at = Slabs.offset(ref);
         int flags = blobs.flags(at);
         if (!Blobs.hasExpiry(flags) && deadlineMillis == 0) {
@@ -182,16 +220,16 @@ abstract sealed class KeyPlaces extends References permits Database {
             return ref;
         }
         int valueLength = Blobs.isInteger(flags) ? 0 : blobs.valueLength(at);
-        int written = write(Blobs.kind(flags), valueLength, valueLength, deadlineMillis);
+        long written = write(Blobs.kind(flags), valueLength, valueLength, deadlineMillis);
         copyValue(at, Slabs.offset(written));
         link(ref, written, deadlineMillis);
         return written;
     }
 
-    int redateFields(int ref) {
+    long redateFields(long ref) {
         long next = keyspace.fields().next(at(ref), keyspace.large()::get);
         long own = blobs.ownExpiry(at(ref));
-        int dated = redate(ref, FieldExpiry.earlier(own, next));
+        long dated = redate(ref, FieldExpiry.earlier(own, next));
         if (next != Long.MAX_VALUE) {
             expiry().mark(blobs.expiryEntry(at(dated)), own == 0);
         }
@@ -199,14 +237,19 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Removes expired fields of the located hash (about {@code limit} if it is large); returns the work done. */
-    private int removeExpiredFields(int ref, int limit) {
+    private int removeExpiredFields(long ref, int limit) {
         overwriting(key, keyOffset, keyLength);
         housekeeping = true;
-        int live = ref;
+        long live = ref;
         int work = 1;
         List<byte[]> names = new ArrayList<>();
         if (isLarge(ref)) {
-            work += ((LargeHash) largeUnmarked(ref)).removeDue(keyspace.logMillis(), limit, names::add);
+            LargeHash hash = (LargeHash) largeUnmarked(ref);
+            try {
+                work += hash.removeDue(keyspace.logMillis(), limit, names::add);
+            } finally {
+                live = storeRoots(ref, hash);
+            }
         } else {
             int dead = keyspace.fields().expiredBytes(at(ref), keyspace.logMillis());
             if (dead > 0) {
@@ -224,7 +267,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return work;
     }
 
-    private void removeExpired(int ref) {
+    private void removeExpired(long ref) {
         overwriting(key, keyOffset, keyLength);
         if (!keyspace.slots().hides(slot)) {
             long own = blobs.hasFieldExpiry(at(ref)) ? blobs.ownExpiry(at(ref)) : blobs.expireAt(at(ref));
@@ -240,16 +283,16 @@ abstract sealed class KeyPlaces extends References permits Database {
         housekeeping = false;
     }
 
-    void removeLocated(int ref, boolean dropLarge) {
+    void removeLocated(long ref, boolean dropLarge) {
         changed(key, keyOffset, keyLength);
         long at = at(ref);
-        if (dropLarge && Blobs.isLarge(blobs.flags(at))) {
-            keyspace.dropLarge(blobs.largeId(at));
+        if (dropLarge) {
+            dropValue(ref);
         }
         if (Blobs.hasExpiry(blobs.flags(at))) {
             expiry().remove(blobs.expiryEntry(at));
         }
-        keys().remove(keyspace.epoch(), keyspace.shared(viewIndex, slot));
+        keys().remove();
         keyspace.release(ref, viewIndex, slot);
     }
 
@@ -262,7 +305,7 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     ExpiryIndex expiry() {
         if (expiry == null) {
-            expiry = new ExpiryIndex(blobs);
+            expiry = new ExpiryIndex(slabs, blobs);
         }
         return expiry;
     }
@@ -296,17 +339,15 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     /** Removes the keys and fields of a slot that have expired by the current time, ahead of housekeeping. */
     public void purgeExpired(int of) {
+        if (table == null) {
+            return;
+        }
         List<byte[]> due = new ArrayList<>();
-        long hash = 0;
-        while (table != null && table.size(of) > 0 && hash < 1L << 32) {
-            long[] leaf = Objects.requireNonNull(table.leaf(of, (int) hash));
-            for (int i = SlotTable.lowerBound(leaf, hash); i < SlotTable.end(leaf); i = SlotTable.following(leaf, i)) {
-                long at = at(SlotTable.refAt(leaf, i));
-                if (blobs.expireAt(at) != 0 && keyspace.isPast(blobs.expireAt(at))) {
-                    due.add(blobs.key(at));
-                }
+        for (TableCursor keys = table.cursor(of, 0); keys.next(); ) {
+            long at = at(keys.ref());
+            if (blobs.expireAt(at) != 0 && keyspace.isPast(blobs.expireAt(at))) {
+                due.add(blobs.key(at));
             }
-            hash = SlotTable.leafEnd(leaf, (int) hash);
         }
         due.forEach(name -> locateForWrite(name, 0, name.length));
     }
@@ -314,14 +355,13 @@ abstract sealed class KeyPlaces extends References permits Database {
     private int removeKeys(int of, int limit) {
         int removed = 0;
         long hash = 0;
-        while (table != null && removed < limit && table.size(of) > 0) {
-            long[] leaf = table.leaf(of, (int) hash);
-            int first = leaf == null ? 0 : SlotTable.lowerBound(leaf, hash);
-            if (leaf == null || first >= SlotTable.end(leaf)) {
-                hash = leaf == null ? 0 : SlotTable.leafEnd(leaf, (int) hash) & 0xffff_ffffL;
-                continue;
+        while (table != null && removed < limit) {
+            TableCursor first = table.cursor(of, hash);
+            if (!first.next()) {
+                break;
             }
-            byte[] name = blobs.key(at(SlotTable.refAt(leaf, first)));
+            hash = first.hash();
+            byte[] name = blobs.key(at(first.ref()));
             housekeeping = true;
             removeLocated(locate(name, 0, name.length), true);
             housekeeping = false;
@@ -341,8 +381,8 @@ abstract sealed class KeyPlaces extends References permits Database {
         return table;
     }
 
-    long tableBytes() {
-        return (table == null ? 0 : table.usedBytes()) + (expiry == null ? 0 : expiry.usedBytes());
+    long heapBytes() {
+        return (table == null ? 0 : SlotTable.ROOTS_BYTES) + (expiry == null ? 0 : expiry.heapBytes());
     }
 
     long nextExpiryMillis() {
@@ -352,12 +392,12 @@ abstract sealed class KeyPlaces extends References permits Database {
     int removeDue(int limit) {
         int removed = 0;
         while (expiry != null && removed < limit) {
-            int ref = expiry.due(keyspace.logMillis(), limit);
+            long ref = expiry.due(keyspace.logMillis(), limit);
             if (ref == 0) {
                 break;
             }
             byte[] dead = blobs.key(at(ref));
-            int located = locate(dead, 0, dead.length);
+            long located = locate(dead, 0, dead.length);
             if (keyspace.fields().isExpired(at(located), keyspace.large()::get, keyspace.logMillis())) {
                 removeExpired(located);
                 removed++;

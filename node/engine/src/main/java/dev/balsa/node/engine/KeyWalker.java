@@ -3,7 +3,7 @@ package dev.balsa.node.engine;
 /** Visits every key of a walk, expired or not, and decides when to stop. Used within one call on the engine thread. */
 abstract class KeyWalker {
     /** Returns whether to continue after this position. */
-    abstract boolean visit(int ref, boolean dead);
+    abstract boolean visit(long ref, boolean dead);
 
     /** Passes live keys to a visitor until a given number of keys has been seen. */
     static final class Limited extends KeyWalker {
@@ -19,7 +19,7 @@ abstract class KeyWalker {
         }
 
         @Override
-        boolean visit(int ref, boolean dead) {
+        boolean visit(long ref, boolean dead) {
             if (!dead && (!exact || left > 0)) {
                 visitor.visit(ref);
             }
@@ -33,7 +33,7 @@ abstract class KeyWalker {
     /** Picks the live key that follows a given number of live keys. */
     static final class Pick extends KeyWalker {
         private int left;
-        private int picked;
+        private long picked;
 
         Pick(int skip) {
             left = skip;
@@ -45,7 +45,7 @@ abstract class KeyWalker {
         }
 
         /** The last live key seen: the picked one, or 0 if there is none. */
-        int picked() {
+        long picked() {
             return picked;
         }
 
@@ -57,7 +57,7 @@ abstract class KeyWalker {
         }
 
         @Override
-        boolean visit(int ref, boolean dead) {
+        boolean visit(long ref, boolean dead) {
             if (!dead && left >= 0) {
                 picked = ref;
                 left--;

@@ -3,9 +3,7 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
-import dev.balsa.node.engine.value.SlotTable;
 import dev.balsa.node.engine.value.ValueSpace;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.BooleanSupplier;
@@ -15,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /*
  * Structure:
  *
- *     Database 0..n-1 --- SlotTable     slot, hash -> reference       arrays on the heap, few and large
- *            |      \---- ExpiryIndex   expiry time -> reference      arrays on the heap, only if keys have TTLs
+ *     Database 0..n-1 --- SlotTable     slot, hash -> reference       all off the heap, in
+ *            |      \---- ExpiryIndex   expiry time -> reference      one AddressSpace for all databases
  *            |
- *     Keyspace ---------- Blobs         header, key, value            off the heap, in
- *                         Slabs         size classes, pages           one AddressSpace for all databases
+ *     Keyspace ---------- Blobs         header, key, value
+ *                         Slabs         size classes, pages
  *
- * Two methods decide how an open snapshot affects writes: `shared` (must this slot's arrays be copied first?) and
+ * Two methods decide how an open snapshot affects writes: `shared` (must this slot's table be copied first?) and
  * `changeable` (may this blob be overwritten or freed immediately?). Frees that must wait are queued; `reclaim`
  * processes them incrementally, together with the tables that FLUSHDB and FLUSHALL have only detached.
  */
@@ -35,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Keyspace implements AutoCloseable {
     /** The result of looking up a key that does not exist. References are never 0. */
-    public static final int MISSING = 0;
+    public static final long MISSING = 0;
+
+    private static final int RESERVE_SHARE = 8;
 
     private final Slabs slabs;
     private final Blobs blobs;
@@ -60,16 +60,14 @@ public final class Keyspace implements AutoCloseable {
     private boolean sawDue;
     private boolean sawExpired;
     private final HeldStrings strings;
-    private int epoch = 1;
     private @Nullable SnapshotView view;
     private final LeavingBlobs leaving;
-    private final ArrayDeque<Dropped> dropped = new ArrayDeque<>();
-    private long droppedBytes; // estimated size of the dropped structures
-    private long droppedTableBytes; // their exact size outside the slabs
+    private final DroppedQueue dropped;
+    private final Compaction compaction;
 
     /**
      * @param databases the number of databases; Redis' default is 16
-     * @param arenaMaxBytes address space to reserve for keys and values, at most 32 GiB; memory is committed on use
+     * @param arenaMaxBytes address space to reserve for keys and values, at most 4 TiB; memory is committed on use
      */
     public Keyspace(int databases, long arenaMaxBytes) {
         this(databases, arenaMaxBytes, false);
@@ -82,7 +80,9 @@ public final class Keyspace implements AutoCloseable {
         leaving = new LeavingBlobs(slabs);
         space = new ValueSpace(slabs, leaving);
         strings = new HeldStrings(slabs, leaving);
-        large = new LargeValues(space);
+        large = new LargeValues(blobs, space);
+        dropped = new DroppedQueue(slabs, space);
+        compaction = new Compaction(this);
         fields = new FieldExpiry(blobs);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {
@@ -160,7 +160,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** Returns the time at which the key or one of its fields expires next; 0 if none does. */
     public long nextExpiryMillis(int database, byte[] key, int offset, int length) {
-        int ref = databases[database].find(key, offset, length);
+        long ref = databases[database].find(key, offset, length);
         return ref == MISSING ? 0 : fields.nextChange(Slabs.offset(ref), large::get, logMillis);
     }
 
@@ -220,6 +220,11 @@ public final class Keyspace implements AutoCloseable {
 
     public long nowMillis() {
         return nowMillis;
+    }
+
+    /** Keys and fields whose expiry time is not after this count as missing. */
+    long expiredUpToMillis() {
+        return expiredUpToMillis;
     }
 
     /** True if an expiry time that is being set is already in the past. */
@@ -350,28 +355,26 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** Queues a table that was detached from its database to be freed. */
-    void drop(SlotTable table) {
+    void drop(SlotTable table, @Nullable ExpiryIndex expiry) {
         long keys = table.size();
         for (Database database : databases) {
             keys += database.table() == table ? 0 : database.size();
         }
-        droppedBytes += keys == 0 ? 0 : (long) ((double) slabs.usedBytes() / keys * table.size());
-        droppedTableBytes += table.usedBytes();
-        dropped.add(new DroppedTable(this, table));
+        long live = Math.max(0, slabs.usedBytes() - leavingBytes());
+        dropped.add(new DroppedTable(this, table, expiry), keys == 0 ? 0 : live / keys * table.size());
     }
 
-    /** Queues a large value whose key was removed to be freed. */
-    void dropLarge(int id) {
-        LargeValue value = large.remove(id);
-        droppedBytes += value.memoryBytes();
-        dropped.add(new DroppedValue(value));
+    /** Queues the large value of a blob to be freed, because its key is being removed or overwritten. */
+    void dropLarge(long at) {
+        LargeValue value = large.detach(at);
+        dropped.add(value, value.memoryBytes());
     }
 
     /** Frees the blob of a key whose table was dropped. */
-    void freeDropped(int ref) {
+    void freeDropped(long ref) {
         long at = Slabs.offset(ref);
         if (Blobs.isLarge(blobs.flags(at))) {
-            dropLarge(blobs.largeId(at));
+            dropped.add(large.detach(at), 0); // The estimate for the table includes it.
         }
         if (!strings.left(ref)) {
             slabs.free(ref);
@@ -387,23 +390,23 @@ public final class Keyspace implements AutoCloseable {
         releaseClosedView();
         int left = leaving.free(limit - slots.sweep(limit, this::removeKeys));
         // Dropped structures wait until the view closes: queueing each of their blobs would waste memory.
-        while (left > 0 && view == null && !dropped.isEmpty()) {
-            left -= dropped.getFirst().free(left);
-            if (dropped.getFirst().isEmpty()) {
-                droppedTableBytes -= dropped.removeFirst().bytes();
-            }
+        if (view == null && !dropped.isEmpty()) {
+            dropped.free(left);
         }
-        droppedBytes = dropped.isEmpty() ? 0 : droppedBytes;
         return slabs.trim(limit) || !slots.left().isEmpty() || !leaving.isEmpty() || view == null && !dropped.isEmpty();
+    }
+
+    public Compaction compaction() {
+        return compaction;
     }
 
     /** The exact size of keys, values and tables in bytes. */
     public long usedBytes() {
-        long bytes = slabs.usedBytes() + space.heapBytes() + large.usedBytes() + libraries.bytes();
+        long bytes = slabs.usedBytes() + space.heapBytes() + large.heapBytes() + libraries.bytes();
         for (Database database : databases) {
-            bytes += database.tableBytes();
+            bytes += database.heapBytes();
         }
-        return bytes + droppedTableBytes;
+        return bytes + dropped.heapBytes();
     }
 
     /**
@@ -411,7 +414,7 @@ public final class Keyspace implements AutoCloseable {
      * closes, or when the last reader of a value finishes. Eviction must not count these bytes twice.
      */
     public long leavingBytes() {
-        return Math.min(usedBytes(), leaving.bytes() + droppedBytes + space.deferredBytes());
+        return Math.min(usedBytes(), leaving.bytes() + dropped.estimatedBytes() + space.deferredBytes());
     }
 
     /** Bytes of address space in pages that hold blobs: the size of the blobs plus fragmentation. */
@@ -424,9 +427,20 @@ public final class Keyspace implements AutoCloseable {
         return slabs.heldBytes() - slabs.usedBytes();
     }
 
-    /** Bytes of address space outside all pages. Writes are rejected before this is less than one entry may add. */
+    /** Bytes of address space outside all pages. */
     public long freeBytes() {
         return slabs.freeBytes();
+    }
+
+    /** The address space that is kept free for writes in flight and for the copies that a snapshot causes. */
+    public long reserveBytes() {
+        return slabs.reservedBytes() / RESERVE_SHARE;
+    }
+
+    /** The bytes by which the data would reach into the reserve even after all pending frees and a compaction. */
+    public long overArenaBytes() {
+        long over = reserveBytes() - freeBytes();
+        return over <= 0 ? over : over - compaction.releasableBytes() - leavingBytes();
     }
 
     public ValueSpace space() {
@@ -477,7 +491,6 @@ public final class Keyspace implements AutoCloseable {
         for (int i = 0; i < databases.length; i++) {
             databases[i].viewIndex(i);
         }
-        epoch++;
         slabs.seal();
         view = new SnapshotView(blobs, large.view(), limits, logMillis, databases, libraries.byName(), indexDefinitions,
                 (BitSet) slots.left().clone());
@@ -500,22 +513,18 @@ public final class Keyspace implements AutoCloseable {
         }
     }
 
-    int epoch() {
-        return epoch;
-    }
-
-    /** True if a view may be using this slot's arrays from earlier epochs. */
+    /** True if a view may be using the nodes of this slot's table. */
     boolean shared(int viewIndex, int slot) {
         return view != null && view.needsTables(viewIndex, slot);
     }
 
     /** True if a blob of this slot may be changed in place. */
-    boolean changeable(int ref, int viewIndex, int slot) {
+    boolean changeable(long ref, int viewIndex, int slot) {
         return !strings.isHeld(ref) && (view == null || slabs.isFresh(ref) || !view.needs(viewIndex, slot));
     }
 
     /** Frees a blob of this slot, immediately or once no view needs it. */
-    void release(int ref, int viewIndex, int slot) {
+    void release(long ref, int viewIndex, int slot) {
         if (strings.left(ref)) {
             return;
         }
@@ -533,6 +542,10 @@ public final class Keyspace implements AutoCloseable {
 
     public Slabs slabs() {
         return slabs;
+    }
+
+    LeavingBlobs leaving() {
+        return leaving;
     }
 
     Blobs blobs() {

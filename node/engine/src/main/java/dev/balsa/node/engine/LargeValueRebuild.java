@@ -7,13 +7,13 @@ public final class LargeValueRebuild {
     private LargeValueRebuild() {}
 
     /** Rebuilds the value of a live key; false if it is empty and not a stream. */
-    public static boolean ofLarge(Database db, byte[] key, int ref) {
+    public static boolean ofLarge(Database db, byte[] key, long ref) {
         Keyspace keyspace = db.keyspace();
         LargeValue copy = db.large(ref).copy();
-        int own = db.resizePacked(key, 0, key.length, db.valueLength(ref));
+        long own = db.resizePacked(key, 0, key.length, db.valueLength(ref));
         long at = db.at(own);
-        keyspace.dropLarge(keyspace.blobs().largeId(at));
-        keyspace.blobs().writeLargeId(at, keyspace.large().add(copy));
+        keyspace.dropLarge(at);
+        keyspace.large().attach(at, copy);
         if (db.hasFieldExpiry(own)) {
             own = db.redateFields(key, 0, key.length);
         }

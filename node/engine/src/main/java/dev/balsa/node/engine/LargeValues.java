@@ -1,123 +1,152 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.memory.Refs;
+import dev.balsa.node.engine.memory.Relocator;
+import dev.balsa.node.engine.value.LargeHash;
+import dev.balsa.node.engine.value.LargeSet;
+import dev.balsa.node.engine.value.LargeSortedSet;
 import dev.balsa.node.engine.value.LargeValue;
+import dev.balsa.node.engine.value.TableValue;
 import dev.balsa.node.engine.value.ValueSpace;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.lang.foreign.MemorySegment;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
 
-/*
- * The problem: a key's blob is off the heap and cannot refer to an object. The blob therefore stores an ID, which this
- * table maps to the object. A snapshot preserves the table at the cost of copying one array of chunks.
- *
- *     chunks   [ . ][ . ][ . ]      each has 1,024 values and the epoch in which it was last copied
- *                |
- *              values               ID = chunk * 1024 + index; free IDs are kept on a stack
- *
- *     get O(1), add O(1), view O(chunks)
+/**
+ * Connects the blobs of keys with their large values. A blob holds the roots of a {@link TableValue}, or the ID of any
+ * other value in {@link ValueObjects}. {@code at} is the byte offset of such a blob. Owned by the engine thread.
  */
-
-/** The large values of a keyspace by ID. Owned by the engine thread; a view's chunks are read by its reader. */
 final class LargeValues {
-    private static final int SHIFT = 10;
-    private static final int CHUNK = 1 << SHIFT;
-    private static final long CHUNK_BYTES = 16 + 4L * CHUNK;
-
+    private final Blobs blobs;
+    private final MemorySegment memory;
     private final ValueSpace space;
-    private @Nullable LargeValue[][] chunks = new LargeValue[0][];
-    private int[] epochs = new int[0];
-    private IntList free = new IntList();
-    private int top;
+    private final ValueObjects objects;
+    /** The spaces of the table values that have slow readers, by the current root of their table. */
+    private final TreeMap<Long, ValueSpace> held = new TreeMap<>();
 
-    LargeValues(ValueSpace space) {
+    LargeValues(Blobs blobs, ValueSpace space) {
+        this.blobs = blobs;
         this.space = space;
+        memory = blobs.memory();
+        objects = new ValueObjects(space);
     }
 
-    /** A point-in-time view of the table. */
+    /** Returns the large values of blobs for reading. */
     @FunctionalInterface
     interface View {
-        LargeValue get(int id);
+        LargeValue get(long at);
     }
 
+    /** Returns the view for the reader of a snapshot. */
     View view() {
-        @Nullable LargeValue[][] then = chunks.clone();
-        return id -> present(then[id >>> SHIFT][id & (CHUNK - 1)], id);
+        IntFunction<LargeValue> then = objects.view();
+        return at -> hasRoots(type(at)) ? open(type(at), blobs.valueOffset(at), space) : then.apply(blobs.largeId(at));
     }
 
-    LargeValue get(int id) {
-        return present(chunks[id >>> SHIFT][id & (CHUNK - 1)], id);
-    }
-
-    /** Returns the value for writing, after replacing its root if a view still needs the old one. */
-    LargeValue forWrite(int id) {
-        LargeValue value = get(id);
-        if (space.mustCopy(value.epoch())) {
-            value = value.fork();
-            set(id, value);
+    LargeValue get(long at) {
+        ValueType type = type(at);
+        if (!hasRoots(type)) {
+            return objects.get(blobs.largeId(at));
         }
-        return value;
+        long roots = blobs.valueOffset(at);
+        return open(type, roots, held.isEmpty() ? space : held.getOrDefault(Refs.get(memory, roots), space));
+    }
+
+    LargeValue forWrite(long at) {
+        return hasRoots(type(at)) ? get(at) : objects.forWrite(blobs.largeId(at));
+    }
+
+    private ValueType type(long at) {
+        return ValueType.ofCode(Blobs.type(blobs.flags(at)));
+    }
+
+    private static boolean hasRoots(ValueType type) {
+        return type == ValueType.HASH || type == ValueType.SET || type == ValueType.ZSET;
+    }
+
+    private TableValue open(ValueType type, long roots, ValueSpace in) {
+        long table = Refs.get(memory, roots);
+        long tree = Refs.get(memory, roots + Refs.BYTES);
+        return switch (type) {
+            case HASH -> new LargeHash(in, table, tree);
+            case ZSET -> new LargeSortedSet(in, table, tree);
+            default -> new LargeSet(in, table);
+        };
+    }
+
+    private long tableRoot(long at) {
+        return Refs.get(memory, blobs.valueOffset(at));
     }
 
     /** Preserves the current value for a slow reader, until {@link Held#close}. */
-    Held hold(int id) {
-        LargeValue value = get(id);
-        LargeValue goesOn = value.held();
-        set(id, goesOn);
-        return goesOn::released;
-    }
-
-    int add(LargeValue value) {
-        int id = free.size() > 0 ? free.removeLast() : top++;
-        if (id >>> SHIFT == chunks.length) {
-            int length = Math.max(4, chunks.length * 2);
-            int before = chunks.length;
-            chunks = Arrays.copyOf(chunks, length);
-            epochs = Arrays.copyOf(epochs, length);
-            for (int i = before; i < length; i++) {
-                chunks[i] = new LargeValue[i == before ? CHUNK : 0];
+    Held hold(long at) {
+        if (!hasRoots(type(at))) {
+            return objects.hold(blobs.largeId(at));
+        }
+        ValueSpace own = held.getOrDefault(tableRoot(at), space).readBegins();
+        held.put(tableRoot(at), own);
+        return () -> {
+            own.readDone();
+            if (!own.hasReaders()) {
+                held.values().remove(own);
             }
-        }
-        int chunk = id >>> SHIFT;
-        if (chunks[chunk].length == 0) {
-            chunks[chunk] = new LargeValue[CHUNK];
-            epochs[chunk] = space.epoch();
-        }
-        set(id, value);
-        return id;
+        };
     }
 
-    /** Removes a value; its ID may be reused. */
-    LargeValue remove(int id) {
-        LargeValue value = get(id);
-        if (free.size() + 1 == top) {
-            // This was the last value, and an empty keyspace must hold no memory. A view has its own chunk array.
-            chunks = new LargeValue[0][];
-            epochs = new int[0];
-            free = new IntList();
-            top = 0;
+    /** Stores a new value in a writable blob. */
+    void attach(long at, LargeValue value) {
+        if (value instanceof TableValue tables) {
+            long roots = blobs.valueOffset(at);
+            Refs.set(memory, roots, tables.table().root());
+            Refs.set(memory, roots + Refs.BYTES, tables.tree().root());
         } else {
-            set(id, null);
-            free.add(id);
+            blobs.writeLargeId(at, objects.add(value));
+        }
+    }
+
+    /** True if the blob has the value's current roots. */
+    boolean isCurrent(long at, TableValue value) {
+        long roots = blobs.valueOffset(at);
+        return Refs.get(memory, roots) == value.table().root()
+                && Refs.get(memory, roots + Refs.BYTES) == value.tree().root();
+    }
+
+    /** Stores the current roots of a writable blob's value. */
+    void update(long at, TableValue value) {
+        ValueSpace own = held.isEmpty() ? null : held.remove(tableRoot(at));
+        // An empty value shares nothing with its readers.
+        if (own != null && value.table().root() != 0) {
+            held.put(value.table().root(), own);
+        }
+        attach(at, value);
+    }
+
+    /** Takes the value from a blob that is about to be freed or overwritten. */
+    LargeValue detach(long at) {
+        if (!hasRoots(type(at))) {
+            return objects.remove(blobs.largeId(at));
+        }
+        LargeValue value = get(at);
+        if (value.isHeld()) {
+            held.remove(tableRoot(at));
         }
         return value;
     }
 
-    long usedBytes() {
-        return (long) (top + CHUNK - 1) / CHUNK * CHUNK_BYTES;
+    /** Continues the compaction of a blob's value, unless it has readers. No snapshot may be open. */
+    long compact(long at, long position, Relocator relocator) {
+        LargeValue value = get(at);
+        if (value.isHeld()) {
+            return LargeValue.COMPACTED;
+        }
+        long next = value.compact(position, relocator);
+        if (value instanceof TableValue tables) {
+            update(at, tables);
+        }
+        return next;
     }
 
-    private void set(int id, @Nullable LargeValue value) {
-        int chunk = id >>> SHIFT;
-        if (space.mustCopy(epochs[chunk])) {
-            chunks[chunk] = chunks[chunk].clone();
-            epochs[chunk] = space.epoch();
-        }
-        chunks[chunk][id & (CHUNK - 1)] = value;
-    }
-
-    private static LargeValue present(@Nullable LargeValue value, int id) {
-        if (value == null) {
-            throw new IllegalStateException("No large value has number " + id);
-        }
-        return value;
+    long heapBytes() {
+        return objects.usedBytes();
     }
 }

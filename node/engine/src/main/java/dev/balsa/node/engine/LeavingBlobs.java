@@ -1,5 +1,6 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.memory.RefStack;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.util.ArrayDeque;
@@ -10,30 +11,30 @@ import java.util.ArrayDeque;
  */
 final class LeavingBlobs implements ValueSpace.Frees {
     private final Slabs slabs;
-    private IntList waiting = new IntList(); // the open view may read them
-    private final ArrayDeque<IntList> freed = new ArrayDeque<>(); // no longer needed, ready to be freed
+    private RefStack waiting; // the open view may read them
+    private final ArrayDeque<RefStack> freed = new ArrayDeque<>(); // no longer needed, ready to be freed
     private long bytes;
     private boolean viewed;
 
     LeavingBlobs(Slabs slabs) {
         this.slabs = slabs;
+        waiting = new RefStack(slabs);
     }
 
     @Override
-    public void later(int ref) {
+    public void later(long ref) {
         bytes += slabs.capacity(ref);
-        waiting.add(ref);
+        waiting.push(ref);
     }
 
     @Override
-    public void inSlices(int[] refs, int count) {
-        IntList list = new IntList(refs, count);
+    public void inSlices(long[] refs, int count) {
+        RefStack list = viewed ? waiting : new RefStack(slabs);
         for (int i = 0; i < count; i++) {
             bytes += slabs.capacity(refs[i]);
+            list.push(refs[i]);
         }
-        if (viewed) {
-            waiting.addAll(list);
-        } else {
+        if (!viewed) {
             freed.add(list);
         }
     }
@@ -44,9 +45,9 @@ final class LeavingBlobs implements ValueSpace.Frees {
 
     void viewClosed() {
         viewed = false;
-        if (waiting.size() > 0) {
+        if (!waiting.isEmpty()) {
             freed.add(waiting);
-            waiting = new IntList();
+            waiting = new RefStack(slabs);
         }
     }
 
@@ -54,14 +55,14 @@ final class LeavingBlobs implements ValueSpace.Frees {
     int free(int limit) {
         int left = limit;
         while (left > 0 && !freed.isEmpty()) {
-            IntList list = freed.getFirst();
-            while (left > 0 && list.size() > 0) {
-                int ref = list.removeLast();
+            RefStack list = freed.getFirst();
+            while (left > 0 && !list.isEmpty()) {
+                long ref = list.pop();
                 bytes -= slabs.capacity(ref);
                 slabs.free(ref);
                 left--;
             }
-            if (list.size() == 0) {
+            if (list.isEmpty()) {
                 freed.removeFirst();
             }
         }

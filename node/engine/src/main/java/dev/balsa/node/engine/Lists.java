@@ -19,7 +19,7 @@ public final class Lists {
     private byte[] key = new byte[0];
     private int keyOffset;
     private int keyLength;
-    private int ref;
+    private long ref;
     private boolean isLarge;
 
     private byte[] text = new byte[64];
@@ -35,7 +35,7 @@ public final class Lists {
      *
      * @param ref the key's reference, or MISSING for an empty list that the first push creates
      */
-    public Lists open(Database database, byte[] key, int offset, int length, int ref) {
+    public Lists open(Database database, byte[] key, int offset, int length, long ref) {
         db = database;
         this.key = key;
         keyOffset = offset;
@@ -44,7 +44,7 @@ public final class Lists {
         return this;
     }
 
-    private void moved(int newRef) {
+    private void moved(long newRef) {
         ref = newRef;
         isLarge = ref != Keyspace.MISSING && db.isLarge(ref);
     }
@@ -272,7 +272,7 @@ public final class Lists {
             db.putLarge(key, 0, key.length, ValueType.LIST, list, deadlineMillis);
             return;
         }
-        int ref = db.putPacked(key, 0, key.length, ValueType.LIST, false, bytes, deadlineMillis);
+        long ref = db.putPacked(key, 0, key.length, ValueType.LIST, false, bytes, deadlineMillis);
         MemorySegment.copy(pack.memory(), at, pack.memory(), db.valueOffset(ref), bytes);
         list.free(Integer.MAX_VALUE);
     }

@@ -15,10 +15,10 @@ public final class ModuleKey {
     private final byte[] array;
     private final int offset;
     private final int length;
-    private int ref;
+    private long ref;
 
     /** @param ref the reference of the key, or {@link Keyspace#MISSING} */
-    public ModuleKey(Database database, ModuleType type, byte[] array, int offset, int length, int ref) {
+    public ModuleKey(Database database, ModuleType type, byte[] array, int offset, int length, long ref) {
         this.database = database;
         this.type = type;
         this.array = array;
@@ -31,7 +31,7 @@ public final class ModuleKey {
         return ref != Keyspace.MISSING;
     }
 
-    public int ref() {
+    public long ref() {
         return ref;
     }
 

@@ -4,6 +4,7 @@ import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
+import dev.balsa.node.engine.value.TableValue;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -32,12 +33,12 @@ public abstract sealed class References permits KeyPlaces {
         return keyspace;
     }
 
-    public ValueType type(int ref) {
+    public ValueType type(long ref) {
         return ValueType.ofCode(Blobs.type(blobs.flags(at(ref))));
     }
 
     /** Redis' name: int, embstr, raw, listpack, intset, hashtable, quicklist, skiplist, stream. */
-    public String encoding(int ref) {
+    public String encoding(long ref) {
         int flags = blobs.flags(at(ref));
         boolean large = Blobs.isLarge(flags);
         return switch (ValueType.ofCode(Blobs.type(flags))) {
@@ -52,7 +53,7 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** The expiry time in Unix milliseconds; 0 = none. */
-    public long expireAtMillis(int ref) {
+    public long expireAtMillis(long ref) {
         return blobs.ownExpiry(at(ref));
     }
 
@@ -61,29 +62,29 @@ public abstract sealed class References permits KeyPlaces {
         return blobs.memory();
     }
 
-    public long keyOffset(int ref) {
+    public long keyOffset(long ref) {
         return blobs.keyOffset(at(ref));
     }
 
-    public int keyLength(int ref) {
+    public int keyLength(long ref) {
         return blobs.keyLength(at(ref));
     }
 
     /** True if the string is stored as a number ({@link #integer}); otherwise its bytes are at {@link #valueOffset}. */
-    public boolean isInteger(int ref) {
+    public boolean isInteger(long ref) {
         return Blobs.isInteger(blobs.flags(at(ref)));
     }
 
-    public long integer(int ref) {
+    public long integer(long ref) {
         return blobs.integer(at(ref));
     }
 
-    public long valueOffset(int ref) {
+    public long valueOffset(long ref) {
         return blobs.valueOffset(at(ref));
     }
 
     /** Length of a string's or packed value's bytes at {@link #valueOffset} (not for numbers). */
-    public int valueLength(int ref) {
+    public int valueLength(long ref) {
         return blobs.valueLength(at(ref));
     }
 
@@ -92,23 +93,23 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** True if the value is large ({@link #large}); otherwise it is packed at {@link #valueOffset}. */
-    public boolean isLarge(int ref) {
+    public boolean isLarge(long ref) {
         return Blobs.isLarge(blobs.flags(at(ref)));
     }
 
     /** True if a packed set is an intset. Packed hashes are PackedFields; all other packed values are listpacks. */
-    public boolean isIntset(int ref) {
+    public boolean isIntset(long ref) {
         return Blobs.isIntset(blobs.flags(at(ref)));
     }
 
     /** True if fields of the hash have or had TTLs. */
-    boolean hasFieldExpiry(int ref) {
+    boolean hasFieldExpiry(long ref) {
         return blobs.hasFieldExpiry(at(ref));
     }
 
     /** Returns a large value for reading. */
-    public LargeValue large(int ref) {
-        return keyspace.large().get(blobs.largeId(at(ref)));
+    public LargeValue large(long ref) {
+        return keyspace.large().get(at(ref));
     }
 
     void index(int number) {
@@ -143,7 +144,7 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** Records a key miss and returns {@link Keyspace#MISSING}. */
-    int missed(byte[] key, int offset, int length) {
+    long missed(byte[] key, int offset, int length) {
         KeyChanges changes = keyspace.changes();
         if (changes != null) {
             changes.missed(index, key, offset, length);
@@ -152,7 +153,7 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** Records a change to the live key with this reference. */
-    void changed(int ref) {
+    void changed(long ref) {
         if (keyspace.observer().isActive() || keyspace.changes() != null) {
             byte[] name = blobs.key(at(ref));
             changed(name, 0, name.length);
@@ -161,43 +162,43 @@ public abstract sealed class References permits KeyPlaces {
 
     /**
      * Returns a large value that may be changed until the next snapshot. An earlier result of {@link #large} may be
-     * stale afterwards.
+     * stale afterwards. Each change of a {@link TableValue} must be followed by {@link KeyPlaces#storeRoots}.
      */
-    public LargeValue largeForWrite(int ref) {
+    public LargeValue largeForWrite(long ref) {
         changed(ref);
         return largeUnmarked(ref);
     }
 
-    /** As {@link #largeForWrite}, for a write that may be a no-op. If it is not, call {@link #changed(int)} as well. */
-    LargeValue largeUnmarked(int ref) {
+    /** As {@link #largeForWrite}, for a write that may be a no-op. If it is not, call {@link #changed(long)} too. */
+    LargeValue largeUnmarked(long ref) {
         if (!housekeeping) {
             keyspace.countChange();
         }
-        return keyspace.large().forWrite(blobs.largeId(at(ref)));
+        return keyspace.large().forWrite(at(ref));
     }
 
     /**
      * Preserves the result of {@link #large}, or a string, across changes to the key, so that it can be read in slices.
      * Parts that are changed or removed meanwhile occupy memory twice.
      */
-    public Held hold(int ref) {
-        return isLarge(ref) ? keyspace.large().hold(blobs.largeId(at(ref))) : keyspace.strings().hold(ref);
+    public Held hold(long ref) {
+        return isLarge(ref) ? keyspace.large().hold(at(ref)) : keyspace.strings().hold(ref);
     }
 
     /** The key and value as stored in memory. The view is reused, and is valid as long as the reference. */
-    public EntryView entry(int ref) {
+    public EntryView entry(long ref) {
         return entry.moveTo(at(ref));
     }
 
     /** The memory used by the key, the value and their metadata, in bytes. */
-    public long memoryBytes(int ref) {
+    public long memoryBytes(long ref) {
         boolean deadline = Blobs.hasExpiry(blobs.flags(at(ref)));
         long value = isLarge(ref) ? large(ref).memoryBytes() : 0;
         return value + slabs.capacity(ref) + Long.BYTES + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
     }
 
     /** As {@link #memoryBytes}, for a value that is not large, without the spare capacity of this replica's copy. */
-    public long fittedMemoryBytes(int ref) {
+    public long fittedMemoryBytes(long ref) {
         int flags = blobs.flags(at(ref));
         boolean deadline = Blobs.hasExpiry(flags);
         int length = isInteger(ref) ? 0 : valueLength(ref);
@@ -209,29 +210,29 @@ public abstract sealed class References permits KeyPlaces {
     // -- access statistics: local to this replica, not replicated state -----------------------------------------
 
     /** Records an access (LRU clock or LFU counter, as configured). */
-    public void touch(int ref) {
+    public void touch(long ref) {
         long at = at(ref);
         int before = blobs.clock(at);
         writeClock(at, before, keyspace.accessClock().touched(before, keyspace.nowMillis()));
     }
 
     /** Seconds since the last access. */
-    public long idleSeconds(int ref) {
+    public long idleSeconds(long ref) {
         return keyspace.accessClock().idleSeconds(blobs.clock(at(ref)), keyspace.nowMillis());
     }
 
     /** The raw 24 bits from which {@link #idleSeconds} and {@link #frequency} are derived. */
-    public int accessClock(int ref) {
+    public int accessClock(long ref) {
         return blobs.clock(at(ref));
     }
 
     /** Logarithmic access counter, 0 to 255; 0 unless the policy is {@link AccessPolicy#FREQUENCY}. */
-    public int frequency(int ref) {
+    public int frequency(long ref) {
         return keyspace.accessClock().frequency(blobs.clock(at(ref)), keyspace.nowMillis());
     }
 
     /** Sets the statistics of a key for RESTORE with IDLETIME. */
-    public void setIdleSeconds(int ref, long seconds) {
+    public void setIdleSeconds(long ref, long seconds) {
         int clock = keyspace.accessClock().idle(seconds, keyspace.nowMillis());
         if (clock >= 0) {
             blobs.writeClock(at(ref), clock);
@@ -239,7 +240,7 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** Sets the statistics of a key for RESTORE with FREQ. */
-    public void setFrequency(int ref, int frequency) {
+    public void setFrequency(long ref, int frequency) {
         int clock = keyspace.accessClock().counted(frequency, keyspace.nowMillis());
         if (clock >= 0) {
             blobs.writeClock(at(ref), clock);
@@ -257,13 +258,13 @@ public abstract sealed class References permits KeyPlaces {
         }
     }
 
-    final long at(int ref) {
+    final long at(long ref) {
         slabs.verify(ref);
         return Slabs.offset(ref);
     }
 
     /** Length of a string, or of a number's text. */
-    int stringLength(int ref) {
+    int stringLength(long ref) {
         return isInteger(ref) ? Decimal.length(integer(ref)) : valueLength(ref);
     }
 

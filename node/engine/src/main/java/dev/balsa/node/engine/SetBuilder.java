@@ -126,7 +126,7 @@ public final class SetBuilder {
             return;
         }
         Listpack packs = new Listpack(db.segment());
-        int ref = db.putPacked(key, offset, length, ValueType.SET, false, bytes, deadlineMillis);
+        long ref = db.putPacked(key, offset, length, ValueType.SET, false, bytes, deadlineMillis);
         long at = db.valueOffset(ref);
         packs.init(at);
         for (byte[] member : few) {

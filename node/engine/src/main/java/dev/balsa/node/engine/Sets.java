@@ -24,7 +24,7 @@ public final class Sets {
     private byte[] key = new byte[0];
     private int keyOffset;
     private int keyLength;
-    private int ref;
+    private long ref;
 
     Sets(Database db) {
         this.db = db;
@@ -41,7 +41,7 @@ public final class Sets {
 
     // -- reading ------------------------------------------------------------------------------------------------
 
-    public long size(int ref) {
+    public long size(long ref) {
         if (db.isLarge(ref)) {
             return large(ref).size();
         }
@@ -49,7 +49,7 @@ public final class Sets {
         return db.isIntset(ref) ? intsets.count(at) : packs.count(at);
     }
 
-    public boolean contains(int ref, byte[] value, int offset, int length) {
+    public boolean contains(long ref, byte[] value, int offset, int length) {
         if (db.isLarge(ref)) {
             return large(ref).contains(value, offset, length);
         }
@@ -62,7 +62,7 @@ public final class Sets {
     }
 
     /** True if the set contains a member of another set that was just passed to a visitor. */
-    public boolean contains(int ref, StringView value) {
+    public boolean contains(long ref, StringView value) {
         if (value.isNumber() && !db.isLarge(ref) && db.isIntset(ref)) {
             return intsets.find(db.valueOffset(ref), value.number()) >= 0;
         }
@@ -78,7 +78,7 @@ public final class Sets {
     }
 
     /** Visits all members, in an order that depends only on the log. */
-    public void forEach(int ref, Visitor visitor) {
+    public void forEach(long ref, Visitor visitor) {
         StringView view = new StringView(db.segment());
         if (db.isLarge(ref)) {
             LargeSet large = large(ref);
@@ -102,7 +102,7 @@ public final class Sets {
      * Visits members starting at {@code cursor} until at least {@code count} were visited. A packed set is visited in
      * one call. Returns the next cursor, or 0 at the end.
      */
-    public long scan(int ref, long cursor, int count, Visitor visitor) {
+    public long scan(long ref, long cursor, int count, Visitor visitor) {
         if (!db.isLarge(ref)) {
             forEach(ref, visitor);
             return 0;
@@ -115,10 +115,10 @@ public final class Sets {
      * Picks a member uniformly at random; see {@link #member}. Returns a nonzero number that identifies the member
      * until the next change.
      */
-    public int random(int ref, long seed) {
+    public long random(long ref, long seed) {
         if (db.isLarge(ref)) {
             LargeSet large = large(ref);
-            int element = large.table().random(seed);
+            long element = large.table().random(seed);
             large.member(element, member);
             return element;
         }
@@ -132,14 +132,14 @@ public final class Sets {
         return index + 1;
     }
 
-    private LargeSet large(int ref) {
+    private LargeSet large(long ref) {
         return (LargeSet) db.large(ref);
     }
 
     // -- changing -----------------------------------------------------------------------------------------------
 
     /** Selects the set to change. If {@code ref} is MISSING, the first {@link #add} creates it. */
-    public void open(byte[] key, int offset, int length, int ref) {
+    public void open(byte[] key, int offset, int length, long ref) {
         this.key = key;
         keyOffset = offset;
         keyLength = length;
@@ -152,7 +152,7 @@ public final class Sets {
     }
 
     /** The reference of the opened set, for reading. */
-    public int ref() {
+    public long ref() {
         return ref;
     }
 
@@ -187,7 +187,13 @@ public final class Sets {
                 return done;
             }
         }
-        boolean added = ((LargeSet) db.largeUnmarked(ref)).add(value, offset, length);
+        LargeSet large = (LargeSet) db.largeUnmarked(ref);
+        boolean added;
+        try {
+            added = large.add(value, offset, length);
+        } finally {
+            ref = db.storeRoots(ref, large);
+        }
         if (added) {
             db.changed(ref);
         }
@@ -247,7 +253,12 @@ public final class Sets {
         if (size(ref) == 1) {
             removeAll();
         } else if (db.isLarge(ref)) {
-            ((LargeSet) db.largeForWrite(ref)).remove(value, offset, length);
+            LargeSet large = (LargeSet) db.largeForWrite(ref);
+            try {
+                large.remove(value, offset, length);
+            } finally {
+                ref = db.storeRoots(ref, large);
+            }
         } else if (db.isIntset(ref)) {
             long at = resize(intsets.bytes(db.valueOffset(ref)));
             intsets.remove(at, intsets.find(at, Decimal.parse(value, offset, length)));

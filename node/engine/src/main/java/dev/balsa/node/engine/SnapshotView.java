@@ -2,8 +2,6 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.engine.value.ListedKeys;
-import dev.balsa.node.engine.value.SlotTable;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  *     synchronizing action (an executor's queue, Thread.start).
  *  2. After V, E writes to nothing that R may still read:
  *       - the view has its own copies of the root arrays;
- *       - a leaf or directory of an older epoch is copied before the first write, as long as its slot's position is
+ *       - a leaf or directory older than V is copied before the first write, as long as its slot's position is
  *         not below `listed`;
  *       - a blob older than V is neither changed nor freed, as long as its slot's position is not below `passed`.
  *         New blobs occupy only memory that was free at V or was released since (Slabs.seal). The exceptions are a
  *         blob's access clock and expiry entry, which R never reads;
  *       - the root, nodes and blobs of a large value are replaced instead of changed (ValueSpace) until the view is
- *         closed; LargeValues.View holds the old roots.
+ *         closed; the old roots are in the key's blob or in LargeValues.View.
  *  3. R writes `listed` (volatile) after its last read of a slot's tables, and `passed` after its last read of the
  *     slot's blobs. When E reads a larger value, R's reads happen before E's subsequent actions, so E may reuse that
  *     memory. Closing sets both to the end, and the same argument then applies to all slots.
@@ -42,7 +40,7 @@ final class SnapshotView implements Snapshot {
     private final EncodingLimits limits;
     private final FieldExpiry fields;
     private final long logMillis;
-    private final SlotTable.@Nullable Roots[] roots;
+    private final long[] @Nullable [] roots;
     private final long[] sizes;
     private final long[] sizesWithExpiry;
     private final SortedMap<String, byte[]> libraries;
@@ -65,7 +63,7 @@ final class SnapshotView implements Snapshot {
         this.logMillis = logMillis;
         fields = new FieldExpiry(blobs);
         int count = databases.length;
-        roots = new SlotTable.Roots[count];
+        roots = new long[count][];
         sizes = new long[count];
         sizesWithExpiry = new long[count];
         for (int i = 0; i < count; i++) {
@@ -73,7 +71,7 @@ final class SnapshotView implements Snapshot {
             sizes[i] = databases[i].size();
             sizesWithExpiry[i] = databases[i].sizeWithExpiry();
             if (table != null && table.size() > 0) {
-                roots[i] = table.roots();
+                roots[i] = table.copyRoots();
             }
         }
     }
@@ -154,9 +152,10 @@ final class SnapshotView implements Snapshot {
 
     /** Returns null if the database has no keys. */
     private @Nullable ListedKeys list(int database, Arena arena) {
-        SlotTable.Roots tables = roots[database];
+        long[] tables = roots[database];
         int first = database * KeyHash.SLOTS;
-        ListedKeys keys = tables == null ? null : new ListedKeys(tables, arena, slot -> listed = first + slot + 1);
+        ListedKeys keys = tables == null ? null
+                : new ListedKeys(blobs.memory(), tables, arena, slot -> listed = first + slot + 1);
         listed = first + KeyHash.SLOTS;
         return keys;
     }

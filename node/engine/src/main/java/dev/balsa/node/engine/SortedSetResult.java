@@ -60,7 +60,7 @@ public final class SortedSetResult implements AutoCloseable {
             large = new LargeSortedSet(database.keyspace.space());
         }
         for (int i = 0; i < buffer.count(); i++) {
-            int element = large.find(buffer.bytes(), buffer.offset(i), buffer.length(i));
+            long element = large.find(buffer.bytes(), buffer.offset(i), buffer.length(i));
             if (element == 0) {
                 large.insert(buffer.bytes(), buffer.offset(i), buffer.length(i), buffer.score(i));
                 longest = Math.max(longest, buffer.length(i));

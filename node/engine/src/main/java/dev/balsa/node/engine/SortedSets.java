@@ -41,7 +41,7 @@ public final class SortedSets {
     private byte[] key = new byte[0];
     private int keyOffset;
     private int keyLength;
-    private int ref;
+    private long ref;
     private long at; // of the listpack
     private @Nullable LargeSortedSet large;
     private int size;
@@ -49,7 +49,7 @@ public final class SortedSets {
     // The position set by find() and seek().
     private boolean found;
     private double score;
-    private int element;
+    private long element;
     private long place;
     private final CountedTree.Cursor cursor = new CountedTree.Cursor();
     private final StringView view;
@@ -73,20 +73,20 @@ public final class SortedSets {
     // -- open ---------------------------------------------------------------------------------------------------
 
     /** Opens a sorted set for reading; {@link Keyspace#MISSING} opens an empty one. */
-    public void open(Database database, int ref) {
+    public void open(Database database, long ref) {
         this.database = database;
         this.ref = ref;
         large = ref != Keyspace.MISSING && database.isLarge(ref) ? (LargeSortedSet) database.large(ref) : null;
         reread();
     }
 
-    /** The reference it was opened with. */
-    public int ref() {
+    /** The current reference of the open set. */
+    public long ref() {
         return ref;
     }
 
     /** Opens the sorted set of a key for writing. */
-    public void openForWrite(Database database, byte[] key, int offset, int length, int ref) {
+    public void openForWrite(Database database, byte[] key, int offset, int length, long ref) {
         this.key = key;
         keyOffset = offset;
         keyLength = length;
@@ -280,7 +280,7 @@ public final class SortedSets {
             return set.table().scan(cursor, count, ref -> {
                 element = ref;
                 score = set.score(ref);
-                visitor.visit(view.bytes(offset(), length()));
+                visitor.visit(member());
             });
         }
         boolean more = size > 0;
@@ -288,7 +288,7 @@ public final class SortedSets {
             seek(0);
         }
         while (more) {
-            visitor.visit(view.entry(place));
+            visitor.visit(member());
             more = step(false);
         }
         return 0;
@@ -432,15 +432,33 @@ public final class SortedSets {
                 removePacked(place, 1);
             }
             insertPacked(member, offset, length, score);
-        } else if (found) {
-            db().changed(ref);
-            large.setScore(element, score);
         } else {
-            db().changed(ref);
-            large.insert(member, offset, length, score);
-            size++;
+            setLarge(large, member, offset, length, score);
         }
         found = false;
+    }
+
+    private void setLarge(LargeSortedSet set, byte[] member, int offset, int length, double score) {
+        db().changed(ref);
+        try {
+            if (found) {
+                set.setScore(element, score);
+            } else {
+                set.insert(member, offset, length, score);
+                size++;
+            }
+        } finally {
+            ref = db().storeRoots(ref, set);
+        }
+    }
+
+    private void removeLarge(LargeSortedSet set, long located) {
+        try {
+            set.remove(located);
+            size--;
+        } finally {
+            ref = db().storeRoots(ref, set);
+        }
     }
 
     /** Removes the member that was found, and the key if the set becomes empty. */
@@ -450,8 +468,7 @@ public final class SortedSets {
             shrinkPacked();
         } else {
             db().changed(ref);
-            large.remove(element);
-            size--;
+            removeLarge(large, element);
         }
         found = false;
         dropIfEmpty();
@@ -472,8 +489,7 @@ public final class SortedSets {
             for (int i = 0; i < count; i++) {
                 seek(rank);
                 readName();
-                large.remove(large.find(name, 0, nameLength));
-                size--;
+                removeLarge(large, large.find(name, 0, nameLength));
             }
         }
         found = false;

@@ -17,12 +17,12 @@ public final class Streams {
     private Streams() {}
 
     /** Returns the stream of a reference for reading. */
-    public static Stream at(Database db, int ref) {
+    public static Stream at(Database db, long ref) {
         return (Stream) db.large(ref);
     }
 
     /** Returns the stream of a reference for writing. */
-    public static Stream forWrite(Database db, int ref) {
+    public static Stream forWrite(Database db, long ref) {
         return (Stream) db.largeForWrite(ref);
     }
 

@@ -72,7 +72,7 @@ final class KeyspaceMeasurement {
             long sum = 0;
             for (int i = 0; i < count; i++) {
                 key(next());
-                int ref = database.find(key, 0, KEY_BYTES);
+                long ref = database.find(key, 0, KEY_BYTES);
                 sum += database.segment().get(java.lang.foreign.ValueLayout.JAVA_BYTE, database.valueOffset(ref));
             }
             report("get " + (sum != 0), count, cpuNanos() - start);

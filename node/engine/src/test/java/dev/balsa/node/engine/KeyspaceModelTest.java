@@ -144,7 +144,7 @@ class KeyspaceModelTest {
             case COPY -> {
                 int to = random.nextInt(DATABASES);
                 byte[] target = bytes("copy" + random.nextInt(keys));
-                int ref = database.find(k, 2, length);
+                long ref = database.find(k, 2, length);
                 assertThat(ref != Keyspace.MISSING).isEqualTo(old != null);
                 if (old != null) {
                     database.copy(ref, keyspace.database(to), target, 0, target.length);
@@ -266,7 +266,7 @@ class KeyspaceModelTest {
 
     private static void compare(Database database, String key, @Nullable Value expected) {
         byte[] k = bytes(key);
-        int ref = database.find(k, 0, k.length);
+        long ref = database.find(k, 0, k.length);
         if (expected == null) {
             assertThat(ref).isEqualTo(Keyspace.MISSING);
             return;
@@ -278,11 +278,11 @@ class KeyspaceModelTest {
     }
 
     private String random(Database database) {
-        int ref = database.random(random.nextLong());
+        long ref = database.random(random.nextLong());
         return ref == Keyspace.MISSING ? "" : string(key(database, ref));
     }
 
-    private static String text(Database database, int ref) {
+    private static String text(Database database, long ref) {
         return database.isInteger(ref)
                 ? Long.toString(database.integer(ref))
                 : string(database.segment()
@@ -290,7 +290,7 @@ class KeyspaceModelTest {
                         .toArray(ValueLayout.JAVA_BYTE));
     }
 
-    private static byte[] key(Database database, int ref) {
+    private static byte[] key(Database database, long ref) {
         return database.segment().asSlice(database.keyOffset(ref), database.keyLength(ref)).toArray(ValueLayout.JAVA_BYTE);
     }
 

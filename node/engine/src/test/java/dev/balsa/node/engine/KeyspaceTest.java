@@ -235,10 +235,10 @@ class KeyspaceTest {
     void a_large_value_grows_by_appending_without_a_copy_each_time() {
         byte[] piece = new byte[1 << 20];
         int copies = 0;
-        int before = 0;
+        long before = 0;
         for (int i = 0; i < 128; i++) {
             database.setRange(bytes("big"), 0, 3, i << 20, piece, 0, piece.length);
-            int ref = find("big");
+            long ref = find("big");
             copies += ref == before ? 0 : 1;
             before = ref;
         }
@@ -296,7 +296,7 @@ class KeyspaceTest {
             while (small.nextExpiryMillis() <= NOW + 5) {
                 small.removeDue(100);
             }
-            assertThat(small.heldBytes()).isZero();
+            assertThat(small.heldBytes()).as("the buckets of the TTL index").isEqualTo(64 << 10);
         }
     }
 
@@ -402,13 +402,13 @@ class KeyspaceTest {
         database.setString(k, 0, k.length, v, 0, v.length, deadline);
     }
 
-    private int find(String key) {
+    private long find(String key) {
         byte[] k = bytes(key);
         return database.find(k, 0, k.length);
     }
 
     private String value(String key) {
-        int ref = find(key);
+        long ref = find(key);
         return database.isInteger(ref)
                 ? Long.toString(database.integer(ref))
                 : new String(
@@ -418,11 +418,11 @@ class KeyspaceTest {
                         StandardCharsets.ISO_8859_1);
     }
 
-    private String key(int ref) {
+    private String key(long ref) {
         return key(database, ref);
     }
 
-    private static String key(Database database, int ref) {
+    private static String key(Database database, long ref) {
         return new String(
                 database.segment()
                         .asSlice(database.keyOffset(ref), database.keyLength(ref))

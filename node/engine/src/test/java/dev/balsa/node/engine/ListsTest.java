@@ -137,7 +137,7 @@ class ListsTest {
 
     /** Excludes the tables of keys and of large values, which do not shrink. */
     private long usedWithoutLists() {
-        return keyspace.usedBytes() - keyspace.large().usedBytes() - db.tableBytes();
+        return keyspace.usedBytes() - keyspace.large().heapBytes() - db.heapBytes();
     }
 
     private DataDigest digest() {
@@ -162,7 +162,7 @@ class ListsTest {
         return lists.open(db, key, 0, key.length, find(key));
     }
 
-    private int find(byte[] key) {
+    private long find(byte[] key) {
         return db.find(key, 0, key.length);
     }
 

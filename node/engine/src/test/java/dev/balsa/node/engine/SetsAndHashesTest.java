@@ -189,7 +189,7 @@ class SetsAndHashesTest {
         boolean ofSet = random.nextBoolean();
         String key = (ofSet ? "set" : "hash") + random.nextInt(KEYS);
         byte[] k = bytes(key);
-        int ref = db.find(k, 0, k.length);
+        long ref = db.find(k, 0, k.length);
         int kind = random.nextInt(100);
         if (kind == 0) {
             db.remove(k, 0, k.length);
@@ -242,7 +242,7 @@ class SetsAndHashesTest {
         hashes.values().removeIf(Map::isEmpty);
     }
 
-    private void changeSet(Database db, byte[] key, int ref, Set<String> model, boolean modelled) {
+    private void changeSet(Database db, byte[] key, long ref, Set<String> model, boolean modelled) {
         Sets engine = db.sets();
         engine.open(key, 0, key.length, ref);
         String member = text();
@@ -262,7 +262,7 @@ class SetsAndHashesTest {
         }
     }
 
-    private void changeHash(Database db, byte[] key, int ref, Map<String, String> model, boolean modelled) {
+    private void changeHash(Database db, byte[] key, long ref, Map<String, String> model, boolean modelled) {
         Hashes engine = db.hashes();
         engine.open(key, 0, key.length, ref);
         String field = text();
@@ -325,7 +325,7 @@ class SetsAndHashesTest {
         }
         Database db = keyspace.database(0);
         sets.forEach((key, members) -> {
-            int ref = db.find(bytes(key), 0, key.length());
+            long ref = db.find(bytes(key), 0, key.length());
             assertThat(db.sets().size(ref)).isEqualTo(members.size());
             for (String member : members) {
                 assertThat(db.sets().contains(ref, bytes(member), 0, member.length())).isTrue();
@@ -339,7 +339,7 @@ class SetsAndHashesTest {
             assertThat(scanned).isEqualTo(members);
         });
         hashes.forEach((key, fields) -> {
-            int ref = db.find(bytes(key), 0, key.length());
+            long ref = db.find(bytes(key), 0, key.length());
             assertThat(db.hashes().size(ref)).isEqualTo(fields.size());
             fields.forEach((field, value) -> {
                 assertThat(db.hashes().find(ref, bytes(field), 0, field.length())).isTrue();
@@ -389,7 +389,7 @@ class SetsAndHashesTest {
         Database db = keyspace.database(0);
         for (int i = 0; i < 2 * KEYS; i++) {
             String key = (i < KEYS ? "set" : "hash") + i % KEYS;
-            int ref = db.find(bytes(key), 0, key.length());
+            long ref = db.find(bytes(key), 0, key.length());
             if (ref != Keyspace.MISSING) {
                 all.add(key + " " + db.encoding(ref));
                 if (i < KEYS) {

@@ -3,12 +3,10 @@ package dev.balsa.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.management.ThreadMXBean;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
@@ -81,21 +79,21 @@ class SnapshotStressTest {
 
     @Test
     void tables_are_not_copied_for_a_view_that_is_being_read() {
-        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         byte[][] keys = IntStream.range(0, 25 * KEYS).mapToObj(SnapshotStressTest::key).toArray(byte[][]::new);
         Database database = keyspace.database(0);
         Arrays.stream(keys).forEach(key -> database.setInteger(key, 0, key.length, 1, 0));
-        long[] allocated = {-1};
+        long[] replaced = {-1};
         try (Snapshot snapshot = keyspace.snapshot()) {
             snapshot.forEach((_, _) -> {
-                if (allocated[0] < 0) {
-                    long before = threads.getCurrentThreadAllocatedBytes();
+                if (replaced[0] < 0) {
+                    long before = keyspace.leavingBytes();
                     Arrays.stream(keys, 0, KEYS).forEach(key -> database.setInteger(key, 0, key.length, 2, 0));
-                    allocated[0] = threads.getCurrentThreadAllocatedBytes() - before;
+                    replaced[0] = keyspace.leavingBytes() - before;
                 }
             });
         }
-        assertThat(allocated[0]).isBetween(0L, database.tableBytes() / 4);
+        assertThat(replaced[0]).as("only the blobs of the keys").isEqualTo(Arrays.stream(keys, 0, KEYS)
+                .mapToLong(key -> keyspace.slabs().capacity(database.find(key, 0, key.length))).sum());
     }
 
     @Test
@@ -133,7 +131,7 @@ class SnapshotStressTest {
         } else if (kind < 3 && versions[i] != ABSENT) {
             // The last nine characters of a value are its version: overwrite them in place.
             byte[] text = version(number);
-            int ref = database.find(key, 0, key.length);
+            long ref = database.find(key, 0, key.length);
             int length = database.valueLength(ref);
             database.setRange(key, 0, key.length, length - text.length, text, 0, text.length);
             versions[i] = number;

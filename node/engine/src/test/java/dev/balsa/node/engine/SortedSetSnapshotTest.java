@@ -70,7 +70,7 @@ class SortedSetSnapshotTest {
 
     private void change(Random random) {
         byte[] key = key(random.nextInt(SETS));
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         int kind = random.nextInt(5_000);
         if (kind == 0) {
             database.remove(key, 0, key.length);

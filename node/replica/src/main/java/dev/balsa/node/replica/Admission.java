@@ -68,7 +68,7 @@ final class Admission {
         } else if (Refusals.rejectIfNotOwned(request, args, group.runner.state())) {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
-            Refusals.error(request, group.environment.outOfMemory());
+            Refusals.error(request, eviction.outOfMemory());
         } else if (!proposals.hasCapacity(bytes)) {
             request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
         } else if (bytes > LongWrites.WHOLE_MAX_BYTES) {

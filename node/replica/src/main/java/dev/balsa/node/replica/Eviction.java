@@ -52,6 +52,7 @@ final class Eviction {
         this.settings = settings;
         group.runner.keyspace().accessPolicy(
                 settings.policy().access(), settings.lfuLogFactor(), settings.lfuDecayMinutes());
+        group.runner.keyspace().compaction().automatic(environment.compacts());
     }
 
     /**
@@ -59,9 +60,23 @@ final class Eviction {
      * false if the write must be rejected.
      */
     boolean tryEvict() {
-        long over = environment.overMemoryBytes();
+        long over = overBytes();
         // Removals that are in flight are followed by more, so they count as progress.
-        return evict(over) || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
+        boolean progress = evict(over)
+                || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
+        return progress && group.runner.keyspace().freeBytes() >= group.runner.keyspace().reserveBytes() / 2;
+    }
+
+    private long overBytes() {
+        return Math.max(environment.overMemoryBytes(), group.runner.keyspace().overArenaBytes());
+    }
+
+    /** Returns the error for a write that {@link #tryEvict} has rejected. */
+    String outOfMemory() {
+        return group.runner.keyspace().freeBytes() < group.runner.keyspace().reserveBytes()
+                ? "OOM command not allowed when the group has nearly used up 'arena-max-bytes':"
+                        + " delete keys, add a group, or raise that limit"
+                : environment.outOfMemory();
     }
 
     /** Returns whether there is enough memory, or keys of this group were added to the log for removal. */
@@ -95,7 +110,7 @@ final class Eviction {
     /** Evicts without a pending write: a write has just filled memory, the limit was lowered, or excess remains. */
     void evictMore() {
         if (mayEvict()) {
-            evict(environment.overMemoryBytes());
+            evict(overBytes());
         }
     }
 

@@ -100,7 +100,7 @@ final class EvictionPool {
     private void sample(Database database, int index, EvictionPolicy policy, int samples) {
         for (int k = 0; k < samples; k++) {
             long seed = random.getAsLong();
-            int ref = policy.onlyWithExpiry() ? database.randomWithExpiry(seed) : database.random(seed);
+            long ref = policy.onlyWithExpiry() ? database.randomWithExpiry(seed) : database.random(seed);
             if (ref == Keyspace.MISSING || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0) {
                 continue;
             }
@@ -128,7 +128,7 @@ final class EvictionPool {
             Candidate candidate = candidates.removeLast();
             byte[] key = candidate.name.key;
             Database database = keyspace.database(candidate.name.database);
-            int ref = database.find(key, 0, key.length);
+            long ref = database.find(key, 0, key.length);
             boolean stays = ref == Keyspace.MISSING
                     || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0
                     || leaving.contains(candidate.name);
@@ -147,7 +147,7 @@ final class EvictionPool {
         return null;
     }
 
-    private static byte[] key(Database database, int ref) {
+    private static byte[] key(Database database, long ref) {
         byte[] key = new byte[database.keyLength(ref)];
         MemorySegment.copy(database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
         return key;

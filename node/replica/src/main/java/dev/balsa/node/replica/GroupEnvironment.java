@@ -15,8 +15,8 @@ public interface GroupEnvironment extends ScriptSettings {
     String clusterAddress(@Nullable String raftAddress);
 
     /**
-     * Returns the bytes by which this process's keys and values exceed {@code maxmemory}, or their tables exceed their
-     * share of the heap. The result is 0 or negative within the limits.
+     * Returns the bytes by which this process's keys and values exceed {@code maxmemory}, the machine's memory or
+     * their share of the heap. The result is 0 or negative within the limits.
      */
     long overMemoryBytes();
 
@@ -35,6 +35,11 @@ public interface GroupEnvironment extends ScriptSettings {
     }
 
     EvictionSettings eviction();
+
+    /** Returns whether fragmented memory is compacted without a request. */
+    default boolean compacts() {
+        return true;
+    }
 
     /** Returns the listeners that the replica of a group has from its start. */
     default List<ApplyListener> listeners(int group) {

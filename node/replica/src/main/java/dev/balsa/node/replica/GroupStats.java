@@ -12,7 +12,9 @@ import java.util.List;
  * @param keys the key counts, by database
  * @param leavingBytes the part of usedBytes that is garbage and will be freed
  * @param fragmentationBytes the unused space in the pages that hold data
- * @param heapBytes the size of the group's tables, as charged to the {@link HeapShare}
+ * @param compacting whether a pass of compaction is in progress
+ * @param movedBlobs the blobs that compaction has moved
+ * @param heapBytes the metadata of values on the heap, as charged to the {@link HeapShare}
  * @param appliedWrites logged commands that have changed data since the process started
  * @param freedLater objects that UNLINK and FLUSHALL ASYNC have queued for lazy freeing
  * @param hits key lookups by reads that found the key
@@ -27,6 +29,8 @@ public record GroupStats(
         long usedBytes,
         long leavingBytes,
         long fragmentationBytes,
+        boolean compacting,
+        long movedBlobs,
         long heapBytes,
         long logMillis,
         long appliedWrites,
@@ -100,6 +104,8 @@ public record GroupStats(
                 state.usedBytes(),
                 state.keyspace().leavingBytes(),
                 state.keyspace().fragmentationBytes(),
+                state.keyspace().compaction().isRunning(),
+                state.keyspace().compaction().movedBlobs(),
                 HeapShare.neededBy(state.keyspace()),
                 runner.logMillis(),
                 runner.appliedWrites(),

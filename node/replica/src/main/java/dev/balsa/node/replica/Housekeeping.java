@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires keys, reclaims memory and builds indexes, in slices between iterations of the group's loop, which owns the
- * instance.
+ * Expires keys, reclaims and compacts memory and builds indexes, in slices between iterations of the group's loop,
+ * which owns the instance.
  */
 final class Housekeeping {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -101,7 +101,7 @@ final class Housekeeping {
 
     /** @param garbage whether there is memory to reclaim */
     void schedule(boolean garbage) {
-        if (!scheduled && (garbage || runner.state().indexes().hasWork()
+        if (!scheduled && (garbage || runner.state().indexes().hasWork() || runner.keyspace().compaction().hasWork()
                 || mayRemove() && runner.keyspace().nextExpiryMillis() <= runner.logMillis())) {
             scheduled = true;
             // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
@@ -119,6 +119,7 @@ final class Housekeeping {
                 met = false;
             }
             maintainIndexes();
+            runner.keyspace().compaction().step(SLICE);
             schedule(runner.keyspace().reclaim(SLICE));
         }
     }

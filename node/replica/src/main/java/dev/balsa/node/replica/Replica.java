@@ -229,6 +229,11 @@ public final class Replica implements AutoCloseable {
         return loop().inEventLoop() ? state().usedBytes() : stats.usedBytes();
     }
 
+    /** Returns {@link #usedBytes} as of the latest statistics, which is cheaper. */
+    public long publishedUsedBytes() {
+        return stats.usedBytes();
+    }
+
     /** Returns {@link #usedBytes} without the memory that is about to be freed. */
     public long neededBytes() {
         if (loop().inEventLoop()) {

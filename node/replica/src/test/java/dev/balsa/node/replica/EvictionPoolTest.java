@@ -110,7 +110,7 @@ class EvictionPoolTest {
         return gone;
     }
 
-    private int find(int i) {
+    private long find(int i) {
         byte[] key = key(i);
         return keyspace.database(0).find(key, 0, key.length);
     }

@@ -187,7 +187,7 @@ class LongWritesTest extends LoopSteps {
     private static int value(EntryRunner of, String key) {
         byte[] name = key.getBytes(StandardCharsets.US_ASCII);
         var database = of.keyspace().database(0);
-        int ref = database.find(name, 0, name.length);
+        long ref = database.find(name, 0, name.length);
         return ref == Keyspace.MISSING ? 0 : database.valueLength(ref);
     }
 

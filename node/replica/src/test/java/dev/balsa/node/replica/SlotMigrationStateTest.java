@@ -69,7 +69,7 @@ final class SlotMigrationStateTest {
         String get(String key) {
             byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
             Database database = state.keyspace().database(0);
-            int ref = database.find(bytes, 0, bytes.length);
+            long ref = database.find(bytes, 0, bytes.length);
             return ref == Keyspace.MISSING ? "" : Long.toString(database.integer(ref));
         }
     }

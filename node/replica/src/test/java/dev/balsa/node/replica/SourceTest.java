@@ -28,11 +28,11 @@ final class SourceTest {
     }
 
     private static long integer(Database database, String key) {
-        int ref = find(database, key);
+        long ref = find(database, key);
         return ref == Keyspace.MISSING ? Long.MIN_VALUE : database.integer(ref);
     }
 
-    private static int find(Database database, String key) {
+    private static long find(Database database, String key) {
         byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
         return database.find(bytes, 0, bytes.length);
     }

@@ -30,7 +30,7 @@ final class Documents {
     private final ValueSpace space;
     private final MemorySegment memory;
     private final BitSet used = new BitSet();
-    private int[] refs = {};
+    private long[] refs = {};
     /** No lower number is free. */
     private int firstFree;
     private int count;
@@ -56,7 +56,7 @@ final class Documents {
     }
 
     long memoryBytes() {
-        return bytes + (long) refs.length * Integer.BYTES;
+        return bytes + (long) refs.length * Long.BYTES;
     }
 
     /** Returns the lowest free number. */
@@ -69,10 +69,10 @@ final class Documents {
     void put(int number, Document document) {
         remove(number);
         ByteBuffer record = encode(document);
-        int ref = space.allocate(record.position());
+        long ref = space.allocate(record.position());
         MemorySegment.copy(record.array(), 0, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(ref), record.position());
         if (number >= refs.length) {
-            space.heapChanged((number / 2 + 8L) * Integer.BYTES);
+            space.heapChanged((number / 2 + 8L) * Long.BYTES);
             refs = Arrays.copyOf(refs, refs.length + number / 2 + 8);
         }
         refs[number] = ref;
@@ -100,8 +100,8 @@ final class Documents {
             remove(used.length() - 1);
         }
         if (count == 0) {
-            space.heapChanged(-(long) refs.length * Integer.BYTES);
-            refs = new int[0];
+            space.heapChanged(-(long) refs.length * Long.BYTES);
+            refs = new long[0];
         }
         return freed;
     }

@@ -30,7 +30,7 @@ sealed interface Source {
 
     /** Returns null if the key is missing or has another type. */
     static @Nullable Source open(Database database, byte[] key, boolean ofJson, Paths paths) {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         if (ref == Keyspace.MISSING) {
             return null;
         }
@@ -63,7 +63,7 @@ sealed interface Source {
         }
     }
 
-    record Hash(Hashes hashes, int ref) implements Source {
+    record Hash(Hashes hashes, long ref) implements Source {
         @Override
         public Value load(String identifier, boolean all) {
             return hashes.find(ref, Letters.bytes(identifier), 0, identifier.length())

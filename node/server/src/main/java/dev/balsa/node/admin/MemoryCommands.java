@@ -43,8 +43,8 @@ record MemoryCommands(Supplier<NodeSample> readings) {
         }
         long tables = now.sum(GroupStats::heapBytes);
         if (tables > HeapShare.MAX_BYTES * 9 / 10) {
-            text.append("* The key tables take ").append(InfoText.human(tables)).append(" of the Java heap: at ")
-                    .append(InfoText.human(HeapShare.MAX_BYTES))
+            text.append("* The metadata of values takes ").append(InfoText.human(tables))
+                    .append(" of the Java heap: at ").append(InfoText.human(HeapShare.MAX_BYTES))
                     .append(", memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
         }
         if (jvm.heapUsedBytes() > jvm.heapMaxBytes() * 9 / 10) {
@@ -85,7 +85,7 @@ record MemoryCommands(Supplier<NodeSample> readings) {
 
     // MEMORY PURGE
     private static void purge(AdminCall call) {
-        // The arena returns pages as they become free, so only the Java heap has memory to release.
+        // The arena is compacted in the background, so only the Java heap has memory to release.
         call.answerFrom(reply -> {
             System.gc();
             reply.ok();

@@ -1,5 +1,6 @@
 package dev.balsa.node.aof;
 
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbListener;
@@ -13,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 /** Reads a dump that may be larger than memory. Stateless. */
 public final class DumpSlices {
     private static final int DATABASES = 16_384;
-    private static final long ARENA_BYTES = 32L << 30;
+    private static final long ARENA_BYTES = MachineMemory.ofThisProcess().arenaBytes();
 
     private DumpSlices() {}
 

@@ -47,7 +47,7 @@ public record SlotsArrived(long millis, List<SlotRange> slots) {
     }
 
     private void expire(Database database, byte[] key) {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         long expiry = database.expireAtMillis(ref);
         if (expiry != 0 && expiry <= millis) {
             database.remove(key, 0, key.length);

@@ -1,5 +1,6 @@
 package dev.balsa.node.aof;
 
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
  */
 public final class Staging implements AutoCloseable {
     private static final int DATABASES = 16_384;
-    private static final long ARENA_BYTES = 32L << 30;
+    private static final long ARENA_BYTES = MachineMemory.ofThisProcess().arenaBytes();
 
     private final RedisData data;
     private final Keyspace keyspace;

@@ -83,7 +83,7 @@ final class FencedExpirations {
         }
     }
 
-    private void schedule(int index, Database database, int ref) {
+    private void schedule(int index, Database database, long ref) {
         long millis = database.expireAtMillis(ref) == 0 ? NEVER : database.expireAtMillis(ref);
         Hashes hashes = database.hashes();
         List<byte[]> fields = database.type(ref) == ValueType.HASH ? hashes.namesWithExpiry(ref) : List.of();

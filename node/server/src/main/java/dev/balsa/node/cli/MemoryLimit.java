@@ -1,5 +1,6 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.UserError;
 import java.util.List;
@@ -10,8 +11,7 @@ import org.slf4j.LoggerFactory;
  * the property {@code balsa.memory}, in MB. Stateless.
  */
 final class MemoryLimit {
-    /** A node's overhead in addition to the heap and the data: classes, compiled code, buffers and threads. */
-    private static final long OWN_MB = 192;
+    private static final long OWN_MB = MachineMemory.OVERHEAD_BYTES >> 20;
     private static final long LEAST_MB = 32;
 
     private MemoryLimit() {}

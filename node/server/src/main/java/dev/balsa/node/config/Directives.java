@@ -133,8 +133,11 @@ public final class Directives {
                     "Logarithmic factor of the LFU access counter; higher values make it grow more slowly."),
             live("lfu-decay-time", COUNT, "1",
                     "Time in minutes after which the LFU counter of an unused key is decremented."),
-            start("arena-max-bytes", new Bytes(64 * MIB, 1L << 50), Long.toString(16 * GIB),
-                    "Virtual address space in bytes reserved for the keys and values of one group."));
+            start("arena-max-bytes", new Bytes(64 * MIB, 1L << 50), Long.toString(4096 * GIB),
+                    "Maximum virtual address space in bytes for the keys and values of one group. At most twice the"
+                            + " machine's memory is reserved, or 16 GB on a small machine."),
+            live("activedefrag", new Flag(), "yes",
+                    "Whether fragmented memory is compacted in the background and returned to the system."));
 
     /** The leader's values apply to all replicas. */
     private static final List<Directive> FORMS = List.of(

@@ -351,7 +351,7 @@ public final class NodeConfig {
 
     /** Address space reserved for the keys and values of one group. */
     public long arenaMaxBytes() {
-        return number("arena-max-bytes");
+        return Math.min(number("arena-max-bytes"), MachineMemory.ofThisProcess().arenaBytes());
     }
 
     // -- files --------------------------------------------------------------------------------------------------

@@ -31,7 +31,7 @@ final class RedisDirectives {
     private static final String LAZY = "memory is always freed lazily";
     private static final String MEMBERS = "clients receive the addresses from cluster-node or cluster-members";
     private static final String FRAGMENTS =
-            "the allocator does not fragment across pages, so there is no defragmentation";
+            "compaction starts when it can release a tenth of the memory, and runs in short steps";
     private static final String TITLE = "a Java process cannot change its title";
     private static final String HOUSEKEEPING = "background tasks run on demand";
     private static final String JVM_FILES = "the JVM handles crashes and writes hs_err files";
@@ -165,7 +165,6 @@ final class RedisDirectives {
             none("active-expire-effort", new Whole(1, 10), "1",
                     "expired keys are removed in order of expiry time, without sampling"),
             none("activerehashing", new Flag(), "yes", OWN_STRUCTURES),
-            none("activedefrag", new Flag(), "no", FRAGMENTS),
             none("active-defrag-cycle-min", new Whole(1, 99), "1", FRAGMENTS),
             none("active-defrag-cycle-max", new Whole(1, 99), "25", FRAGMENTS),
             none("active-defrag-threshold-lower", new Whole(0, 1000), "10", FRAGMENTS),

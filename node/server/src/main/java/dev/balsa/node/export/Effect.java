@@ -59,7 +59,7 @@ final class Effect {
 
     /** Writes the current value of a key. */
     static void writeLeft(EffectOutput out, int index, byte[] key, Database database) throws IOException {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         if (ref == Keyspace.MISSING) {
             RespWriter text = out.command(index, 2);
             text.bulk("DEL");
@@ -84,7 +84,7 @@ final class Effect {
 
     private static void writeRestore(EffectOutput out, int index, byte[] key, Database database, RdbDialect dialect)
             throws IOException {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         RespWriter text = out.command(index, 6);
         text.bulk(RESTORE);
         text.bulk(key);
@@ -117,7 +117,7 @@ final class Effect {
     }
 
     private static boolean isString(Database database, byte[] key) {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         return ref == Keyspace.MISSING || database.type(ref) == ValueType.STRING;
     }
 

@@ -88,7 +88,7 @@ final class FieldEffect {
     /** @param mayHavePersisted whether a field without a TTL may have had one before */
     private static void writeState(EffectOutput out, int index, byte[] key, List<byte[]> fields,
             boolean mayHavePersisted, Database database) throws IOException {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         Hashes hashes = database.hashes();
         List<byte[]> deleted = new ArrayList<>();
         Map<Long, List<byte[]>> byExpiry = new TreeMap<>();

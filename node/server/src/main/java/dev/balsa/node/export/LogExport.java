@@ -8,6 +8,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.ReadyKeys;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.KeyspaceListener;
 import dev.balsa.node.engine.rdb.RdbMerge;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the state and the log of a stopped replica as an append-only file that redis-server loads. Single use. */
 public final class LogExport {
-    private static final long ARENA_BYTES = 32L << 30;
+    private static final long ARENA_BYTES = MachineMemory.ofThisProcess().arenaBytes();
     private static final int SLICE = 1024;
 
     private final ScriptVerdicts verdicts;

@@ -3,6 +3,7 @@ package dev.balsa.node.export;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.replica.SnapshotFiles;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * evidence of the group's slots. Single use.
  */
 public final class SlotsUsed {
-    private static final long ARENA_BYTES = 32L << 30;
+    private static final long ARENA_BYTES = MachineMemory.ofThisProcess().arenaBytes();
     private static final Set<String> BEGINNING = Set.of("lock", "meta.tmp");
 
     private final BitSet slots = new BitSet(Slots.COUNT);

@@ -20,7 +20,7 @@ final class StreamDeletionEffect {
 
     static void write(EffectOutput out, int index, String word, Args args, RespReply reply, Database database)
             throws IOException {
-        int ref = database.find(args.array(), args.offset(1), args.length(1));
+        long ref = database.find(args.array(), args.offset(1), args.length(1));
         if (ref == Keyspace.MISSING) {
             return;
         }

@@ -105,7 +105,7 @@ final class TimedCommand {
 
     private static void writeRestored(EffectOutput out, int database, Args args, long deadline, Database from)
             throws IOException {
-        int ref = from.find(args.array(), args.offset(1), args.length(1));
+        long ref = from.find(args.array(), args.offset(1), args.length(1));
         if (ref == Keyspace.MISSING) {
             throw new IllegalStateException("RESTORE replied OK and left no key");
         }
@@ -113,7 +113,7 @@ final class TimedCommand {
     }
 
     /** Writes the SET that recreates a string. */
-    static void writeString(EffectOutput out, int database, byte[] key, long deadline, Database from, int ref)
+    static void writeString(EffectOutput out, int database, byte[] key, long deadline, Database from, long ref)
             throws IOException {
         RespWriter text = out.command(database, deadline == NONE ? 3 : 5);
         text.bulk("SET");

@@ -192,7 +192,7 @@ public final class Health {
             add(Check.MEMORY_LOW, name, usage + " and cannot evict");
         }
         if (facts.heapFull()) {
-            add(Check.HEAP_FULL, name, "the key tables fill the Java heap of " + name + ": writes get OOM");
+            add(Check.HEAP_FULL, name, "the metadata of values fills the Java heap of " + name + ": writes get OOM");
         }
     }
 

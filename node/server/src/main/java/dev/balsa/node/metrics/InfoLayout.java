@@ -99,7 +99,7 @@ public final class InfoLayout {
             mem_aof_buffer:0
             mem_allocator:balsa-arena
             mem_overhead_db_hashtable_rehashing:0
-            active_defrag_running:0
+            active_defrag_running:
             lazyfree_pending_objects:0
             lazyfreed_objects:
             # Persistence
@@ -173,13 +173,13 @@ public final class InfoLayout {
             total_forks:0
             migrate_cached_sockets:0
             slave_expires_tracked_keys:0
-            active_defrag_hits:0
+            active_defrag_hits:
             active_defrag_misses:0
             active_defrag_key_hits:0
             active_defrag_key_misses:0
             total_active_defrag_time:0
             current_active_defrag_time:0
-            active_defrag_running:0
+            active_defrag_running:
             tracking_total_keys:
             tracking_total_items:
             tracking_total_prefixes:

@@ -103,6 +103,7 @@ public final class NodeTable {
                     .gauge("redis_allocator_frag_ratio",
                             "Ratio of the memory in the pages that hold data to the memory used by data."),
             memory("allocator_frag_bytes").number(now -> now.sum(GroupStats::fragmentationBytes)),
+            memory("active_defrag_running").number(NodeTable::compactingGroups),
             memory("allocator_rss_ratio").decimal(RATIO, now -> ratio(now.residentBytes(), now.activeBytes())),
             memory("allocator_rss_bytes").number(now -> now.residentBytes() - now.activeBytes()),
             memory("used_memory_scripts").bytes(now -> now.sum(group -> group.scripts().bytes()))
@@ -167,6 +168,8 @@ public final class NodeTable {
                     .counter("redis_expired_subkeys_total", "Number of hash fields removed because their TTL expired."),
             stats("expired_keys").number(now -> now.sum(GroupStats::expiredKeys))
                     .counter("redis_expired_keys_total", "Number of keys removed because their TTL expired."),
+            stats("active_defrag_running").number(NodeTable::compactingGroups),
+            stats("active_defrag_hits").number(now -> now.sum(GroupStats::movedBlobs)),
             stats("evicted_keys").number(now -> now.sum(GroupStats::evictedKeys))
                     .counter("redis_evicted_keys_total", "Number of keys evicted because memory was full."),
             stats("evicted_scripts").number(now -> now.most(GroupStats.Scripts::evicted)),
@@ -416,5 +419,9 @@ public final class NodeTable {
         } catch (IOException _) {
             return null;
         }
+    }
+
+    private static long compactingGroups(NodeSample now) {
+        return now.sum(group -> group.compacting() ? 1 : 0);
     }
 }

@@ -106,7 +106,7 @@ final class CrossGroupRewrite implements AutoCloseable {
 
     private byte[][] now(byte[] key) {
         Database database = state.keyspace().database(0);
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         return ref == Keyspace.MISSING ? new byte[0][] : new byte[][] {
             DumpPayload.dumpWhole(database.entry(ref)),
             MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))};

@@ -98,7 +98,7 @@ class RestoreTest {
             Database database = keyspace.database(0);
             for (String name : List.of("a", "b", "c", "h", "user:1")) {
                 byte[] key = name.getBytes(StandardCharsets.US_ASCII);
-                int ref = database.find(key, 0, key.length);
+                long ref = database.find(key, 0, key.length);
                 if (ref != Keyspace.MISSING) {
                     keys.put(name, name.equals("h") ? fields(database, ref) : Long.toString(database.integer(ref)));
                 }
@@ -107,7 +107,7 @@ class RestoreTest {
         return keys;
     }
 
-    private static String fields(Database database, int ref) {
+    private static String fields(Database database, long ref) {
         StringBuilder text = new StringBuilder();
         for (byte name : new byte[] {'f', 'g'}) {
             if (database.hashes().find(ref, new byte[] {name}, 0, 1)) {

@@ -108,7 +108,7 @@ class FeedHandoverTest {
         Database from = source.state.keyspace().database(0);
         for (String name : Stream.of(writes).map(write -> write.split(" ", -1)[1]).distinct().toList()) {
             byte[] key = name.getBytes(StandardCharsets.US_ASCII);
-            int ref = from.find(key, 0, key.length);
+            long ref = from.find(key, 0, key.length);
             own.addAll(RequestBytes.words(Args.of("0", name, Long.toString(from.expireAtMillis(ref)))));
             own.add(DumpPayload.dumpWhole(from.entry(ref)));
         }

@@ -31,7 +31,7 @@ class ReadinessTest {
     private @Nullable String unready(Readiness.Members members) {
         GroupStatus raft = new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(),
                 problem);
-        GroupStats data = new GroupStats(List.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+        GroupStats data = new GroupStats(List.of(), 0, 0, 0, false, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
                 new GroupStats.Scripts(0, 0, 0, 0, 0), 0, false, 0, false);
         GroupState group = new GroupState(map.groups().getFirst(), null, 0, raft, data,
                 new SavedState.View(0, true, -1, 0, 0, 0),

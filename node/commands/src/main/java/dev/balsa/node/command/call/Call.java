@@ -205,7 +205,7 @@ public final class Call {
     }
 
     /** Replies with the elements of the large value at {@code ref}, in slices if slicing is enabled. */
-    public void reply(int ref, SlicedReply.Slices elements) {
+    public void reply(long ref, SlicedReply.Slices elements) {
         if (!sliced) {
             boolean more = true;
             while (more) {
@@ -277,9 +277,9 @@ public final class Call {
     // -- common operations on arguments ---------------------------------------------------------------------------
 
     /** Returns the reference of the key in argument {@code i}, or {@link Keyspace#MISSING}. Records an access. */
-    public int find(int i) {
+    public long find(int i) {
         Database db = db();
-        int ref = db.find(args.array(), args.offset(i), args.length(i));
+        long ref = db.find(args.array(), args.offset(i), args.length(i));
         if (ref == Keyspace.MISSING) {
             missed++;
         } else {
@@ -301,8 +301,8 @@ public final class Call {
      * Like {@link #find}, for a value of one type. Returns {@link Keyspace#MISSING} after replying 0 if the key does
      * not exist, or WRONGTYPE if it holds another type.
      */
-    public int findOrZero(int i, ValueType type) {
-        int ref = find(i);
+    public long findOrZero(int i, ValueType type) {
+        long ref = find(i);
         if (ref == Keyspace.MISSING) {
             reply.integer(0);
             return ref;
@@ -311,8 +311,8 @@ public final class Call {
     }
 
     /** Like {@link #findOrZero}, but replies with {@code error} if the key does not exist. */
-    public int findOrError(int i, ValueType type, String error) {
-        int ref = find(i);
+    public long findOrError(int i, ValueType type, String error) {
+        long ref = find(i);
         if (ref == Keyspace.MISSING) {
             reply.error(error);
             return ref;
@@ -321,8 +321,8 @@ public final class Call {
     }
 
     /** Like {@link #find}, without recording an access. */
-    public int peek(int i) {
-        int ref = db().find(args.array(), args.offset(i), args.length(i));
+    public long peek(int i) {
+        long ref = db().find(args.array(), args.offset(i), args.length(i));
         if (ref == Keyspace.MISSING) {
             missed++;
         } else {
@@ -342,7 +342,7 @@ public final class Call {
     }
 
     /** Opens the list at the key in argument {@code i}; {@code ref} is its reference or MISSING. */
-    public Lists list(int i, int ref) {
+    public Lists list(int i, long ref) {
         return lists.open(db(), args.array(), args.offset(i), args.length(i), ref);
     }
 
@@ -361,12 +361,12 @@ public final class Call {
     }
 
     /** Replies WRONGTYPE and returns true if the value at {@code ref} is not a string. */
-    public boolean replyIfWrongType(int ref) {
+    public boolean replyIfWrongType(long ref) {
         return replyIfWrongType(ref, ValueType.STRING);
     }
 
     /** Replies WRONGTYPE and returns true if the value at {@code ref} is of another type. */
-    public boolean replyIfWrongType(int ref, ValueType type) {
+    public boolean replyIfWrongType(long ref, ValueType type) {
         if (db().type(ref) == type) {
             return false;
         }

@@ -50,12 +50,12 @@ public enum Comparison {
     }
 
     /** Returns whether the string at {@code ref} satisfies the condition. A missing key is unequal to everything. */
-    public boolean holds(Call call, int ref, int at) {
+    public boolean holds(Call call, long ref, int at) {
         return equal == (ref != MISSING && (byDigest ? sameDigest(call, ref, at) : sameBytes(call, ref, at)));
     }
 
     /** The digest of a string, 16 hexadecimal digits in lower case. */
-    public static String digest(Call call, int ref) {
+    public static String digest(Call call, long ref) {
         Database db = call.db();
         long hash;
         if (db.isInteger(ref)) {
@@ -67,11 +67,11 @@ public enum Comparison {
         return String.format(Locale.ROOT, "%016x", hash);
     }
 
-    private static boolean sameDigest(Call call, int ref, int at) {
+    private static boolean sameDigest(Call call, long ref, int at) {
         return digest(call, ref).equalsIgnoreCase(call.args().text(at));
     }
 
-    private static boolean sameBytes(Call call, int ref, int at) {
+    private static boolean sameBytes(Call call, long ref, int at) {
         Args args = call.args();
         Database db = call.db();
         int length = args.length(at);

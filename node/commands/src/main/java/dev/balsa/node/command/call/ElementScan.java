@@ -5,11 +5,6 @@ import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.value.HashTable;
-import dev.balsa.node.engine.value.LargeHash;
-import dev.balsa.node.engine.value.LargeSet;
-import dev.balsa.node.engine.value.LargeSortedSet;
-import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.log.Feature;
@@ -25,7 +20,7 @@ public final class ElementScan {
     private static final int ANY = -1;
 
     private final Call call;
-    private final int ref;
+    private final long ref;
     private final long cursor;
     private int patternAt = ANY;
     private int count = DEFAULT_COUNT;
@@ -34,7 +29,7 @@ public final class ElementScan {
     private int start;
     private int written;
 
-    private ElementScan(Call call, int ref, long cursor) {
+    private ElementScan(Call call, long ref, long cursor) {
         this.call = call;
         this.ref = ref;
         this.cursor = cursor;
@@ -82,7 +77,7 @@ public final class ElementScan {
         return true;
     }
 
-    public int ref() {
+    public long ref() {
         return ref;
     }
 
@@ -120,15 +115,6 @@ public final class ElementScan {
 
     /** Completes the reply. */
     public void end(long next) {
-        boolean canonical = next != 0 && call.isInReproducibleScript();
-        Scan.end(call.reply(), start, canonical ? table().canonicalCursor(next) : next, written);
-    }
-
-    private HashTable table() {
-        return switch (call.db().large(ref)) {
-            case LargeHash hash -> hash.table();
-            case LargeSet set -> set.table();
-            case LargeValue sorted -> ((LargeSortedSet) sorted).table();
-        };
+        Scan.end(call.reply(), start, next, written);
     }
 }

@@ -2,11 +2,11 @@ package dev.balsa.node.command.call;
 
 import dev.balsa.node.engine.value.HashTable;
 import dev.balsa.node.engine.value.LargeHash;
-import dev.balsa.node.engine.value.LargeSet;
 import dev.balsa.node.engine.value.LargeValue;
-import dev.balsa.node.engine.value.LeafWalk;
 import dev.balsa.node.engine.value.StringView;
+import dev.balsa.node.engine.value.TableValue;
 import dev.balsa.proto.resp.RespWriter;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The members of a large set, or the live fields and values of a large hash, in the order of SCAN. */
@@ -29,7 +29,7 @@ public final class ElementSlices implements SlicedReply.Slices {
      */
     public ElementSlices(LargeValue of, long nowMillis, boolean names, boolean values) {
         hash = of instanceof LargeHash fields ? fields : null;
-        table = hash == null ? ((LargeSet) of).table() : hash.table();
+        table = ((TableValue) of).table();
         view = new StringView(table.elements().memory());
         this.nowMillis = nowMillis;
         this.names = names;
@@ -39,14 +39,14 @@ public final class ElementSlices implements SlicedReply.Slices {
     @Override
     public boolean next(RespWriter reply, int bytes) {
         int end = reply.length() + bytes;
-        LeafWalk.Visitor visitor = element -> reply(reply, element);
+        LongConsumer visitor = element -> reply(reply, element);
         do {
             cursor = table.scan(cursor, STEP, visitor);
         } while (cursor != 0 && reply.length() < end);
         return cursor != 0;
     }
 
-    private void reply(RespWriter reply, int element) {
+    private void reply(RespWriter reply, long element) {
         if (hash != null && hash.timed() > 0) {
             long deadline = hash.expireAt(element);
             if (deadline != 0 && deadline <= nowMillis) {

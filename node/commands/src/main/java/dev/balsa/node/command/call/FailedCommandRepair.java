@@ -46,7 +46,7 @@ final class FailedCommandRepair {
         byte[] key = call.args().copy(i);
         for (int database = 0; database < keyspace.databases(); database++) {
             Database db = keyspace.database(database);
-            int ref = db.size() == 0 ? Keyspace.MISSING : db.find(key, 0, key.length);
+            long ref = db.size() == 0 ? Keyspace.MISSING : db.find(key, 0, key.length);
             if (ref != Keyspace.MISSING && db.type(ref) != ValueType.STRING && !renewed(call, db, key, ref)) {
                 db.remove(key, 0, key.length);
             }
@@ -54,7 +54,7 @@ final class FailedCommandRepair {
     }
 
     /** Rebuilds a value. Returns false if it is empty or unreadable. */
-    private static boolean renewed(Call call, Database db, byte[] key, int ref) {
+    private static boolean renewed(Call call, Database db, byte[] key, long ref) {
         try {
             if (db.isLarge(ref)) {
                 return LargeValueRebuild.ofLarge(db, key, ref);

@@ -76,7 +76,7 @@ public final class ModuleRows {
 
     private static @Nullable ModuleKey keyUnlessWrongType(Call call, int i, ModuleType type) {
         Database db = call.db();
-        int ref = call.find(i);
+        long ref = call.find(i);
         if (ref != Keyspace.MISSING
                 && (db.type(ref) != ValueType.MODULE || !db.entry(ref).module().type().equals(type))) {
             return null;

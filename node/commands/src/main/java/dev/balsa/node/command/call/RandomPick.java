@@ -18,7 +18,7 @@ public final class RandomPick {
     private final SplitMix64 random;
     private long left;
     private long wanted;
-    private int[] picked = new int[0];
+    private long[] picked = new long[0];
 
     /** @param wanted the sample size, at most {@code size} */
     public RandomPick(long seed, long size, long wanted) {
@@ -57,13 +57,13 @@ public final class RandomPick {
     }
 
     /** Returns whether an element, identified by a nonzero number, is drawn for the first time. */
-    public boolean isNew(int pick) {
+    public boolean isNew(long pick) {
         if (picked.length == 0) {
             // A power of two of at least twice the sample size, so that open addressing has few collisions.
-            picked = new int[Integer.highestOneBit((int) Math.min(wanted, 1 << 28)) << 2];
+            picked = new long[Integer.highestOneBit((int) Math.min(wanted, 1 << 28)) << 2];
         }
         int mask = picked.length - 1;
-        int at = (pick * 0x9e37_79b9) >>> 7 & mask;
+        int at = (Long.hashCode(pick) * 0x9e37_79b9) >>> 7 & mask;
         while (picked[at] != 0) {
             if (picked[at] == pick) {
                 return false;

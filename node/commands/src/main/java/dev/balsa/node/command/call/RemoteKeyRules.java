@@ -22,7 +22,7 @@ public final class RemoteKeyRules {
     }
 
     /** Replies with an error and returns true if the value of argument 1 is too large to be renamed to argument 2. */
-    public static boolean refusesRename(Call call, int ref) {
+    public static boolean refusesRename(Call call, long ref) {
         Args args = call.args();
         RemoteKeys remoteKeys = call.state().transactions().remoteKeys();
         if (!remoteKeys.isOne(args.array(), args.offset(2), args.length(2))

@@ -56,7 +56,7 @@ public final class Scan implements Database.KeyVisitor {
         }
         int start = call.reply().length();
         long next = scan.db.scan(cursor(args, 1), scan.count, scan);
-        end(call.reply(), start, call.isInReproducibleScript() ? scan.db.canonicalCursor(next) : next, scan.replied);
+        end(call.reply(), start, next, scan.replied);
     }
 
     /**
@@ -76,7 +76,7 @@ public final class Scan implements Database.KeyVisitor {
     }
 
     @Override
-    public void visit(int ref) {
+    public void visit(long ref) {
         if (typeAt != ANY && !call.args().is(typeAt, db.entry(ref).typeName().toUpperCase(Locale.ROOT))) {
             return;
         }

@@ -23,7 +23,7 @@ public final class Strings {
     private Strings() {}
 
     /** Replies with the value of an unexpired string. */
-    public static void reply(Call call, int ref) {
+    public static void reply(Call call, long ref) {
         Database db = call.db();
         if (db.isInteger(ref)) {
             call.reply().bulk(db.integer(ref));
@@ -33,7 +33,7 @@ public final class Strings {
     }
 
     /** Like {@link #reply(Call, int)} when the string is the entire reply. A long string may be written in slices. */
-    public static void replyInSlices(Call call, int ref) {
+    public static void replyInSlices(Call call, long ref) {
         Database db = call.db();
         if (db.isInteger(ref) || db.valueLength(ref) <= SLICE_BYTES) {
             reply(call, ref);
@@ -79,11 +79,11 @@ public final class Strings {
         }
     }
 
-    public static int length(Database db, int ref) {
+    public static int length(Database db, long ref) {
         return db.isInteger(ref) ? Decimal.length(db.integer(ref)) : db.valueLength(ref);
     }
 
-    public static byte[] bytes(Database db, int ref) {
+    public static byte[] bytes(Database db, long ref) {
         if (db.isInteger(ref)) {
             return Long.toString(db.integer(ref)).getBytes(StandardCharsets.US_ASCII);
         }
@@ -91,7 +91,7 @@ public final class Strings {
     }
 
     /** Returns a copy of {@code length} bytes starting at {@code from}. The string must not be integer-encoded. */
-    static byte[] slice(Database db, int ref, int from, int length) {
+    static byte[] slice(Database db, long ref, int from, int length) {
         byte[] bytes = new byte[length];
         MemorySegment.copy(db.segment(), ValueLayout.JAVA_BYTE, db.valueOffset(ref) + from, bytes, 0, length);
         return bytes;

@@ -12,21 +12,21 @@ public final class ValueCopies {
     private ValueCopies() {}
 
     /** Returns a copy that is the same on every replica, or null if it exceeds {@code most} bytes. */
-    public static byte @Nullable [] encode(Call call, Database database, int ref, int most) {
+    public static byte @Nullable [] encode(Call call, Database database, long ref, int most) {
         return write(call, database, ref, most, false);
     }
 
     /** As {@link #encodeWithStatistics(Call, Database, int, int)}, without a limit. */
-    public static byte[] encodeWithStatistics(Call call, Database database, int ref) {
+    public static byte[] encodeWithStatistics(Call call, Database database, long ref) {
         return Objects.requireNonNull(encodeWithStatistics(call, database, ref, Integer.MAX_VALUE));
     }
 
     /** As {@link #encode}, with this replica's access statistics. The bytes must not enter the replicated state. */
-    public static byte @Nullable [] encodeWithStatistics(Call call, Database database, int ref, int most) {
+    public static byte @Nullable [] encodeWithStatistics(Call call, Database database, long ref, int most) {
         return write(call, database, ref, most, true);
     }
 
-    private static byte @Nullable [] write(Call call, Database database, int ref, int most, boolean withStatistics) {
+    private static byte @Nullable [] write(Call call, Database database, long ref, int most, boolean withStatistics) {
         return call.supports(Feature.LOSSLESS_COPIES) ? HintedPayload.copy(database, ref, most, withStatistics)
                 : DumpPayload.dump(database, ref, most);
     }

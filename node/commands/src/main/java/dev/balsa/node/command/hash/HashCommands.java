@@ -151,7 +151,7 @@ public final class HashCommands {
 
     // HGET key field
     private static void hget(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
@@ -161,7 +161,7 @@ public final class HashCommands {
 
     // HMGET key field [field ...]
     private static void hmget(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
             return;
         }
@@ -176,7 +176,7 @@ public final class HashCommands {
         }
     }
 
-    private static void replyField(Call call, int ref, int i) {
+    private static void replyField(Call call, long ref, int i) {
         Hashes hashes = call.db().hashes();
         if (finds(hashes, ref, call.args(), i)) {
             Strings.reply(call.reply(), hashes.value());
@@ -187,7 +187,7 @@ public final class HashCommands {
 
     // HGETALL key
     private static void hgetAll(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         RespWriter reply = call.reply();
         if (ref == MISSING) {
             reply.map(0);
@@ -200,7 +200,7 @@ public final class HashCommands {
 
     // HKEYS or HVALS key
     private static void replyAll(Call call, boolean fields, boolean values) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
         } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
@@ -210,7 +210,7 @@ public final class HashCommands {
         }
     }
 
-    private static void replyAll(Call call, int ref, boolean fields, boolean values) {
+    private static void replyAll(Call call, long ref, boolean fields, boolean values) {
         if (call.db().isLarge(ref)) {
             call.reply(ref, new ElementSlices(call.db().large(ref), call.nowMillis(), fields, values));
             return;
@@ -228,7 +228,7 @@ public final class HashCommands {
 
     // HLEN key
     private static void hlen(Call call) {
-        int ref = call.findOrZero(1, ValueType.HASH);
+        long ref = call.findOrZero(1, ValueType.HASH);
         if (ref != MISSING) {
             call.reply().integer(call.db().hashes().size(ref));
         }
@@ -236,7 +236,7 @@ public final class HashCommands {
 
     // HEXISTS key field
     private static void hexists(Call call) {
-        int ref = call.findOrZero(1, ValueType.HASH);
+        long ref = call.findOrZero(1, ValueType.HASH);
         if (ref != MISSING) {
             call.reply().integer(finds(call.db().hashes(), ref, call.args(), 2) ? 1 : 0);
         }
@@ -253,7 +253,7 @@ public final class HashCommands {
 
     // HSTRLEN key field
     private static void hstrlen(Call call) {
-        int ref = call.findOrZero(1, ValueType.HASH);
+        long ref = call.findOrZero(1, ValueType.HASH);
         if (ref != MISSING) {
             Hashes hashes = call.db().hashes();
             call.reply().integer(finds(hashes, ref, call.args(), 2) ? hashes.value().length() : 0);
@@ -346,7 +346,7 @@ public final class HashCommands {
     private static void hrandField(Call call) {
         Args args = call.args();
         if (args.count() == 2) {
-            int ref = call.find(1);
+            long ref = call.find(1);
             if (ref == MISSING) {
                 call.reply().nil();
             } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
@@ -369,7 +369,7 @@ public final class HashCommands {
             call.reply().error(OUT_OF_RANGE);
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
         } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
@@ -377,7 +377,7 @@ public final class HashCommands {
         }
     }
 
-    private static void replyRandom(Call call, int ref, long count, boolean withValues) {
+    private static void replyRandom(Call call, long ref, long count, boolean withValues) {
         RespWriter reply = call.reply();
         Hashes hashes = call.db().hashes();
         long size = hashes.size(ref);
@@ -403,7 +403,7 @@ public final class HashCommands {
             return;
         }
         for (long left = wanted; left > 0; ) {
-            int picked = hashes.random(ref, pick.nextSeed());
+            long picked = hashes.random(ref, pick.nextSeed());
             if (count < 0 || pick.isNew(picked)) {
                 visitor.visit(hashes.field(), hashes.value());
                 left--;
@@ -432,7 +432,7 @@ public final class HashCommands {
 
     /** Opens the hash in argument 1 for writing, whether or not it exists. Returns null after an error reply. */
     static @Nullable Hashes open(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
             return null;
         }
@@ -452,7 +452,7 @@ public final class HashCommands {
         return hashes.exists() && finds(hashes, hashes.ref(), args, i);
     }
 
-    private static boolean finds(Hashes hashes, int ref, Args args, int i) {
+    private static boolean finds(Hashes hashes, long ref, Args args, int i) {
         return hashes.find(ref, args.array(), args.offset(i), args.length(i));
     }
 }

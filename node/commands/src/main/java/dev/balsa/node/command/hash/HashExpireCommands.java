@@ -183,7 +183,7 @@ public final class HashExpireCommands {
     // HTTL, HPTTL, HEXPIRETIME or HPEXPIRETIME key FIELDS numfields field [field ...]
     private static void replyExpiries(Call call, boolean inSeconds, boolean fromNow) {
         Args args = call.args();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
             return;
         }

@@ -80,7 +80,7 @@ public final class ExpireCommands {
             return;
         }
         long deadline = time + base;
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING || !holds(conditions, call.db().expireAtMillis(ref), deadline)) {
             call.reply().integer(0);
             return;
@@ -95,7 +95,7 @@ public final class ExpireCommands {
 
     // TTL, PTTL, EXPIRETIME or PEXPIRETIME key: -1 without an expiry time, -2 for a missing key; seconds are rounded
     private static void replyExpiry(Call call, long base, boolean inSeconds) {
-        int ref = call.peek(1);
+        long ref = call.peek(1);
         if (ref == MISSING) {
             call.reply().integer(-2);
             return;
@@ -112,7 +112,7 @@ public final class ExpireCommands {
 
     // PERSIST key
     private static void persist(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         boolean had = ref != MISSING && call.db().expireAtMillis(ref) != 0;
         if (had) {
             setExpiry(call, 0);

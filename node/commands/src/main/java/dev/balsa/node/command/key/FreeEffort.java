@@ -16,7 +16,7 @@ final class FreeEffort {
     private FreeEffort() {}
 
     /** Returns whether the value at {@code ref}, of the key in argument {@code i}, has more than a few parts. */
-    static boolean isLarge(Call call, int i, int ref) {
+    static boolean isLarge(Call call, int i, long ref) {
         Database db = call.db();
         return db.isLarge(ref) && switch (db.type(ref)) {
             case STRING -> false;
@@ -29,7 +29,7 @@ final class FreeEffort {
         };
     }
 
-    private static int members(Call call, int ref) {
+    private static int members(Call call, long ref) {
         call.sortedSets().open(call.db(), ref);
         return call.sortedSets().size();
     }

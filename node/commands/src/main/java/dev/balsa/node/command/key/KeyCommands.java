@@ -196,7 +196,7 @@ public final class KeyCommands {
     private static void touch(Call call) {
         int found = 0;
         for (int i = 1; i < call.args().count(); i++) {
-            int ref = call.peek(i);
+            long ref = call.peek(i);
             if (ref != MISSING) {
                 call.db().touch(ref); // TOUCH records an access even for a client with NO-TOUCH.
                 found++;
@@ -207,13 +207,13 @@ public final class KeyCommands {
 
     // TYPE key
     private static void type(Call call) {
-        int ref = call.peek(1);
+        long ref = call.peek(1);
         call.reply().simple(ref == MISSING ? "none" : call.db().entry(ref).typeName());
     }
 
     // RENAME key newkey
     private static void rename(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().error(NO_SUCH_KEY);
             return;
@@ -229,7 +229,7 @@ public final class KeyCommands {
 
     // RENAMENX key newkey
     private static void renameNx(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().error(NO_SUCH_KEY);
             return;
@@ -267,7 +267,7 @@ public final class KeyCommands {
             return;
         }
         Database target = call.keyspace().database(targetIndex);
-        int ref = call.find(1);
+        long ref = call.find(1);
         boolean copies = ref != MISSING
                 && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
         if (copies) {
@@ -288,7 +288,7 @@ public final class KeyCommands {
             return;
         }
         Database target = call.keyspace().database(targetIndex);
-        int ref = call.find(1);
+        long ref = call.find(1);
         boolean moves = ref != MISSING && target.find(args.array(), args.offset(1), args.length(1)) == MISSING;
         if (moves) {
             move(call, ref, target, 1);
@@ -298,7 +298,7 @@ public final class KeyCommands {
 
     // DUMP key
     private static void dump(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
             return;
@@ -359,7 +359,7 @@ public final class KeyCommands {
     // RANDOMKEY
     private static void randomKey(Call call) {
         Database db = call.db();
-        int ref = db.random(call.seed());
+        long ref = db.random(call.seed());
         if (ref == MISSING) {
             call.reply().nil();
         } else {
@@ -428,7 +428,7 @@ public final class KeyCommands {
     }
 
     /** Moves the value and its expiry time to the key in argument {@code to}, replacing any existing value. */
-    private static void move(Call call, int ref, Database target, int to) {
+    private static void move(Call call, long ref, Database target, int to) {
         Args args = call.args();
         call.db().move(ref, target, args.array(), args.offset(to), args.length(to));
     }

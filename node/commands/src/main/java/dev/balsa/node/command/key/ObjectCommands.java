@@ -45,7 +45,7 @@ public final class ObjectCommands {
 
     // OBJECT ENCODING key
     private static void encoding(Call call) {
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else {
@@ -55,7 +55,7 @@ public final class ObjectCommands {
 
     // OBJECT FREQ key
     private static void freq(Call call) {
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (call.keyspace().accessPolicy() == AccessPolicy.FREQUENCY) {
@@ -67,7 +67,7 @@ public final class ObjectCommands {
 
     // OBJECT IDLETIME key
     private static void idletime(Call call) {
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (call.keyspace().accessPolicy() == AccessPolicy.RECENCY) {
@@ -79,7 +79,7 @@ public final class ObjectCommands {
 
     // OBJECT REFCOUNT key
     private static void refcount(Call call) {
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else {
@@ -88,7 +88,7 @@ public final class ObjectCommands {
     }
 
     /** Redis shares one object for each small integer and does not count its references. */
-    private static boolean isShared(Database db, int ref) {
+    private static boolean isShared(Database db, long ref) {
         return db.type(ref) == ValueType.STRING
                 && db.isInteger(ref)
                 && db.integer(ref) >= 0

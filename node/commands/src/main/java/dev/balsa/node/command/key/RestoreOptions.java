@@ -50,7 +50,7 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, boolean inPlace, lon
     }
 
     /** Sets the access statistics of the restored key, if they were given and the eviction policy tracks them. */
-    void note(Database db, int ref) {
+    void note(Database db, long ref) {
         if (idleSeconds >= 0) {
             db.setIdleSeconds(ref, idleSeconds);
         }

@@ -85,7 +85,7 @@ final class Sort {
     }
 
     private void run() {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING) {
             ValueType type = call.db().type(ref);
             switch (type) {
@@ -151,7 +151,7 @@ final class Sort {
      * A set has no defined order. As in Redis, it is sorted bytewise if no order is requested and the result is stored
      * or returned to a script.
      */
-    private void addSet(int ref) {
+    private void addSet(long ref) {
         boolean inScript = call.context().inScript() && call.supports(Feature.REDIS_7_2);
         if (unsorted && (storeAt > 0 || inScript)) {
             unsorted = false;
@@ -167,7 +167,7 @@ final class Sort {
         });
     }
 
-    private void addSortedSet(int ref) {
+    private void addSortedSet(long ref) {
         SortedSets set = call.sortedSets();
         set.open(call.db(), ref);
         int size = set.size();

@@ -38,7 +38,7 @@ final class SortPattern {
             return null;
         }
         byte[] key = key(element);
-        int ref = db.find(key, 0, key.length);
+        long ref = db.find(key, 0, key.length);
         if (ref == Keyspace.MISSING) {
             return null;
         }

@@ -86,7 +86,7 @@ public final class ListCommands {
 
     // LLEN key
     private static void llen(Call call) {
-        int ref = call.findOrZero(1, ValueType.LIST);
+        long ref = call.findOrZero(1, ValueType.LIST);
         if (ref != MISSING) {
             call.reply().integer(call.list(1, ref).size());
         }
@@ -99,7 +99,7 @@ public final class ListCommands {
         }
         long start = call.start();
         long stop = call.number();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
         } else if (!call.replyIfWrongType(ref, ValueType.LIST)) {
@@ -119,7 +119,7 @@ public final class ListCommands {
 
     // LINDEX key index
     private static void lindex(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (!call.replyIfWrongType(ref, ValueType.LIST) && call.readsInteger(2)) {
@@ -135,7 +135,7 @@ public final class ListCommands {
 
     // LSET key index element
     private static void lset(Call call) {
-        int ref = call.findOrError(1, ValueType.LIST, NO_SUCH_KEY);
+        long ref = call.findOrError(1, ValueType.LIST, NO_SUCH_KEY);
         if (ref != MISSING && call.readsInteger(2)) {
             Args args = call.args();
             Lists list = call.list(1, ref);
@@ -159,7 +159,7 @@ public final class ListCommands {
             call.reply().error(SYNTAX);
             return;
         }
-        int ref = call.findOrZero(1, ValueType.LIST);
+        long ref = call.findOrZero(1, ValueType.LIST);
         if (ref != MISSING) {
             Lists list = call.list(1, ref);
             // Redis converts the list to a quicklist before it looks for the pivot.
@@ -190,7 +190,7 @@ public final class ListCommands {
             // Newer servers refuse the lowest integer.
             call.rewrite().add("LREM", args.copy(1), count, args.copy(3));
         }
-        int ref = call.findOrZero(1, ValueType.LIST);
+        long ref = call.findOrZero(1, ValueType.LIST);
         if (ref != MISSING) {
             long most = count == 0 ? Long.MAX_VALUE : Math.abs(count);
             call.reply().integer(
@@ -205,7 +205,7 @@ public final class ListCommands {
         }
         long start = call.start();
         long stop = call.number();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.LIST)) {
             return;
         }
@@ -232,7 +232,7 @@ public final class ListCommands {
         if (options == null) {
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             if (options.one()) {
                 call.reply().nil();
@@ -319,7 +319,7 @@ public final class ListCommands {
 
     // LPUSH, RPUSH, LPUSHX or RPUSHX key element [element ...]
     private static void push(Call call, boolean first, boolean creates) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING && !creates) {
             call.reply().integer(0);
             return;
@@ -353,7 +353,7 @@ public final class ListCommands {
             return;
         }
         long count = several ? call.number() : 1;
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             if (several) {
                 call.reply().nilArray();

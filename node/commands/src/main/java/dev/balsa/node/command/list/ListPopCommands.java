@@ -108,7 +108,7 @@ public final class ListPopCommands {
 
     // LMOVE, or RPOPLPUSH source destination
     private static void move(Call call, boolean fromFirst, boolean toFirst) {
-        int source = call.find(1);
+        long source = call.find(1);
         if (source == MISSING) {
             call.reply().nil();
             return;
@@ -116,7 +116,7 @@ public final class ListPopCommands {
         if (call.replyIfWrongType(source, ValueType.LIST)) {
             return;
         }
-        int destination = call.find(2);
+        long destination = call.find(2);
         if (destination != MISSING && call.replyIfWrongType(destination, ValueType.LIST)) {
             return;
         }
@@ -169,7 +169,7 @@ public final class ListPopCommands {
             return;
         }
         for (int i = 1; i < last; i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref == MISSING) {
                 continue;
             }
@@ -198,7 +198,7 @@ public final class ListPopCommands {
             return;
         }
         for (int i = numkeysAt + 1; i < endAt; i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref == MISSING) {
                 continue;
             }

@@ -242,7 +242,7 @@ public final class DryRun {
     private boolean tryCopy(byte[] key) {
         for (int i = 0; i < call.keyspace().databases(); i++) {
             Database database = call.keyspace().database(i);
-            int ref = database.find(key, 0, key.length);
+            long ref = database.find(key, 0, key.length);
             if (ref == Keyspace.MISSING) {
                 continue;
             }

@@ -202,7 +202,7 @@ final class CrossGroupExecution {
             }
             byte[] key = place.key();
             Database database = state.keyspace().database(place.database());
-            int ref = database.find(key, 0, key.length);
+            long ref = database.find(key, 0, key.length);
             byte[] value = ref == Keyspace.MISSING ? NOTHING : ValueCopies.encode(call, database, ref, left);
             if (value == null || value.length > left) {
                 call.reply().truncate(replyAt);
@@ -221,7 +221,7 @@ final class CrossGroupExecution {
         for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
             for (int i = 0; i < state.keyspace().databases(); i++) {
                 Database database = state.keyspace().database(i);
-                int ref = database.find(args.array(), args.offset(at), args.length(at));
+                long ref = database.find(args.array(), args.offset(at), args.length(at));
                 if (ref == Keyspace.MISSING) {
                     continue;
                 }

@@ -73,12 +73,12 @@ final class DebugRows {
     // DEBUG OBJECT key
     private static void object(Call call) {
         Database db = call.db();
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().error(NO_SUCH_KEY);
             return;
         }
-        call.reply().simple("Value at:0x" + Integer.toHexString(ref) + " refcount:1 encoding:" + db.encoding(ref)
+        call.reply().simple("Value at:0x" + Long.toHexString(ref) + " refcount:1 encoding:" + db.encoding(ref)
                 + " serializedlength:" + (DumpPayload.dump(db, ref).length - DUMP_EXTRA_BYTES)
                 + " lru:" + db.accessClock(ref) + " lru_seconds_idle:" + db.idleSeconds(ref));
     }
@@ -88,7 +88,7 @@ final class DebugRows {
         int count = call.args().count();
         call.reply().array(count - 2);
         for (int i = 2; i < count; i++) {
-            int ref = call.peek(i);
+            long ref = call.peek(i);
             byte[] digest = ref == MISSING ? new byte[ValueDigest.BYTES] : new ValueDigest(call, i, ref).digest();
             call.reply().simple(HexFormat.of().formatHex(digest));
         }
@@ -97,7 +97,7 @@ final class DebugRows {
     // DEBUG SDSLEN key
     private static void sdsLength(Call call) {
         Database db = call.db();
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().error(NO_SUCH_KEY);
         } else if (db.type(ref) != ValueType.STRING || db.isInteger(ref)) {

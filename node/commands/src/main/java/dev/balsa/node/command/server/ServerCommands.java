@@ -257,7 +257,7 @@ public final class ServerCommands {
                 return;
             }
         }
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (call.isInReproducibleScript() && !call.db().isLarge(ref)) {

@@ -47,7 +47,7 @@ public final class SlotRunCommand {
      * Returns the number of elements of a large value or bytes of a string, or {@link #ANY_SIZE} for a compact
      * encoding.
      */
-    public static long size(Database database, int ref) {
+    public static long size(Database database, long ref) {
         EntryView entry = database.entry(ref);
         if (entry.isLarge()) {
             return entry.large().size();
@@ -113,7 +113,7 @@ public final class SlotRunCommand {
         if (size < 0) {
             return true;
         }
-        int ref = call.peek(key[0]);
+        long ref = call.peek(key[0]);
         return ref != Keyspace.MISSING && (size(call.db(), ref) == size || size(call.db(), ref) == ANY_SIZE);
     }
 }

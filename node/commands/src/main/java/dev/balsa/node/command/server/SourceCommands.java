@@ -142,7 +142,7 @@ public final class SourceCommands {
         }
         Database database = call.keyspace().database((int) call.number());
         call.keyspace().timeOfLoading(now);
-        int ref = database.find(call.args().array(), call.args().offset(2), call.args().length(2));
+        long ref = database.find(call.args().array(), call.args().offset(2), call.args().length(2));
         call.reply().array(2);
         if (ref == Keyspace.MISSING) {
             call.reply().nil();

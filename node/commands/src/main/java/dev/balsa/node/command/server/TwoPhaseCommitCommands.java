@@ -201,7 +201,7 @@ final class TwoPhaseCommitCommands {
         for (int i = from; i < args.count(); i++) {
             for (int index = 0; index < call.keyspace().databases(); index++) {
                 Database database = call.keyspace().database(index);
-                int ref = database.find(args.array(), args.offset(i), args.length(i));
+                long ref = database.find(args.array(), args.offset(i), args.length(i));
                 if (ref == Keyspace.MISSING) {
                     continue;
                 }

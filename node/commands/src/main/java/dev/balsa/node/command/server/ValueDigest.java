@@ -30,11 +30,11 @@ final class ValueDigest {
     private final Call call;
     private final Database db;
     private final int keyAt;
-    private final int ref;
+    private final long ref;
     private final byte[] digest = new byte[BYTES];
 
     /** @param keyAt the index of the argument that names the key at {@code ref} */
-    ValueDigest(Call call, int keyAt, int ref) {
+    ValueDigest(Call call, int keyAt, long ref) {
         this.call = call;
         this.db = call.db();
         this.keyAt = keyAt;

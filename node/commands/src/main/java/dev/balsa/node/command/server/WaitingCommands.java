@@ -44,7 +44,7 @@ final class WaitingCommands {
             return;
         }
         for (int i = 3; i < args.count(); i++) {
-            int ref = call.peek(i);
+            long ref = call.peek(i);
             if (ref != Keyspace.MISSING && call.db().type(ref) == (list ? ValueType.LIST : ValueType.ZSET)) {
                 call.reply().integer(1);
                 return;

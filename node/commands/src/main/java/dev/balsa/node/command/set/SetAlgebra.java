@@ -71,7 +71,7 @@ public final class SetAlgebra {
     /** Passes each member of the result to a visitor exactly once. */
     @FunctionalInterface
     private interface Operation {
-        void run(Sets sets, int[] refs, Sets.Visitor result);
+        void run(Sets sets, long[] refs, Sets.Visitor result);
     }
 
     // SINTERCARD numkeys key [key ...] [LIMIT limit]
@@ -96,7 +96,7 @@ public final class SetAlgebra {
             }
             limit = call.number();
         }
-        int[] refs = find(call, 2, 2 + (int) keys);
+        long[] refs = find(call, 2, 2 + (int) keys);
         if (refs != null) {
             call.reply().integer(countCommon(call.db().sets(), refs, limit == 0 ? Long.MAX_VALUE : limit));
         }
@@ -104,7 +104,7 @@ public final class SetAlgebra {
 
     // SINTER, SUNION or SDIFF key [key ...]
     private static void reply(Call call, Operation operation) {
-        int[] refs = find(call, 1, call.args().count());
+        long[] refs = find(call, 1, call.args().count());
         if (refs == null) {
             return;
         }
@@ -121,7 +121,7 @@ public final class SetAlgebra {
     // SINTERSTORE, SUNIONSTORE or SDIFFSTORE destination key [key ...]
     private static void store(Call call, Operation operation) {
         Args args = call.args();
-        int[] refs = find(call, 2, args.count());
+        long[] refs = find(call, 2, args.count());
         if (refs == null) {
             return;
         }
@@ -132,10 +132,10 @@ public final class SetAlgebra {
     }
 
     /** Looks up the sets in arguments {@code [from, to)}. Returns null after an error reply. */
-    private static int @Nullable [] find(Call call, int from, int to) {
-        int[] refs = new int[to - from];
+    private static long @Nullable [] find(Call call, int from, int to) {
+        long[] refs = new long[to - from];
         for (int i = from; i < to; i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref != MISSING && call.replyIfWrongType(ref, ValueType.SET)) {
                 return null;
             }
@@ -146,7 +146,7 @@ public final class SetAlgebra {
 
     // -- operations -----------------------------------------------------------------------------------------------
 
-    private static void intersect(Sets sets, int[] refs, Sets.Visitor result) {
+    private static void intersect(Sets sets, long[] refs, Sets.Visitor result) {
         if (sortedBySize(sets, refs)) {
             sets.forEach(refs[0], member -> {
                 if (isInAll(sets, refs, member)) {
@@ -156,7 +156,7 @@ public final class SetAlgebra {
         }
     }
 
-    private static long countCommon(Sets sets, int[] refs, long limit) {
+    private static long countCommon(Sets sets, long[] refs, long limit) {
         if (!sortedBySize(sets, refs)) {
             return 0;
         }
@@ -172,7 +172,7 @@ public final class SetAlgebra {
         return count[0];
     }
 
-    private static boolean isInAll(Sets sets, int[] refs, StringView member) {
+    private static boolean isInAll(Sets sets, long[] refs, StringView member) {
         for (int i = 1; i < refs.length; i++) {
             if (refs[i] != refs[0] && !sets.contains(refs[i], member)) {
                 return false;
@@ -181,7 +181,7 @@ public final class SetAlgebra {
         return true;
     }
 
-    private static void unite(Sets sets, int[] refs, Sets.Visitor result) {
+    private static void unite(Sets sets, long[] refs, Sets.Visitor result) {
         for (int i = 0; i < refs.length; i++) {
             int end = i;
             if (refs[i] != MISSING) {
@@ -194,7 +194,7 @@ public final class SetAlgebra {
         }
     }
 
-    private static void subtract(Sets sets, int[] refs, Sets.Visitor result) {
+    private static void subtract(Sets sets, long[] refs, Sets.Visitor result) {
         if (refs[0] != MISSING) {
             sets.forEach(refs[0], member -> {
                 if (isInNone(sets, refs, 1, refs.length, member)) {
@@ -204,7 +204,7 @@ public final class SetAlgebra {
         }
     }
 
-    private static boolean isInNone(Sets sets, int[] refs, int from, int to, StringView member) {
+    private static boolean isInNone(Sets sets, long[] refs, int from, int to, StringView member) {
         for (int i = from; i < to; i++) {
             if (refs[i] != MISSING && sets.contains(refs[i], member)) {
                 return false;
@@ -214,9 +214,9 @@ public final class SetAlgebra {
     }
 
     /** Sorts the sets by size. Returns false if one is missing, in which case the intersection is empty. */
-    private static boolean sortedBySize(Sets sets, int[] refs) {
+    private static boolean sortedBySize(Sets sets, long[] refs) {
         for (int i = 0; i < refs.length; i++) {
-            int ref = refs[i];
+            long ref = refs[i];
             if (ref == MISSING) {
                 return false;
             }

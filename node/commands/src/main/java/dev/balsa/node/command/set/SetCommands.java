@@ -97,7 +97,7 @@ public final class SetCommands {
 
     // SISMEMBER key member
     private static void sismember(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING || !call.replyIfWrongType(ref, ValueType.SET)) {
             call.reply().integer(contains(call, ref, 2) ? 1 : 0);
         }
@@ -105,7 +105,7 @@ public final class SetCommands {
 
     // SMISMEMBER key member [member ...]
     private static void smismember(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING || !call.replyIfWrongType(ref, ValueType.SET)) {
             int count = call.args().count();
             call.reply().array(count - 2L);
@@ -117,7 +117,7 @@ public final class SetCommands {
 
     // SCARD key
     private static void scard(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING || !call.replyIfWrongType(ref, ValueType.SET)) {
             call.reply().integer(ref == MISSING ? 0 : call.db().sets().size(ref));
         }
@@ -125,7 +125,7 @@ public final class SetCommands {
 
     // SMEMBERS key
     private static void smembers(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().set(0);
         } else if (!call.replyIfWrongType(ref, ValueType.SET)) {
@@ -191,7 +191,7 @@ public final class SetCommands {
         if (counts && !RandomPick.readsCount(call, 2)) {
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             if (counts) {
                 call.reply().array(0);
@@ -209,7 +209,7 @@ public final class SetCommands {
         }
     }
 
-    private static void replyRandom(Call call, int ref, long count) {
+    private static void replyRandom(Call call, long ref, long count) {
         RespWriter reply = call.reply();
         Sets sets = call.db().sets();
         long size = sets.size(ref);
@@ -225,7 +225,7 @@ public final class SetCommands {
             return;
         }
         for (long left = wanted; left > 0; ) {
-            int picked = sets.random(ref, pick.nextSeed());
+            long picked = sets.random(ref, pick.nextSeed());
             if (count < 0 || pick.isNew(picked)) {
                 Strings.reply(reply, sets.member());
                 left--;
@@ -236,8 +236,8 @@ public final class SetCommands {
     // SMOVE source destination member
     private static void smove(Call call) {
         Args args = call.args();
-        int from = call.find(1);
-        int to = call.find(2);
+        long from = call.find(1);
+        long to = call.find(2);
         if (from == MISSING) {
             call.reply().integer(0);
             return;
@@ -273,7 +273,7 @@ public final class SetCommands {
 
     /** Opens the set in argument 1 for writing, whether or not it exists. Returns null after an error reply. */
     private static @Nullable Sets open(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.SET)) {
             return null;
         }
@@ -282,12 +282,12 @@ public final class SetCommands {
         return sets;
     }
 
-    private static boolean contains(Call call, int ref, int i) {
+    private static boolean contains(Call call, long ref, int i) {
         Args args = call.args();
         return ref != MISSING && call.db().sets().contains(ref, args.array(), args.offset(i), args.length(i));
     }
 
-    private static void replyAll(Call call, int ref) {
+    private static void replyAll(Call call, long ref) {
         RespWriter reply = call.reply();
         Sets sets = call.db().sets();
         reply.set(sets.size(ref));

@@ -106,7 +106,7 @@ final class GeoSearch {
     }
 
     private @Nullable SortedSets open() {
-        int ref = call.find(keyAt);
+        long ref = call.find(keyAt);
         exists = ref != MISSING;
         if (exists && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return null;

@@ -57,12 +57,12 @@ final class SortedSetAlgebra {
 
     /** An input set. */
     private static final class Input {
-        final int ref;
+        final long ref;
         final boolean isSet;
         final long size;
         double weight = 1;
 
-        Input(int ref, boolean isSet, long size) {
+        Input(long ref, boolean isSet, long size) {
             this.ref = ref;
             this.isSet = isSet;
             this.size = size;
@@ -78,7 +78,7 @@ final class SortedSetAlgebra {
 
     /** Adds the set in argument {@code i}. Returns false after replying with an error if the key has another type. */
     boolean adds(int i) {
-        int ref = call.find(i);
+        long ref = call.find(i);
         boolean isSet = ref != MISSING && db.type(ref) == ValueType.SET;
         if (ref != MISSING && !isSet && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return false;
@@ -192,7 +192,7 @@ final class SortedSetAlgebra {
         return (input.isSet || aggregate == Aggregate.COUNT ? 1 : position.score()) * input.weight;
     }
 
-    private SortedSets open(int ref) {
+    private SortedSets open(long ref) {
         SortedSets sets = call.sortedSets();
         sets.open(db, ref);
         return sets;

@@ -151,7 +151,7 @@ public final class SortedSetCommands {
      */
     static void add(Call call, int options, double[] scores, int memberAt, int step) {
         Args args = call.args();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return;
         }
@@ -297,7 +297,7 @@ public final class SortedSetCommands {
 
     /** Opens the sorted set in argument {@code i} for reading. Returns null after replying WRONGTYPE. */
     static @Nullable SortedSets open(Call call, int i) {
-        int ref = call.find(i);
+        long ref = call.find(i);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return null;
         }
@@ -308,7 +308,7 @@ public final class SortedSetCommands {
 
     /** Like {@link #open}, for writing. */
     static @Nullable SortedSets openForWrite(Call call, int i) {
-        int ref = call.find(i);
+        long ref = call.find(i);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return null;
         }

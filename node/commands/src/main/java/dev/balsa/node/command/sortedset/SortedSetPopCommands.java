@@ -118,7 +118,7 @@ public final class SortedSetPopCommands {
      */
     private static int firstThere(Call call, int from, int to) {
         for (int i = from; i < to; i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref != MISSING) {
                 return call.replyIfWrongType(ref, ValueType.ZSET) ? -1 : i;
             }

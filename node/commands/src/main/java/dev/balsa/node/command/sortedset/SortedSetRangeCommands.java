@@ -145,7 +145,7 @@ public final class SortedSetRangeCommands {
         if (lenient) {
             call.rewrite().replaceCommand();
         }
-        int ref = call.findOrZero(1, ValueType.ZSET);
+        long ref = call.findOrZero(1, ValueType.ZSET);
         if (ref != MISSING) {
             Args args = call.args();
             SortedSets sets = call.sortedSets();

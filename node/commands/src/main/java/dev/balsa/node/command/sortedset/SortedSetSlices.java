@@ -30,7 +30,7 @@ final class SortedSetSlices implements SlicedReply.Slices {
             if (nested) {
                 reply.array(2);
             }
-            int ref = cursor.ref();
+            long ref = cursor.ref();
             reply.bulk(set.elements().memory(), set.elements().nameOffset(ref), set.elements().nameLength(ref));
             if (withScores) {
                 reply.real(cursor.score());

@@ -45,7 +45,7 @@ public final class IdempotencyCommands {
 
     // XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE entries]
     private static void xcfgset(Call call) {
-        int ref = find(call);
+        long ref = find(call);
         if (ref == Keyspace.MISSING) {
             return;
         }
@@ -102,7 +102,7 @@ public final class IdempotencyCommands {
             call.reply().error("ERR " + (args.length(2) == 0 ? "producer" : "idempotent") + " ID must be non-empty");
             return;
         }
-        int ref = find(call);
+        long ref = find(call);
         if (ref == Keyspace.MISSING) {
             return;
         }
@@ -122,8 +122,8 @@ public final class IdempotencyCommands {
         }
     }
 
-    private static int find(Call call) {
-        int ref = call.find(1);
+    private static long find(Call call) {
+        long ref = call.find(1);
         if (ref == Keyspace.MISSING) {
             call.reply().error(CommandError.NO_SUCH_KEY);
             return ref;
@@ -135,7 +135,7 @@ public final class IdempotencyCommands {
      * Replies with the original entry's ID if XADD repeats an idempotent ID. In a replay, the source's decision
      * applies: Redis replicates a new entry with its ID, and a duplicate with {@code *}.
      */
-    static boolean repliesDuplicate(Call call, int ref, StreamArguments.Addition options) {
+    static boolean repliesDuplicate(Call call, long ref, StreamArguments.Addition options) {
         IdempotentProducers producers = Streams.at(call.db(), ref).producers();
         StreamId original = producers == null ? null
                 : producers.find(call.args().text(options.idempotentAt() + 1), id(call, options), call.nowMillis());

@@ -56,7 +56,7 @@ public final class StreamClaimCommands {
     // XCLAIM key group consumer min-idle-time id [id ...] [IDLE ms] [TIME unix-time-milliseconds] [RETRYCOUNT count]
     //     [FORCE] [JUSTID] [LASTID last-id]
     private static void xclaim(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
@@ -197,7 +197,7 @@ public final class StreamClaimCommands {
                 return;
             }
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
@@ -261,7 +261,7 @@ public final class StreamClaimCommands {
         return deliveries == Long.MAX_VALUE && call.supports(Feature.REDIS_8) ? deliveries : deliveries + 1;
     }
 
-    static int findGroup(Call call, int ref) {
+    static int findGroup(Call call, long ref) {
         int found = ref == MISSING
                 ? -1
                 : StreamGroupCommands.findGroup(call.args(), Streams.at(call.db(), ref), 2);

@@ -84,7 +84,7 @@ public final class StreamCommands {
             call.reply().error(StreamError.ID_ZERO);
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
@@ -138,7 +138,7 @@ public final class StreamCommands {
 
     // XLEN key
     private static void xlen(Call call) {
-        int ref = call.findOrZero(1, ValueType.STREAM);
+        long ref = call.findOrZero(1, ValueType.STREAM);
         if (ref != MISSING) {
             call.reply().integer(Streams.at(call.db(), ref).size());
         }
@@ -171,7 +171,7 @@ public final class StreamCommands {
             }
             count = Math.max(0, call.number());
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
         } else if (!call.replyIfWrongType(ref, ValueType.STREAM)) {
@@ -187,7 +187,7 @@ public final class StreamCommands {
     // XDEL key id [id ...]
     private static void xdel(Call call) {
         Args args = call.args();
-        int ref = call.findOrZero(1, ValueType.STREAM);
+        long ref = call.findOrZero(1, ValueType.STREAM);
         if (ref == MISSING) {
             return;
         }
@@ -228,7 +228,7 @@ public final class StreamCommands {
         if (addition.references() != null) {
             call.rewrite().replaceCommand();
         }
-        int ref = call.findOrZero(1, ValueType.STREAM);
+        long ref = call.findOrZero(1, ValueType.STREAM);
         if (ref != MISSING && addition.trim() != null) {
             long trimmed = StreamTrim.run(call, Streams.forWrite(call.db(), ref), addition);
             if (trimmed == 0) {
@@ -270,13 +270,13 @@ public final class StreamCommands {
                 return;
             }
         }
-        int ref = call.findOrError(1, ValueType.STREAM, CommandError.NO_SUCH_KEY);
+        long ref = call.findOrError(1, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref != MISSING) {
             setId(call, ref, id, added, maxDeleted);
         }
     }
 
-    private static void setId(Call call, int ref, StreamId id, long added, StreamId maxDeleted) {
+    private static void setId(Call call, long ref, StreamId id, long added, StreamId maxDeleted) {
         Stream stream = Streams.at(call.db(), ref);
         String error = id.compareTo(stream.maxDeleted()) < 0 ? StreamError.BELOW_DELETED
                 : stream.size() > 0 && id.compareTo(stream.lastThere()) < 0 ? StreamError.BELOW_TOP
@@ -350,7 +350,7 @@ public final class StreamCommands {
             call.reply().error(CommandError.SYNTAX);
             return null;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return null;
         }

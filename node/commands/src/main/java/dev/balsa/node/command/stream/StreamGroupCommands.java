@@ -91,7 +91,7 @@ public final class StreamGroupCommands {
                 return;
             }
         }
-        int ref = call.find(2);
+        long ref = call.find(2);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
@@ -157,7 +157,7 @@ public final class StreamGroupCommands {
 
     // XGROUP DESTROY key group
     private static void destroy(Call call) {
-        int ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
+        long ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -185,7 +185,7 @@ public final class StreamGroupCommands {
             }
             entriesRead = call.number();
         }
-        int ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
+        long ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -220,7 +220,7 @@ public final class StreamGroupCommands {
 
     /** Returns whether the group exists but the consumer does not, in which case nothing changes. */
     private static boolean lacksConsumer(Call call) {
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING || call.db().type(ref) != ValueType.STREAM) {
             return false;
         }
@@ -237,7 +237,7 @@ public final class StreamGroupCommands {
 
     /** Opens the group in arguments 2 and 3 for writing. Returns null after an error. */
     private static @Nullable StreamGroup groupForWrite(Call call) {
-        int ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
+        long ref = call.findOrError(2, ValueType.STREAM, StreamError.NO_KEY);
         if (ref == MISSING) {
             return null;
         }
@@ -265,7 +265,7 @@ public final class StreamGroupCommands {
     // XACK key group id [id ...]
     private static void xack(Call call) {
         Args args = call.args();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
@@ -317,7 +317,7 @@ public final class StreamGroupCommands {
         if (count != 3 && range == null) {
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }

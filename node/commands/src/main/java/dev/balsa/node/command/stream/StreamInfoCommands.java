@@ -46,7 +46,7 @@ public final class StreamInfoCommands {
 
     // XINFO CONSUMERS key group
     private static void consumers(Call call) {
-        int ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
+        long ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -73,7 +73,7 @@ public final class StreamInfoCommands {
 
     // XINFO GROUPS key
     private static void groups(Call call) {
-        int ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
+        long ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref == MISSING) {
             return;
         }
@@ -112,7 +112,7 @@ public final class StreamInfoCommands {
 
     // XINFO STREAM key [FULL [COUNT count]]
     private static void stream(Call call) {
-        int ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
+        long ref = call.findOrError(2, ValueType.STREAM, CommandError.NO_SUCH_KEY);
         if (ref == MISSING) {
             return;
         }

@@ -104,7 +104,7 @@ public final class StreamReadCommands {
             int mark = reply.arrayLater();
             int served = 0;
             for (int i = 0; i < streams; i++) {
-                int ref = call.find(streamsAt + i);
+                long ref = call.find(streamsAt + i);
                 if (ref != MISSING && (grouped ? servesGroup(i, ref, after[i]) : serves(i, ref, after[i]))) {
                     served++;
                 }
@@ -258,7 +258,7 @@ public final class StreamReadCommands {
             StreamId[] after = new StreamId[streams];
             for (int i = 0; i < streams; i++) {
                 int key = streamsAt + i;
-                int ref = call.find(key);
+                long ref = call.find(key);
                 if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
                     return null;
                 }
@@ -302,7 +302,7 @@ public final class StreamReadCommands {
             return stream.findGroup(args.array(), args.offset(groupAt), args.length(groupAt));
         }
 
-        private boolean serves(int i, int ref, StreamId after) {
+        private boolean serves(int i, long ref, StreamId after) {
             Stream stream = Streams.at(call.db(), ref);
             if (stream.size() == 0 || stream.lastThere().compareTo(after) <= 0) {
                 return false;
@@ -312,7 +312,7 @@ public final class StreamReadCommands {
             return true;
         }
 
-        private boolean servesGroup(int i, int ref, StreamId after) {
+        private boolean servesGroup(int i, long ref, StreamId after) {
             Stream stream = Streams.forWrite(call.db(), ref);
             StreamGroup group = stream.groupForWrite(findGroup(stream));
             StreamConsumer consumer = StreamGroupCommands.consumer(call, group, streamsAt + i, groupAt + 1);

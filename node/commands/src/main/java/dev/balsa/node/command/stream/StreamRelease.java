@@ -28,7 +28,7 @@ final class StreamRelease {
 
     // XNACK key group <SILENT | FAIL | FATAL> IDS numids id [id ...] [RETRYCOUNT count] [FORCE]
     static void run(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != Keyspace.MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }

@@ -77,7 +77,7 @@ public final class BitCommands {
             return;
         }
         int value = (int) call.number();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
@@ -100,7 +100,7 @@ public final class BitCommands {
             return;
         }
         long bit = call.number();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
@@ -112,7 +112,7 @@ public final class BitCommands {
     // BITCOUNT key [start [end [BYTE | BIT]]]
     private static void bitCount(Call call) {
         Args args = call.args();
-        int ref = call.findOrZero(1, ValueType.STRING);
+        long ref = call.findOrZero(1, ValueType.STRING);
         if (ref == MISSING) {
             return;
         }
@@ -162,7 +162,7 @@ public final class BitCommands {
             return;
         }
         boolean wanted = call.number() == 1;
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().integer(wanted ? -1 : 0);
             return;
@@ -248,7 +248,7 @@ public final class BitCommands {
         int length = 0;
         boolean intoSource = false;
         for (int i = 3; i < args.count(); i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref != MISSING) {
                 if (call.replyIfWrongType(ref)) {
                     return;
@@ -294,7 +294,7 @@ public final class BitCommands {
     private static void reserve(Call call, int length) {
         Args args = call.args();
         Database db = call.db();
-        int ref = call.peek(2);
+        long ref = call.peek(2);
         if (ref == MISSING || Strings.length(db, ref) < length) {
             db.setRange(args.array(), args.offset(2), args.length(2), length - 1, new byte[1], 0, 1);
         }
@@ -318,7 +318,7 @@ public final class BitCommands {
         Args args = call.args();
         Database db = call.db();
         for (int i = 3; i < args.count(); i++) {
-            int ref = call.peek(i);
+            long ref = call.peek(i);
             if (i == 3 && operation != Bits.Operation.NOT) {
                 readBytes(db, ref, at, piece, bytes);
                 continue;
@@ -360,7 +360,7 @@ public final class BitCommands {
      * Copies bytes of a string into an array, padding with zeros past its end. A reference of 0 or MISSING is an empty
      * string.
      */
-    static void readBytes(Database db, int ref, long from, byte[] into, int bytes) {
+    static void readBytes(Database db, long ref, long from, byte[] into, int bytes) {
         int there = ref == MISSING ? 0 : Math.clamp(Strings.length(db, ref) - from, 0, bytes);
         if (there > 0 && db.isInteger(ref)) {
             System.arraycopy(Strings.bytes(db, ref), (int) from, into, 0, there);

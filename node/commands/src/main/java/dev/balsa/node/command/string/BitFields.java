@@ -87,7 +87,7 @@ final class BitFields {
             call.reply().error(READ_ONLY);
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
@@ -100,7 +100,7 @@ final class BitFields {
         act(call);
     }
 
-    private static void reserve(Call call, int ref, int bytes) {
+    private static void reserve(Call call, long ref, int bytes) {
         if (ref == MISSING || Strings.length(call.db(), ref) < bytes) {
             Args args = call.args();
             call.db().setRange(args.array(), args.offset(1), args.length(1), bytes - 1, new byte[1], 0, 1);

@@ -107,7 +107,7 @@ final class BoundedIncrement {
     }
 
     private void apply() {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != Keyspace.MISSING && call.replyIfWrongType(ref)) {
             return;
         }

@@ -94,7 +94,7 @@ public final class CounterCommands {
     private static void incrByFloat(Call call) {
         Args args = call.args();
         Database db = call.db();
-        int ref = call.find(1);
+        long ref = call.find(1);
         LongDouble value = LongDouble.ZERO;
         long deadline = 0;
         if (ref != MISSING) {
@@ -121,7 +121,7 @@ public final class CounterCommands {
     private static void add(Call call, long increment) {
         Args args = call.args();
         Database db = call.db();
-        int ref = call.find(1);
+        long ref = call.find(1);
         long value = 0;
         long deadline = 0;
         if (ref != MISSING) {

@@ -50,7 +50,7 @@ public final class HyperLogLogCommands {
     // PFADD key [element [element ...]]
     private static void pfadd(Call call) {
         Args args = call.args();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && refuses(call, ref)) {
             return;
         }
@@ -80,7 +80,7 @@ public final class HyperLogLogCommands {
         Args args = call.args();
         Database db = call.db();
         if (args.count() == 2) {
-            int ref = call.find(1);
+            long ref = call.find(1);
             if (ref != MISSING && refuses(call, ref)) {
                 return;
             }
@@ -107,7 +107,7 @@ public final class HyperLogLogCommands {
         }
         boolean dense = false;
         for (int i = 1; i < args.count(); i++) {
-            int ref = call.peek(i);
+            long ref = call.peek(i);
             dense |= ref != MISSING && HyperLogLog.isDense(db.segment(), db.valueOffset(ref));
         }
         HyperLogLogs log = open(call);
@@ -137,7 +137,7 @@ public final class HyperLogLogCommands {
     private static boolean merges(Call call, byte[] registers) {
         Database db = call.db();
         for (int i = 1; i < call.args().count(); i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref == MISSING) {
                 continue;
             }
@@ -153,7 +153,7 @@ public final class HyperLogLogCommands {
         return true;
     }
 
-    static boolean refuses(Call call, int ref) {
+    static boolean refuses(Call call, long ref) {
         Database db = call.db();
         if (call.replyIfWrongType(ref)) {
             return true;

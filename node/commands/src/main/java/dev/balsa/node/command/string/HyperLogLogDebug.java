@@ -21,7 +21,7 @@ public final class HyperLogLogDebug {
     // PFDEBUG GETREG|DECODE|ENCODING|TODENSE key
     static void pfdebug(Call call) {
         Database db = call.db();
-        int ref = call.find(2);
+        long ref = call.find(2);
         if (ref == MISSING) {
             call.reply().error("ERR The specified key does not exist");
             return;
@@ -49,7 +49,7 @@ public final class HyperLogLogDebug {
         }
     }
 
-    private static void registers(Call call, int ref) {
+    private static void registers(Call call, long ref) {
         Database db = call.db();
         byte[] registers = new byte[HyperLogLog.REGISTERS];
         HyperLogLog.merge(db.segment(), db.valueOffset(ref), db.valueLength(ref), registers);
@@ -59,7 +59,7 @@ public final class HyperLogLogDebug {
         }
     }
 
-    private static String runs(Database db, int ref) {
+    private static String runs(Database db, long ref) {
         StringBuilder text = new StringBuilder();
         long end = db.valueOffset(ref) + db.valueLength(ref);
         int bytes;

@@ -46,8 +46,8 @@ final class Lcs {
     // LCS key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]
     static void run(Call call) {
         Database db = call.db();
-        int refA = call.find(1);
-        int refB = call.find(2);
+        long refA = call.find(1);
+        long refB = call.find(2);
         if ((refA != MISSING && db.type(refA) != ValueType.STRING)
                 || (refB != MISSING && db.type(refB) != ValueType.STRING)) {
             call.reply().error(CommandError.LCS_NOT_STRINGS);

@@ -148,7 +148,7 @@ public final class StringCommands {
 
     // GET key
     private static void get(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (!call.replyIfWrongType(ref)) {
@@ -168,7 +168,7 @@ public final class StringCommands {
         if (deadline == ExpireTime.INVALID) {
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         Comparison comparison = options.comparison();
         if (comparison != null && ref != MISSING
                 && (call.replyIfWrongType(ref) || comparison.refusesOperand(call, options.operandAt()))) {
@@ -207,7 +207,7 @@ public final class StringCommands {
     // GETDEL key
     private static void getDel(Call call) {
         call.looksUp();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (repliesString(call, ref) && ref != MISSING) {
             call.remove(1);
         }
@@ -220,7 +220,7 @@ public final class StringCommands {
             call.reply().error(CommandError.arity("delex"));
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         boolean removes = ref != MISSING;
         if (removes && count == 4) {
             if (call.db().type(ref) != ValueType.STRING) {
@@ -245,7 +245,7 @@ public final class StringCommands {
 
     // DELIFEQ key value
     private static void delIfEq(Call call) {
-        int ref = call.findOrZero(1, ValueType.STRING);
+        long ref = call.findOrZero(1, ValueType.STRING);
         if (ref != MISSING) {
             call.reply().integer(Comparison.IFEQ.holds(call, ref, 2) && call.remove(1) ? 1 : 0);
         }
@@ -253,7 +253,7 @@ public final class StringCommands {
 
     // DIGEST key
     private static void digest(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (!call.replyIfWrongType(ref)) {
@@ -269,7 +269,7 @@ public final class StringCommands {
             call.reply().error(SYNTAX);
             return;
         }
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
             return;
@@ -292,7 +292,7 @@ public final class StringCommands {
 
     // APPEND key value
     private static void append(Call call) {
-        int ref = call.find(1);
+        long ref = call.find(1);
         int size = call.args().length(2);
         if (ref == MISSING) {
             put(call, 2, 0);
@@ -304,7 +304,7 @@ public final class StringCommands {
 
     // STRLEN key
     private static void strlen(Call call) {
-        int ref = call.peek(1);
+        long ref = call.peek(1);
         if (ref == MISSING) {
             call.reply().integer(0);
         } else if (!call.replyIfWrongType(ref)) {
@@ -318,7 +318,7 @@ public final class StringCommands {
             return;
         }
         long at = call.number();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
@@ -336,7 +336,7 @@ public final class StringCommands {
         }
         long start = call.start();
         long end = call.number();
-        int ref = call.find(1);
+        long ref = call.find(1);
         if (ref == MISSING) {
             call.reply().bulk(NOTHING);
             return;
@@ -364,7 +364,7 @@ public final class StringCommands {
         int count = call.args().count();
         call.reply().array(count - 1);
         for (int i = 1; i < count; i++) {
-            int ref = call.find(i);
+            long ref = call.find(i);
             if (ref == MISSING || call.db().type(ref) != ValueType.STRING) {
                 call.reply().nil();
             } else {
@@ -428,7 +428,7 @@ public final class StringCommands {
             }
         }
         for (int i = 2; i < end; i += 2) {
-            int ref = options.keepTtl() ? call.peek(i) : MISSING;
+            long ref = options.keepTtl() ? call.peek(i) : MISSING;
             put(call, i, i + 1, ref == MISSING ? deadline : call.db().expireAtMillis(ref));
         }
         call.reply().integer(1);
@@ -504,7 +504,7 @@ public final class StringCommands {
     }
 
     /** Replies with the string at {@code ref} or nil. Returns false after replying WRONGTYPE. */
-    private static boolean repliesString(Call call, int ref) {
+    private static boolean repliesString(Call call, long ref) {
         if (ref == MISSING) {
             call.reply().nil();
             return true;

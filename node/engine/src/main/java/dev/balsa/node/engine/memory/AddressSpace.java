@@ -13,7 +13,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /*
- * The problem: the store needs one flat memory range in which a 32-bit number is an address. Its eventual size is
+ * The problem: the store needs one flat memory range in which a 40-bit number is an address. Its eventual size is
  * unknown, and unused pages must be returned to the operating system.
  *
  * The allocator of java.lang.foreign zero-fills and cannot grow a segment; an array of segments costs a lookup per

@@ -2,6 +2,8 @@ package dev.balsa.node.engine.memory;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Debug check: one bit per possible reference, set while a blob is allocated there. Freed memory is poisoned. Owned by
@@ -10,38 +12,55 @@ import java.util.Arrays;
 final class LiveBlobs {
     private static final byte POISON = (byte) 0xdd;
 
-    private long[] bits = new long[1024];
+    private @Nullable BitSet[] chunks = new BitSet[64];
 
-    void born(int ref) {
-        int word = ref >>> 6;
-        if (word >= bits.length) {
-            bits = Arrays.copyOf(bits, Math.max(word + 1, bits.length * 2));
-        }
-        check(((bits[word] >>> ref) & 1) == 0, "Handed out while in use: ", ref);
-        bits[word] |= 1L << ref;
+    void born(long ref) {
+        check(!isLive(ref), "Handed out while in use: ", ref);
+        bits(ref).set(unit(ref));
     }
 
-    void freed(int ref, MemorySegment blob) {
+    void freed(long ref, MemorySegment blob) {
         verify(ref);
-        bits[ref >>> 6] &= ~(1L << ref);
+        bits(ref).clear(unit(ref));
         blob.fill(POISON);
     }
 
-    void verify(int ref) {
-        int word = ref >>> 6;
-        check(word < bits.length && ((bits[word] >>> ref) & 1) != 0, "Not a blob in use: ", ref);
+    void verify(long ref) {
+        check(isLive(ref), "Not a blob in use: ", ref);
     }
 
     /** Called when a page is released; it must not contain allocated blobs. */
-    void forget(int firstRef, int count) {
-        for (int word = firstRef >>> 6; word < (firstRef + count) >>> 6 && word < bits.length; word++) {
-            check(bits[word] == 0, "A page was released with blobs in use: ", word << 6);
+    void forget(int firstChunk, int count) {
+        for (int chunk = firstChunk; chunk < firstChunk + count && chunk < chunks.length; chunk++) {
+            BitSet bits = chunks[chunk];
+            check(bits == null || bits.isEmpty(), "A page was released with blobs in use in chunk ", chunk);
         }
     }
 
-    private static void check(boolean holds, String message, int ref) {
+    private boolean isLive(long ref) {
+        return Slabs.offset(ref) > 0 && Slabs.offset(ref) / Chunks.BYTES < chunks.length && bits(ref).get(unit(ref));
+    }
+
+    private BitSet bits(long ref) {
+        int chunk = (int) (Slabs.offset(ref) / Chunks.BYTES);
+        if (chunk >= chunks.length) {
+            chunks = Arrays.copyOf(chunks, 2 * chunk);
+        }
+        BitSet bits = chunks[chunk];
+        if (bits == null) {
+            bits = new BitSet();
+            chunks[chunk] = bits;
+        }
+        return bits;
+    }
+
+    private static int unit(long ref) {
+        return (int) (Slabs.offset(ref) % Chunks.BYTES / Slabs.UNIT_BYTES);
+    }
+
+    private static void check(boolean holds, String message, long number) {
         if (!holds) {
-            throw new IllegalStateException(message + Integer.toUnsignedString(ref));
+            throw new IllegalStateException(message + number);
         }
     }
 }

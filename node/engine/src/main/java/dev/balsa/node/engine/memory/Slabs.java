@@ -6,18 +6,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: allocate and free millions of blobs of a few dozen bytes in random order, with 32-bit references, little
+ * The problem: allocate and free millions of blobs of a few dozen bytes in random order, with short references, little
  * waste and exact accounting, and return unused memory to the operating system.
  *
  *     address space   | chunk 0 | chunk 1 | chunk 2 | chunk 3 ............ | chunk n |      64 KiB each
  *                       never     page of   page of   page of 16 chunks      a value with
  *                       used      88-byte   32-byte   for 9 KiB blobs        its own chunks
  *
- *     reference = byte offset / 8, unsigned: 32 bits address 32 GiB. Chunk 0 is unused so that 0 can mean "no blob".
+ *     reference = 2^39 + byte offset / 8: five bytes (Refs) address 4 TiB, and 0 means "no blob". Because of the
+ *                 constant, a reference that is narrowed to an int by mistake fails at once, not only beyond 32 GiB.
  *
  * A page serves one size class (SizeClasses). Within a page, blobs that were never allocated lie beyond a bump pointer,
- * and freed blobs form a free list through their first four bytes. The pages of a class that have free space form a
- * ring; full pages are in no ring. A page whose last blob is freed returns to the pool (Chunks), and the next trim()
+ * and freed blobs form a free list through their first eight bytes. The pages of a class that have free space form
+ * a ring; full pages are in no ring. A page whose last blob is freed returns to the pool (Chunks), and the next trim()
  * returns its memory to the operating system. Blobs over 128 KiB get their own chunks, which are resident only as far
  * as they were written.
  *
@@ -39,8 +40,10 @@ public final class Slabs implements AutoCloseable {
     /** The granularity of references in bytes. */
     public static final int UNIT_BYTES = 8;
 
-    /** The size that 32-bit references can address. */
-    public static final long MAX_BYTES = (1L << 32) * UNIT_BYTES;
+    private static final long FIRST_REF = 1L << (Refs.BITS - 1);
+
+    /** The size that references can address. */
+    public static final long MAX_BYTES = FIRST_REF * UNIT_BYTES;
 
     private static final int CHUNK_BYTES = Chunks.BYTES;
     private static final int UNITS_PER_CHUNK_SHIFT = 13;
@@ -48,6 +51,8 @@ public final class Slabs implements AutoCloseable {
     private static final int MEDIUM_PAGE_CHUNKS = 16;
     private static final int WORK_OF_CHUNK = 16;
     private static final int SYSTEM_PAGE_BYTES = 4096;
+    /** A page is sparse if more than one in this many of its blobs is free. */
+    private static final int SPARSE_SHARE = 16;
 
     // Chunk kinds other than the size class numbers of pages.
     private static final byte FREE = 0;
@@ -66,11 +71,14 @@ public final class Slabs implements AutoCloseable {
     private int[] birth = new int[64];
     private int[] used = new int[64]; // blobs in use; for a large blob, its chunks
     private int[] bump = new int[64]; // blobs ever allocated
-    private int[] chain = new int[64]; // first freed blob, 0 = none
+    private long[] chain = new long[64]; // first freed blob, 0 = none
     private int[] next = new int[64];
     private int[] previous = new int[64];
 
     private final int[] rings = new int[SizeClasses.COUNT + 1]; // pages with free space; 0 = none
+    // The free blobs of each size class, divided by the blobs per page: the remainders, and the sum of the quotients.
+    private final int[] spareBlobs = new int[SizeClasses.COUNT + 1];
+    private int spareChunks;
     private final FreshBlobs fresh = new FreshBlobs();
     private int epoch = 1;
     private boolean sealed;
@@ -85,7 +93,7 @@ public final class Slabs implements AutoCloseable {
      */
     public Slabs(long maxBytes, boolean checked) {
         chunksMax = (int) Math.max(2, Math.min(maxBytes, MAX_BYTES) / CHUNK_BYTES);
-        space = AddressSpace.reserve((long) chunksMax * CHUNK_BYTES);
+        space = AddressSpace.reserve((long) chunksMax * CHUNK_BYTES + Long.BYTES); // padding for Refs.get
         memory = space.segment();
         pool = new Chunks(space, chunksMax);
         live = checked ? new LiveBlobs() : null;
@@ -96,20 +104,20 @@ public final class Slabs implements AutoCloseable {
         return memory;
     }
 
-    public static long offset(int ref) {
-        return (ref & 0xffff_ffffL) << 3;
+    public static long offset(long ref) {
+        return (ref - FIRST_REF) << 3;
     }
 
     /** Allocates a blob of at least {@code bytes}; its content is undefined. Throws {@link OutOfSpaceException}. */
-    public int allocate(long bytes) {
-        int ref = bytes <= SizeClasses.LARGEST_BYTES ? fromPage(SizeClasses.classFor((int) bytes)) : large(bytes);
+    public long allocate(long bytes) {
+        long ref = bytes <= SizeClasses.LARGEST_BYTES ? fromPage(SizeClasses.classFor((int) bytes)) : large(bytes);
         if (live != null) {
             live.born(ref);
         }
         return ref;
     }
 
-    public void free(int ref) {
+    public void free(long ref) {
         if (live != null) {
             live.freed(ref, memory.asSlice(offset(ref), capacity(ref)));
         }
@@ -125,6 +133,10 @@ public final class Slabs implements AutoCloseable {
         usedBytes -= SizeClasses.bytes(sizeClass);
         boolean wasFull = used[page] == capacity;
         int left = --used[page];
+        if (++spareBlobs[sizeClass] == capacity) {
+            spareBlobs[sizeClass] = 0;
+            spareChunks += chunksPerPage(sizeClass);
+        }
         if (sealed) {
             fresh.remove(page, placeInPage(ref, page));
         }
@@ -132,10 +144,11 @@ public final class Slabs implements AutoCloseable {
             if (!wasFull) {
                 unlink(sizeClass, page);
             }
+            spareChunks -= chunksPerPage(sizeClass);
             release(page, chunksPerPage(sizeClass));
             return;
         }
-        memory.set(ValueLayout.JAVA_INT, offset(ref), chain[page]);
+        memory.set(ValueLayout.JAVA_LONG, offset(ref), chain[page]);
         chain[page] = ref;
         if (wasFull) {
             link(sizeClass, page);
@@ -151,7 +164,7 @@ public final class Slabs implements AutoCloseable {
         return pool.trim(Math.ceilDiv(work, WORK_OF_CHUNK));
     }
 
-    public long capacity(int ref) {
+    public long capacity(long ref) {
         int page = page(ref);
         return kind[page] == LARGE ? (long) used[page] * CHUNK_BYTES : SizeClasses.bytes(kind[page] & 0xff);
     }
@@ -161,6 +174,22 @@ public final class Slabs implements AutoCloseable {
         return bytes <= SizeClasses.LARGEST_BYTES
                 ? SizeClasses.bytes(SizeClasses.classFor((int) bytes))
                 : (bytes + CHUNK_BYTES - 1) / CHUNK_BYTES * CHUNK_BYTES;
+    }
+
+    /** Allocates a blob with the capacity and the content of another. */
+    public long copy(long ref) {
+        long bytes = capacity(ref);
+        long copy = allocate(bytes);
+        MemorySegment.copy(memory, offset(ref), memory, offset(copy), bytes);
+        return copy;
+    }
+
+    /** True if the blob's page is worth emptying. A {@link #copy} then goes to another page that exists already. */
+    boolean isInSparsePage(long ref) {
+        int page = page(ref);
+        int sizeClass = kind[page] & 0xff;
+        return kind[page] != LARGE && page != rings[sizeClass]
+                && used[page] * SPARSE_SHARE < blobsPerPage(sizeClass) * (SPARSE_SHARE - 1);
     }
 
     /** Starts an epoch in which {@link #isFresh} distinguishes newly allocated blobs from existing ones. */
@@ -178,13 +207,13 @@ public final class Slabs implements AutoCloseable {
     }
 
     /** True if the blob was allocated after {@link #seal}. */
-    public boolean isFresh(int ref) {
+    public boolean isFresh(long ref) {
         int page = page(ref);
         return birth[page] == epoch || sealed && fresh.contains(page, placeInPage(ref, page));
     }
 
     /** Throws if checks are enabled and {@code ref} is not an allocated blob. */
-    public void verify(int ref) {
+    public void verify(long ref) {
         if (live != null) {
             live.verify(ref);
         }
@@ -198,6 +227,11 @@ public final class Slabs implements AutoCloseable {
     /** Bytes of all pages and large blobs, possibly resident. The excess over {@link #usedBytes} is fragmentation. */
     public long heldBytes() {
         return (long) pool.used() * CHUNK_BYTES;
+    }
+
+    /** The part of {@link #heldBytes} that would be released if the blobs were in as few pages as possible. */
+    public long reclaimableBytes() {
+        return (long) spareChunks * CHUNK_BYTES;
     }
 
     /** A lower bound of the bytes that can still be allocated in small blobs. */
@@ -261,19 +295,23 @@ public final class Slabs implements AutoCloseable {
 
     // -- pages --------------------------------------------------------------------------------------------------
 
-    private int fromPage(int sizeClass) {
+    private long fromPage(int sizeClass) {
         int page = rings[sizeClass];
         if (page == 0) {
             page = newPage(sizeClass);
         }
-        int ref = chain[page];
+        long ref = chain[page];
         if (ref != 0) {
-            chain[page] = memory.get(ValueLayout.JAVA_INT, offset(ref));
+            chain[page] = memory.get(ValueLayout.JAVA_LONG, offset(ref));
         } else {
-            ref = (page << UNITS_PER_CHUNK_SHIFT) + bump[page]++ * (SizeClasses.bytes(sizeClass) / UNIT_BYTES);
+            ref = firstRef(page) + (long) bump[page]++ * (SizeClasses.bytes(sizeClass) / UNIT_BYTES);
         }
         if (++used[page] == blobsPerPage(sizeClass)) {
             unlink(sizeClass, page);
+        }
+        if (--spareBlobs[sizeClass] < 0) {
+            spareBlobs[sizeClass] += blobsPerPage(sizeClass);
+            spareChunks -= chunksPerPage(sizeClass);
         }
         if (sealed && birth[page] != epoch) {
             fresh.add(page, placeInPage(ref, page), blobsPerPage(sizeClass));
@@ -294,22 +332,27 @@ public final class Slabs implements AutoCloseable {
         used[page] = 0;
         bump[page] = 0;
         chain[page] = 0;
+        spareChunks += chunks;
         link(sizeClass, page);
         return page;
     }
 
-    private int large(long bytes) {
+    private long large(long bytes) {
         int chunks = (int) ((bytes + CHUNK_BYTES - 1) / CHUNK_BYTES);
         int page = preparedChunks >= chunks ? takePrepared(chunks) : take(chunks, bytes);
         kind[page] = LARGE;
         birth[page] = epoch;
         used[page] = chunks;
         usedBytes += (long) chunks * CHUNK_BYTES;
-        return page << UNITS_PER_CHUNK_SHIFT;
+        return firstRef(page);
     }
 
-    private int page(int ref) {
-        int chunk = ref >>> UNITS_PER_CHUNK_SHIFT;
+    private static long firstRef(int page) {
+        return FIRST_REF + ((long) page << UNITS_PER_CHUNK_SHIFT);
+    }
+
+    private int page(long ref) {
+        int chunk = (int) ((ref - FIRST_REF) >>> UNITS_PER_CHUNK_SHIFT);
         return kind[chunk] == INNER ? previous[chunk] : chunk;
     }
 
@@ -322,8 +365,8 @@ public final class Slabs implements AutoCloseable {
     }
 
     /** The index of a blob in its page; 0 for a large blob. */
-    private int placeInPage(int ref, int page) {
-        int units = ref - (page << UNITS_PER_CHUNK_SHIFT);
+    private int placeInPage(long ref, int page) {
+        int units = (int) (ref - firstRef(page));
         return units == 0 ? 0 : units / (SizeClasses.bytes(kind[page] & 0xff) / UNIT_BYTES);
     }
 
@@ -372,7 +415,7 @@ public final class Slabs implements AutoCloseable {
 
     private void release(int page, int chunks) {
         if (live != null) {
-            live.forget(page << UNITS_PER_CHUNK_SHIFT, chunks << UNITS_PER_CHUNK_SHIFT);
+            live.forget(page, chunks);
         }
         Arrays.fill(kind, page, page + chunks, FREE);
         fresh.forget(page);

@@ -26,12 +26,12 @@ public final class DumpPayload {
     }
 
     /** The payload of a live key. */
-    public static byte[] dump(Database database, int ref) {
+    public static byte[] dump(Database database, long ref) {
         return dump(database.entry(ref));
     }
 
     /** As the other overload, but returns null, without buffering it all, if the payload exceeds {@code most} bytes. */
-    public static byte @Nullable [] dump(Database database, int ref, int most) {
+    public static byte @Nullable [] dump(Database database, long ref, int most) {
         EntryView entry = database.entry(ref);
         int code = ValueFormat.code(entry, RdbDialect.REDIS_8_8);
         return limited(code, most, out -> ValueFormat.write(entry, code, out));

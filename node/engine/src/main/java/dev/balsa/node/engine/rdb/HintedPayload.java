@@ -62,14 +62,14 @@ public final class HintedPayload {
     private HintedPayload() {}
 
     /** Returns the reply of DUMP, which has a trailer only if it needs one, or null above {@code most} bytes. */
-    public static byte @Nullable [] dump(Database database, int ref, int most) {
+    public static byte @Nullable [] dump(Database database, long ref, int most) {
         EntryView entry = database.entry(ref);
         String form = mayNeedForm(database, ref) ? ValueFormat.form(entry) : null;
         return write(database, ref, code(database, ref), most,
                 form == null ? null : new Trailer(form, UNKNOWN, UNKNOWN));
     }
 
-    private static boolean mayNeedForm(Database database, int ref) {
+    private static boolean mayNeedForm(Database database, long ref) {
         EncodingLimits limits = database.limits();
         return switch (database.type(ref)) {
             case STRING, MODULE -> false;
@@ -86,7 +86,7 @@ public final class HintedPayload {
      *
      * @param withStatistics whether to include this replica's access statistics, which does not change the length
      */
-    public static byte @Nullable [] copy(Database database, int ref, int most, boolean withStatistics) {
+    public static byte @Nullable [] copy(Database database, long ref, int most, boolean withStatistics) {
         boolean recency = database.keyspace().accessPolicy() == AccessPolicy.RECENCY;
         // The type itself holds the active times, for a group whose cluster version ignores the trailer.
         int code = database.type(ref) == ValueType.STREAM ? StreamFormat.wholeCode((Stream) database.large(ref))
@@ -97,13 +97,13 @@ public final class HintedPayload {
                 withStatistics && !recency ? database.frequency(ref) : UNKNOWN));
     }
 
-    private static int code(Database database, int ref) {
+    private static int code(Database database, long ref) {
         EntryView entry = database.entry(ref);
         return entry.type() == ValueType.HASH ? HashFormat.codeAt(entry, database.keyspace().logMillis())
                 : ValueFormat.code(entry, RdbDialect.REDIS_8_8);
     }
 
-    private static byte @Nullable [] write(Database database, int ref, int code, int most, @Nullable Trailer trailer) {
+    private static byte @Nullable [] write(Database database, long ref, int code, int most, @Nullable Trailer trailer) {
         EntryView entry = database.entry(ref);
         long millis = database.keyspace().logMillis();
         return DumpPayload.limited(code, most, out -> {
@@ -139,7 +139,7 @@ public final class HintedPayload {
                 new Target(database, key, deadlineMillis, trailer.form)) != DumpPayload.Restored.DONE) {
             return DumpPayload.restore(payload, offset, length, database, key, deadlineMillis);
         }
-        int ref = database.keyspace().atTime(0, () -> database.find(key, 0, key.length));
+        long ref = database.keyspace().atTime(0, () -> database.find(key, 0, key.length));
         if (ref != Keyspace.MISSING && trailer.idleSeconds >= 0) {
             database.setIdleSeconds(ref, trailer.idleSeconds);
         }

@@ -36,7 +36,7 @@ public final class ModulePayload {
 
     /** Replaces the string of a key with the value whose payload it is. Nothing changes unless the result is DONE. */
     public static DumpPayload.Restored restoreInPlace(Database database, byte[] key, long deadlineMillis) {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         if (ref == Keyspace.MISSING || database.type(ref) != ValueType.STRING || database.isInteger(ref)) {
             return DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM;
         }

@@ -307,7 +307,7 @@ public final class RdbReader {
     }
 
     private void setStatistics(byte[] key) {
-        int ref = database.find(key, 0, key.length);
+        long ref = database.find(key, 0, key.length);
         if (ref != Keyspace.MISSING && idleSeconds >= 0) {
             database.setIdleSeconds(ref, idleSeconds);
         }

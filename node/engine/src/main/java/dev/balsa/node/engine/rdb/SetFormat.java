@@ -133,7 +133,7 @@ final class SetFormat {
         }
         Database database = target.database();
         if (target.isPacked() || intset.count(0) <= database.limits().setMaxIntsetEntries()) {
-            int ref =
+            long ref =
                     database.putPacked(key, 0, key.length, ValueType.SET, true, bytes.length, target.deadlineMillis());
             MemorySegment.copy(segment, 0, database.segment(), database.valueOffset(ref), bytes.length);
             return;

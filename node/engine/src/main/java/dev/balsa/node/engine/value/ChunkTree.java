@@ -21,7 +21,7 @@ import java.util.Arrays;
  *     next, previous      O(1), O(log n) at the end of a leaf
  *     set                 O(log n)      counts on the path change
  *     insert, remove      O(log n)
- *     memory              16 bytes per chunk in full leaves
+ *     memory              20 bytes per chunk in full leaves
  *
  * Snapshots: each node records the epoch of its creation; writable() copies the nodes on the path that a view needs.
  */
@@ -34,7 +34,8 @@ final class ChunkTree {
     private static final int FANOUT = 64;
     private static final int SMALLEST = 4;
     private static final Node[] NO_CHILDREN = {};
-    private static final int[] NO_CHUNKS = {};
+    private static final long[] NO_REFS = {};
+    private static final int[] NO_STARTS = {};
 
     private final ValueSpace space;
     private Node root;
@@ -156,7 +157,7 @@ final class ChunkTree {
     }
 
     /** The blob that holds the chunk. */
-    int ref() {
+    long ref() {
         return leaf().refs[places[depth - 1]];
     }
 
@@ -177,7 +178,7 @@ final class ChunkTree {
     // -- changing -----------------------------------------------------------------------------------------------
 
     /** Updates the chunk's location and its element count, which must be positive. */
-    void set(int ref, int start, int count) {
+    void set(long ref, int start, int count) {
         writable();
         Node leaf = leaf();
         int place = places[depth - 1];
@@ -190,7 +191,7 @@ final class ChunkTree {
     }
 
     /** Inserts a chunk before ({@code after} = 0) or after (1) the chunk, or into an empty tree, and moves to it. */
-    void insert(int after, int ref, int start, int count) {
+    void insert(int after, long ref, int start, int count) {
         if (size == 0) {
             first();
         } else if (after == 1) {
@@ -313,7 +314,7 @@ final class ChunkTree {
 
     /** Receives chunks in their order. */
     interface Visitor {
-        void visit(int ref, int start, int count);
+        void visit(long ref, int start, int count);
     }
 
     /** Visits all chunks. It does not use the cursor, so a view's reader may call it. */
@@ -357,15 +358,15 @@ final class ChunkTree {
         int used;
         long[] counts;
         Node[] children;
-        int[] refs;
+        long[] refs;
         int[] starts;
 
         Node(int epoch, boolean leaf, int capacity) {
             this.epoch = epoch;
             counts = new long[capacity];
             children = leaf ? NO_CHILDREN : new Node[capacity];
-            refs = leaf ? new int[capacity] : NO_CHUNKS;
-            starts = leaf ? new int[capacity] : NO_CHUNKS;
+            refs = leaf ? new long[capacity] : NO_REFS;
+            starts = leaf ? new int[capacity] : NO_STARTS;
         }
 
         Node(Node from, int epoch) {
@@ -373,8 +374,8 @@ final class ChunkTree {
             used = from.used;
             counts = from.counts.clone();
             children = from.isLeaf() ? NO_CHILDREN : from.children.clone();
-            refs = from.isLeaf() ? from.refs.clone() : NO_CHUNKS;
-            starts = from.isLeaf() ? from.starts.clone() : NO_CHUNKS;
+            refs = from.isLeaf() ? from.refs.clone() : NO_REFS;
+            starts = from.isLeaf() ? from.starts.clone() : NO_STARTS;
         }
 
         boolean isLeaf() {
@@ -382,7 +383,7 @@ final class ChunkTree {
         }
 
         long heapBytes() {
-            int each = Long.BYTES + (isLeaf() ? 2 * Integer.BYTES : Integer.BYTES);
+            int each = Long.BYTES + (isLeaf() ? Long.BYTES + Integer.BYTES : Integer.BYTES);
             long headers = (isLeaf() ? 3L : 2L) * ARRAY_HEADER_BYTES;
             return OBJECT_BYTES + headers + (long) each * counts.length;
         }

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
  */
 
 /** Reads and writes the blobs of the elements of large sets, hashes and sorted sets. Immutable: holds no state. */
-public final class Elements implements SlotTable.Names {
+public final class Elements implements ExtendibleTable.Names {
     private static final int NARROW_MAX = 0xfe;
     private static final int WIDE = 0xff;
     private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
@@ -36,8 +36,8 @@ public final class Elements implements SlotTable.Names {
     }
 
     /** Allocates an element with {@code restBytes} uninitialized bytes after its name. */
-    public int create(ValueSpace space, byte[] name, int offset, int length, int restBytes) {
-        int ref = space.allocate((long) nameBytes(length) + restBytes);
+    public long create(ValueSpace space, byte[] name, int offset, int length, int restBytes) {
+        long ref = space.allocate((long) nameBytes(length) + restBytes);
         long at = Slabs.offset(ref);
         if (length <= NARROW_MAX) {
             memory.set(BYTE, at, (byte) length);
@@ -50,41 +50,41 @@ public final class Elements implements SlotTable.Names {
     }
 
     /** Allocates an element whose name is copied from off-heap memory. */
-    public int create(ValueSpace space, long nameAt, int length, int restBytes) {
+    public long create(ValueSpace space, long nameAt, int length, int restBytes) {
         byte[] name = new byte[length];
         MemorySegment.copy(memory, BYTE, nameAt, name, 0, length);
         return create(space, name, 0, length, restBytes);
     }
 
-    public int nameLength(int ref) {
-        return nameLength(Slabs.offset(ref));
+    public int nameLength(long ref) {
+        return nameLengthAt(Slabs.offset(ref));
     }
 
-    public long nameOffset(int ref) {
-        return nameOffset(Slabs.offset(ref));
+    public long nameOffset(long ref) {
+        return nameOffsetAt(Slabs.offset(ref));
     }
 
     /** The offset of the type-specific data. */
-    public long restOffset(int ref) {
+    public long restOffset(long ref) {
         long at = Slabs.offset(ref);
-        return nameOffset(at) + nameLength(at);
+        return nameOffsetAt(at) + nameLengthAt(at);
     }
 
-    private int nameLength(long at) {
+    private int nameLengthAt(long at) {
         int first = memory.get(BYTE, at) & 0xff;
         return first == WIDE ? memory.get(INT, at + 1) : first;
     }
 
-    private long nameOffset(long at) {
+    private long nameOffsetAt(long at) {
         return (memory.get(BYTE, at) & 0xff) == WIDE ? at + 5 : at + 1;
     }
 
     @Override
     public boolean nameEquals(long at, byte[] name, int offset, int length) {
-        if (nameLength(at) != length) {
+        if (nameLengthAt(at) != length) {
             return false;
         }
-        long start = nameOffset(at);
+        long start = nameOffsetAt(at);
         int i = 0;
         for (; i + 8 <= length; i += 8) {
             if (memory.get(LONG, start + i) != ByteHash.longAt(name, offset + i)) {
@@ -101,8 +101,8 @@ public final class Elements implements SlotTable.Names {
 
     @Override
     public int compareName(long at, byte[] name, int offset, int length) {
-        int own = nameLength(at);
-        long start = nameOffset(at);
+        int own = nameLengthAt(at);
+        long start = nameOffsetAt(at);
         int common = Math.min(own, length);
         int i = 0;
         for (; i + 8 <= common; i += 8) {
@@ -122,7 +122,7 @@ public final class Elements implements SlotTable.Names {
     }
 
     /** Compares the names of two elements, byte by byte, unsigned, shorter first. */
-    public int compare(int a, int b) {
+    public int compare(long a, long b) {
         long from = nameOffset(a);
         long to = nameOffset(b);
         int length = nameLength(a);
@@ -154,8 +154,8 @@ public final class Elements implements SlotTable.Names {
 
     @Override
     public byte[] name(long at) {
-        byte[] name = new byte[nameLength(at)];
-        MemorySegment.copy(memory, BYTE, nameOffset(at), name, 0, name.length);
+        byte[] name = new byte[nameLengthAt(at)];
+        MemorySegment.copy(memory, BYTE, nameOffsetAt(at), name, 0, name.length);
         return name;
     }
 }

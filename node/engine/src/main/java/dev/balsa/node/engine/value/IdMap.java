@@ -117,6 +117,15 @@ public final class IdMap {
         return chunkCount == 0 ? NONE : place(chunkCount - 1, chunks[chunkCount - 1].size - 1);
     }
 
+    /** Returns the first position that is not before an outdated one, or {@link #NONE}. */
+    long resume(long place) {
+        int chunk = (int) (place >>> Integer.SIZE);
+        if (chunk < chunkCount && (place & 0xffff_ffffL) < chunks[chunk].size) {
+            return place;
+        }
+        return chunk + 1 < chunkCount ? (chunk + 1L) << Integer.SIZE : NONE;
+    }
+
     public long next(long place) {
         int chunk = (int) (place >>> 32);
         int at = (int) place + 1;

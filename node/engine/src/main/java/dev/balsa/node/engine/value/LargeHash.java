@@ -4,84 +4,82 @@ import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /*
  * A field is an element of a HashTable. Its name is followed by
  *
  *     | 0xfe and expiry time: 8, if it has one | value length: 1 byte up to 0xfc, or 0xfd and 4 | value |
  *
+ * The fields with a TTL are also in a CountedTree by expiry time, so counting the expired ones takes O(log n).
  * This class does not check expiry on access: an expired field is present until removeDue removes it.
  */
 
 /** A hash that outgrew its listpack. */
-public final class LargeHash extends LargeValue {
+public final class LargeHash extends TableValue {
     private static final int NARROW_MAX = 0xfc;
     private static final int WIDE = 0xfd;
     private static final int TIMED = 0xfe;
     private static final int TIMED_BYTES = 9;
-    /** The number of stale heap entries that never justifies a rebuild. */
-    private static final int STALE_MAX = 64;
 
     private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
 
-    private final HashTable table;
     private final MemorySegment memory;
-    private @Nullable ExpiryHeap deadlines;
-    private long timed; // fields with a TTL
-    private @Nullable LeafWalk freeing;
 
     public LargeHash(ValueSpace space) {
-        this(space, new HashTable(space));
+        this(space, 0, 0);
     }
 
-    private LargeHash(ValueSpace space, HashTable table) {
-        super(space);
-        this.table = table;
+    public LargeHash(ValueSpace space, long tableRoot, long treeRoot) {
+        super(space, tableRoot, treeRoot);
         memory = space.memory();
-    }
-
-    /** The table of fields; each element's name is a field name. */
-    public HashTable table() {
-        return table;
     }
 
     // -- reading; `field` is a reference of the table -----------------------------------------------------------
 
     /** Points {@code view} at a field's name. */
-    public StringView name(int field, StringView view) {
+    public StringView name(long field, StringView view) {
         return view.bytes(table.elements().nameOffset(field), table.elements().nameLength(field));
     }
 
     /** Points {@code view} at a field's value. */
-    public StringView value(int field, StringView view) {
+    public StringView value(long field, StringView view) {
         long at = lengthOffset(field);
         return view.bytes(at + lengthBytes(at), valueLength(at));
     }
 
     /** A field's expiry time in Unix milliseconds; 0 = none. */
-    public long expireAt(int field) {
+    public long expireAt(long field) {
         long at = table.elements().restOffset(field);
         return isTimed(at) ? memory.get(LONG, at + 1) : 0;
     }
 
     /** Number of fields with a TTL. */
     public long timed() {
-        return timed;
+        return tree.size();
     }
 
-    /** A lower bound of the fields' expiry times; Long.MAX_VALUE if no field has a TTL. */
-    public long nextExpiry() {
-        return deadlines == null || timed == 0 ? Long.MAX_VALUE : deadlines.first();
+    /** Number of fields whose expiry time is at most {@code millis}. */
+    public int expiredBy(long millis) {
+        return tree.countBelow((double) millis, true);
+    }
+
+    /** The expiry time with this rank, the earliest being 0; Long.MAX_VALUE if fewer fields have a TTL. */
+    public long expiryOfRank(int rank) {
+        return rank < tree.size() ? expireAt(tree.select(rank)) : Long.MAX_VALUE;
+    }
+
+    @Override
+    double score(long field) {
+        return expireAt(field) == 0 ? Double.NaN : (double) expireAt(field);
     }
 
     private boolean isTimed(long at) {
         return (memory.get(BYTE, at) & 0xff) == TIMED;
     }
 
-    private long lengthOffset(int field) {
+    private long lengthOffset(long field) {
         long at = table.elements().restOffset(field);
         return isTimed(at) ? at + TIMED_BYTES : at;
     }
@@ -104,10 +102,12 @@ public final class LargeHash extends LargeValue {
      */
     public boolean put(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
-        int old = table.find(name, offset, length);
-        boolean wasTimed = old != 0 && expireAt(old) != 0;
+        long old = table.find(name, offset, length);
+        if (old != 0) {
+            unindex(old);
+        }
         int rest = (deadlineMillis == 0 ? 0 : TIMED_BYTES) + (toLength <= NARROW_MAX ? 1 : 5) + toLength;
-        int field = old;
+        long field = old;
         if (old == 0 || !hasCapacity(old, Elements.nameBytes(length) + (long) rest)) {
             field = table.elements().create(space, name, offset, length, rest);
             link(old, field);
@@ -125,18 +125,17 @@ public final class LargeHash extends LargeValue {
             memory.set(INT, at + 1, toLength);
         }
         MemorySegment.copy(to, toOffset, memory, BYTE, at + lengthBytes(at), toLength);
-        timed += (deadlineMillis != 0 ? 1 : 0) - (wasTimed ? 1 : 0);
         if (deadlineMillis != 0) {
-            noteExpiry(deadlineMillis, ByteHash.of(name, offset, length));
+            tree.insert((double) deadlineMillis, field);
         }
         return old == 0;
     }
 
-    private boolean hasCapacity(int field, long bytes) {
+    private boolean hasCapacity(long field, long bytes) {
         return space.changeable(field) && space.capacity(field) == Slabs.capacityFor(bytes);
     }
 
-    private void link(int old, int field) {
+    private void link(long old, long field) {
         if (old == 0) {
             table.insert(field);
         } else {
@@ -147,7 +146,7 @@ public final class LargeHash extends LargeValue {
 
     /** Sets the expiry time of a field, or removes it if 0; false if there is no such field. */
     public boolean setExpiry(byte[] name, int offset, int length, long deadlineMillis) {
-        int field = table.find(name, offset, length);
+        long field = table.find(name, offset, length);
         if (field == 0) {
             return false;
         }
@@ -160,11 +159,11 @@ public final class LargeHash extends LargeValue {
 
     /** Returns false if the field does not exist. */
     public boolean remove(byte[] name, int offset, int length) {
-        int field = table.find(name, offset, length);
+        long field = table.find(name, offset, length);
         if (field == 0) {
             return false;
         }
-        timed -= expireAt(field) != 0 ? 1 : 0;
+        unindex(field);
         table.remove();
         space.free(field);
         return true;
@@ -172,93 +171,34 @@ public final class LargeHash extends LargeValue {
 
     // -- field TTLs ---------------------------------------------------------------------------------------------
 
-    private void noteExpiry(long deadlineMillis, int hash) {
-        ExpiryHeap heap = heap();
-        if (heap.size() > 2 * timed + STALE_MAX) {
-            dropHeap();
-            ExpiryHeap anew = heap();
-            table.forEach(field -> {
-                long deadline = expireAt(field);
-                if (deadline != 0) {
-                    byte[] name = table.elements().name(ValueSpace.offset(field));
-                    anew.add(deadline, ByteHash.of(name, 0, name.length));
-                }
-            });
-            space.heapChanged(anew.usedBytes() - new ExpiryHeap().usedBytes());
-            return;
-        }
-        long before = heap.usedBytes();
-        heap.add(deadlineMillis, hash);
-        space.heapChanged(heap.usedBytes() - before);
-    }
-
-    private ExpiryHeap heap() {
-        if (deadlines == null) {
-            deadlines = new ExpiryHeap();
-            space.heapChanged(deadlines.usedBytes());
-        }
-        return deadlines;
-    }
-
-    private void dropHeap() {
-        if (deadlines != null) {
-            space.heapChanged(-deadlines.usedBytes());
-            deadlines = null;
+    private void unindex(long field) {
+        if (tree.root() != 0 && expireAt(field) != 0) {
+            tree.remove(score(field), field);
         }
     }
 
-    /**
-     * Removes about {@code limit} fields whose expiry time is at most {@code millis}; returns the amount of work done.
-     * None remain once {@link #nextExpiry} is after {@code millis}.
-     */
+    /** Removes about {@code limit} fields whose expiry time is at most {@code millis}; returns the work done. */
     public int removeDue(long millis, int limit, Consumer<byte[]> removed) {
-        ExpiryHeap heap = deadlines;
         int work = 0;
-        while (work < limit && heap != null && heap.first() <= millis) {
-            int hash = heap.firstHash();
-            heap.removeFirst();
-            work++;
-            for (int due = due(hash, millis); due != 0; due = due(hash, millis)) {
-                byte[] name = table.elements().name(ValueSpace.offset(due));
-                remove(name, 0, name.length);
-                removed.accept(name);
-                work++;
-            }
+        for (int due = expiredBy(millis); due > 0 && work < limit; due--) {
+            byte[] name = table.elements().name(ValueSpace.offset(tree.select(0)));
+            remove(name, 0, name.length);
+            removed.accept(name);
+            work += 2; // the tree and the table
         }
         return work;
-    }
-
-    /** An expired field at or near a hash value, or 0. */
-    private int due(int hash, long millis) {
-        int[] found = new int[1];
-        table.scan(hash & 0xffff_ffffL, 1, field -> {
-            long deadline = expireAt(field);
-            if (deadline != 0 && deadline <= millis) {
-                found[0] = field;
-            }
-        });
-        return found[0];
     }
 
     // -- whole value --------------------------------------------------------------------------------------------
 
     @Override
-    public long size() {
-        return table.size();
-    }
-
-    @Override
     protected LargeValue fork(ValueSpace to) {
-        LargeHash next = new LargeHash(to, table.fork(to));
-        next.deadlines = deadlines;
-        next.timed = timed;
-        deadlines = null;
-        return next;
+        return new LargeHash(to, table.root(), tree.root());
     }
 
     @Override
     public LargeValue copy() {
-        LargeHash twin = new LargeHash(space);
+        LargeHash twin = new LargeHash(space.whole());
         StringView view = new StringView(memory);
         table.forEach(field -> {
             byte[] name = table.elements().name(ValueSpace.offset(field));
@@ -266,25 +206,6 @@ public final class LargeHash extends LargeValue {
             twin.put(name, 0, name.length, value, 0, value.length, expireAt(field));
         });
         return twin;
-    }
-
-    @Override
-    public int free(int limit) {
-        if (freeing == null) {
-            freeing = table.walk();
-            dropHeap();
-        }
-        return table.freeAll(freeing, limit);
-    }
-
-    @Override
-    public boolean isFreed() {
-        return freeing != null && freeing.isDone();
-    }
-
-    @Override
-    public long memoryBytes() {
-        return table.usedBytes() + (deadlines == null ? 0 : deadlines.usedBytes()) + table.elementBytes();
     }
 
     /** Emits the names, values and expiry times of all fields, including expired ones. */

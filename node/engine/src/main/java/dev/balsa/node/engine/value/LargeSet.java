@@ -1,28 +1,17 @@
 package dev.balsa.node.engine.value;
 
-import org.jspecify.annotations.Nullable;
-
 /** A set that outgrew intset and listpack: a {@link HashTable} whose elements hold only the members. */
-public final class LargeSet extends LargeValue {
-    private final HashTable table;
-    private @Nullable LeafWalk freeing;
-
+public final class LargeSet extends TableValue {
     public LargeSet(ValueSpace space) {
-        this(space, new HashTable(space));
+        this(space, 0);
     }
 
-    private LargeSet(ValueSpace space, HashTable table) {
-        super(space);
-        this.table = table;
-    }
-
-    /** The table of members; each element's name is a member. */
-    public HashTable table() {
-        return table;
+    public LargeSet(ValueSpace space, long tableRoot) {
+        super(space, tableRoot, 0);
     }
 
     /** Points {@code view} at a member. */
-    public StringView member(int element, StringView view) {
+    public StringView member(long element, StringView view) {
         return view.bytes(table.elements().nameOffset(element), table.elements().nameLength(element));
     }
 
@@ -41,7 +30,7 @@ public final class LargeSet extends LargeValue {
 
     /** Returns false if the member does not exist. */
     public boolean remove(byte[] member, int offset, int length) {
-        int ref = table.find(member, offset, length);
+        long ref = table.find(member, offset, length);
         if (ref == 0) {
             return false;
         }
@@ -51,41 +40,23 @@ public final class LargeSet extends LargeValue {
     }
 
     @Override
-    public long size() {
-        return table.size();
+    double score(long element) {
+        return Double.NaN;
     }
 
     @Override
     protected LargeValue fork(ValueSpace to) {
-        return new LargeSet(to, table.fork(to));
+        return new LargeSet(to, table.root());
     }
 
     @Override
     public LargeValue copy() {
-        LargeSet twin = new LargeSet(space);
+        LargeSet twin = new LargeSet(space.whole());
         table.forEach(ref -> {
             byte[] member = table.elements().name(ValueSpace.offset(ref));
             twin.add(member, 0, member.length);
         });
         return twin;
-    }
-
-    @Override
-    public int free(int limit) {
-        if (freeing == null) {
-            freeing = table.walk();
-        }
-        return table.freeAll(freeing, limit);
-    }
-
-    @Override
-    public boolean isFreed() {
-        return freeing != null && freeing.isDone();
-    }
-
-    @Override
-    public long memoryBytes() {
-        return table.usedBytes() + table.elementBytes();
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.balsa.node.engine.value;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.jspecify.annotations.Nullable;
 
 /*
  *     HashTable     member -> element        ZSCORE, ZADD: membership and score
@@ -10,45 +9,25 @@ import org.jspecify.annotations.Nullable;
  *          \   /
  *        element    | name length | name | score: 8 bytes |        one blob, shared by both
  *
- * A member of 16 bytes takes 32 bytes for its element, 12 to 17 in the tree and 10 to 13 in the table.
+ * A member of 16 bytes takes 32 bytes for its element, 14 to 20 in the tree and 12 to 15 in the table.
  */
 
 /** A sorted set that outgrew the listpack encoding. */
-public final class LargeSortedSet extends LargeValue {
+public final class LargeSortedSet extends TableValue {
     private static final int SCORE_BYTES = 8;
     private static final ValueLayout.OfDouble DOUBLE = ValueLayout.JAVA_DOUBLE_UNALIGNED;
 
     private final Elements elements;
     private final MemorySegment memory;
-    private final HashTable table;
-    private final CountedTree tree;
-    private @Nullable LeafWalk freeing;
 
     public LargeSortedSet(ValueSpace space) {
-        this(space, new HashTable(space), null);
+        this(space, 0, 0);
     }
 
-    private LargeSortedSet(ValueSpace space, HashTable table, @Nullable CountedTree tree) {
-        super(space);
-        this.table = table;
+    public LargeSortedSet(ValueSpace space, long tableRoot, long treeRoot) {
+        super(space, tableRoot, treeRoot);
         elements = table.elements();
         memory = elements.memory();
-        this.tree = tree == null ? new CountedTree(space, elements) : tree;
-    }
-
-    @Override
-    public long size() {
-        return tree.size();
-    }
-
-    /** The members in score order. */
-    public CountedTree tree() {
-        return tree;
-    }
-
-    /** The members by name. */
-    public HashTable table() {
-        return table;
     }
 
     public Elements elements() {
@@ -56,26 +35,27 @@ public final class LargeSortedSet extends LargeValue {
     }
 
     /** Returns the element of a member, or 0, and records the position for a subsequent change. */
-    public int find(byte[] name, int offset, int length) {
+    public long find(byte[] name, int offset, int length) {
         return table.find(name, offset, length);
     }
 
-    public double score(int ref) {
+    @Override
+    public double score(long ref) {
         return memory.get(DOUBLE, elements.restOffset(ref));
     }
 
     /** Adds a member that {@link #find} did not find. */
     public void insert(byte[] name, int offset, int length, double score) {
-        int ref = elements.create(space, name, offset, length, SCORE_BYTES);
+        long ref = elements.create(space, name, offset, length, SCORE_BYTES);
         memory.set(DOUBLE, elements.restOffset(ref), score);
         table.insert(ref);
         tree.insert(score, ref);
     }
 
     /** Changes the score of the member found. */
-    public void setScore(int ref, double score) {
+    public void setScore(long ref, double score) {
         double before = score(ref);
-        int to = ref;
+        long to = ref;
         if (!space.changeable(ref)) {
             to = elements.create(space, elements.nameOffset(ref), elements.nameLength(ref), SCORE_BYTES);
             table.replace(to);
@@ -88,25 +68,25 @@ public final class LargeSortedSet extends LargeValue {
     }
 
     /** Removes the member found. */
-    public void remove(int ref) {
+    public void remove(long ref) {
         tree.remove(score(ref), ref);
         table.remove();
         space.free(ref);
     }
 
     /** The rank of a member; the lowest score has rank 0. */
-    public int rank(int ref) {
+    public int rank(long ref) {
         return tree.rank(score(ref), ref);
     }
 
     @Override
     protected LargeSortedSet fork(ValueSpace to) {
-        return new LargeSortedSet(to, table.fork(to), tree.fork(to));
+        return new LargeSortedSet(to, table.root(), tree.root());
     }
 
     @Override
     public LargeSortedSet copy() {
-        LargeSortedSet copy = new LargeSortedSet(space);
+        LargeSortedSet copy = new LargeSortedSet(space.whole());
         byte[] name = new byte[64];
         CountedTree.Cursor cursor = new CountedTree.Cursor();
         for (int rank = 0; rank < tree.size(); rank++) {
@@ -129,25 +109,6 @@ public final class LargeSortedSet extends LargeValue {
         } else {
             cursor.next();
         }
-    }
-
-    @Override
-    public int free(int limit) {
-        if (freeing == null) {
-            freeing = table.walk();
-            tree.release();
-        }
-        return table.freeAll(freeing, limit);
-    }
-
-    @Override
-    public boolean isFreed() {
-        return freeing != null && freeing.isDone();
-    }
-
-    @Override
-    public long memoryBytes() {
-        return tree.usedBytes() + table.usedBytes() + table.elementBytes();
     }
 
     @Override

@@ -1,12 +1,16 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Relocator;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A value that outgrew the packed encodings: nodes on the heap, bytes in slabs. Changed only by the engine thread;
- * after {@link #fork} the old root belongs to a snapshot and never changes again.
+ * A value that outgrew the packed encodings. Changed only by the engine thread; after {@link #fork} the old root
+ * belongs to a snapshot and never changes again.
  */
 public abstract class LargeValue {
+    /** The position at which {@link #compact} ends. */
+    public static final long COMPACTED = -1;
+
     /** The storage for the nodes' bytes. */
     protected final ValueSpace space;
 
@@ -44,6 +48,21 @@ public abstract class LargeValue {
     /** Called when the reader for which {@link #held} created this root has finished. */
     public final void released() {
         space.readDone();
+    }
+
+    /** True if an earlier state of the value has slow readers. */
+    public final boolean isHeld() {
+        return space.hasReaders();
+    }
+
+    /**
+     * Relocates blobs within the budget, and returns the next position. No snapshot or reader may need the value. By
+     * default, the blobs stay where they are.
+     *
+     * @param position 0, or an earlier result; the value may have been changed or replaced since
+     */
+    public long compact(long position, Relocator relocator) {
+        return COMPACTED;
     }
 
     /** Returns a deep copy with its own nodes and blobs (COPY). */

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -35,9 +36,10 @@ public final class OrderedMap {
     /** Each leaf has the keys from its bound up to the next bound. */
     private final TreeMap<byte[], Leaf> leaves = new TreeMap<>(Arrays::compareUnsigned);
     private long bytes;
+    private byte[] compactedUpTo = LOWEST;
 
     private static final class Leaf {
-        int ref;
+        long ref;
         int length;
     }
 
@@ -109,6 +111,19 @@ public final class OrderedMap {
         return freed;
     }
 
+    /** Relocates leaves within the budget; false if the last one was reached, so that the next call starts over. */
+    public boolean compact(Relocator relocator) {
+        for (Map.Entry<byte[], Leaf> entry : leaves.tailMap(compactedUpTo).entrySet()) {
+            if (!relocator.hasBudget()) {
+                compactedUpTo = entry.getKey();
+                return true;
+            }
+            entry.getValue().ref = relocator.move(entry.getValue().ref);
+        }
+        compactedUpTo = LOWEST;
+        return false;
+    }
+
     public boolean isEmpty() {
         return leaves.isEmpty();
     }
@@ -142,6 +157,9 @@ public final class OrderedMap {
     }
 
     private byte[] load(Leaf leaf) {
+        if (leaf.ref == 0) {
+            return LOWEST;
+        }
         byte[] entries = new byte[leaf.length];
         MemorySegment.copy(space.memory(), ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf.ref), entries, 0, leaf.length);
         return entries;
@@ -154,7 +172,7 @@ public final class OrderedMap {
     private void splice(Leaf leaf, byte[] old, int head, ByteBuffer middle, int tail) {
         leaf.length = head + middle.position() + old.length - tail;
         if (leaf.ref == 0 || space.capacity(leaf.ref) != Slabs.capacityFor(leaf.length)) {
-            int ref = space.allocate(leaf.length);
+            long ref = space.allocate(leaf.length);
             bytes += space.capacity(ref);
             if (leaf.ref != 0) {
                 bytes -= space.capacity(leaf.ref);

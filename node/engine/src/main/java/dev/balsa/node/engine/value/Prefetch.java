@@ -1,16 +1,15 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Refs;
 import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: with millions of keys a lookup has three dependent cache misses: the head of a leaf, the entry in it,
- * and the blob. They account for a quarter of the time of a pipelined SET.
+ * The problem: with millions of keys a lookup has up to four dependent cache misses: the directory, the head of a
+ * leaf, the entry in it, and the blob. They account for a quarter of the time of a pipelined SET.
  *
- * Java has no prefetch instruction, but a processor overlaps independent reads. Each of the three steps is therefore
+ * Java has no prefetch instruction, but a processor overlaps independent reads. Each of the steps is therefore
  * performed for many keys in a separate short loop (group prefetching: Chen, Ailamaki, Gibbons and Mowry 2004), and the
  * commands that follow find their data in the cache.
  */
@@ -19,19 +18,23 @@ import org.jspecify.annotations.Nullable;
 public final class Prefetch {
     private static final int AT_ONCE = 32;
 
-    private final long[] @Nullable [] leaves = new long[AT_ONCE][];
-    private final int[] hashes = new int[AT_ONCE];
-    /** Holds the results, so that the compiler cannot eliminate the reads. */
-    private final int[] found = new int[AT_ONCE];
+    /** The result of the latest step for each key, so that the compiler cannot eliminate the reads. */
+    private final long[] found = new long[AT_ONCE];
+    private final long[] ends = new long[AT_ONCE];
+    private final long[] words = new long[AT_ONCE];
+    private final long[] hashes = new long[AT_ONCE];
     private MemorySegment memory = MemorySegment.NULL;
     private int count;
 
-    /** @param blobs the memory that the table's references point into; the same for all calls until {@link #finish} */
-    public void add(SlotTable table, int slot, int hash, MemorySegment blobs) {
+    /**
+     * @param blobs the memory that references point into; the same for all calls until {@link #finish}
+     * @param root the root of an {@link ExtendibleTable}
+     */
+    public void add(MemorySegment blobs, long root, int hash) {
         memory = blobs;
-        hashes[count] = hash;
-        leaves[count] = table.leaf(slot, hash);
-        if (++count == AT_ONCE) {
+        hashes[count] = Integer.toUnsignedLong(hash);
+        found[count] = root;
+        if (root != 0 && ++count == AT_ONCE) {
             finish();
         }
     }
@@ -39,27 +42,33 @@ public final class Prefetch {
     /** Prefetches the keys that were added. No table may have changed since. */
     public void finish() {
         for (int i = 0; i < count; i++) {
-            long[] leaf = leaves[i];
-            found[i] = leaf == null ? 0 : SlotTable.homeIndex(leaf, hashes[i]);
+            found[i] = TableNodes.leaf(memory, found[i], hashes[i]);
         }
         for (int i = 0; i < count; i++) {
-            long[] leaf = leaves[i];
-            found[i] = leaf == null ? 0 : SlotTable.refAt(leaf, found[i]);
+            long shape = TableNodes.shape(memory, found[i]);
+            ends[i] = TableNodes.entry(found[i], TableNodes.length(shape));
+            found[i] = TableNodes.entry(found[i], TableNodes.home(shape, hashes[i]));
         }
         for (int i = 0; i < count; i++) {
-            long[] leaf = leaves[i];
-            found[i] = leaf == null || found[i] == 0 ? 0 : firstWith(leaf, hashes[i] & 0xffff_ffffL);
+            words[i] = TableNodes.word(memory, found[i]);
+        }
+        for (int i = 0; i < count; i++) {
+            found[i] = words[i] == 0 ? 0 : firstWith(found[i], ends[i], hashes[i]);
         }
         for (int i = 0; i < count; i++) {
             found[i] = found[i] == 0 ? 0 : memory.get(ValueLayout.JAVA_BYTE, Slabs.offset(found[i]));
         }
-        Arrays.fill(leaves, 0, count, null);
         count = 0;
     }
 
     /** The reference of the first key with a hash, or 0. */
-    private static int firstWith(long[] leaf, long hash) {
-        int at = SlotTable.lowerBound(leaf, hash);
-        return at < SlotTable.end(leaf) && SlotTable.hashAt(leaf, at) == hash ? SlotTable.refAt(leaf, at) : 0;
+    private long firstWith(long home, long end, long hash) {
+        for (long entry = home; entry < end; entry += TableNodes.ENTRY_BYTES) {
+            long word = TableNodes.word(memory, entry);
+            if (word == 0 || TableNodes.hash(word) >= hash) {
+                return TableNodes.hash(word) == hash ? Refs.get(memory, entry) : 0;
+            }
+        }
+        return 0;
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Relocator;
 import java.lang.foreign.MemorySegment;
 
 /*
@@ -105,7 +106,7 @@ public final class QuickList extends LargeValue {
 
     @Override
     public QuickList copy() {
-        QuickList copy = new QuickList(space);
+        QuickList copy = new QuickList(space.whole());
         chunks.forEach((ref, start, count) -> {
             long at = ValueSpace.offset(ref) + start;
             copy.addCopy(space.memory(), at, pack.bytes(at), count);
@@ -134,6 +135,17 @@ public final class QuickList extends LargeValue {
         long[] bytes = {ROOT_BYTES};
         chunks.forEach((ref, _, _) -> bytes[0] += space.capacity(ref) + 2L * Long.BYTES);
         return bytes[0];
+    }
+
+    /** A position is the index of an element. */
+    @Override
+    public long compact(long position, Relocator relocator) {
+        long index = position;
+        for (; index < size() && relocator.hasBudget(); index = chunks.base() + chunks.count()) {
+            chunks.seek(index);
+            chunks.set(relocator.move(chunks.ref()), chunks.start(), chunks.count());
+        }
+        return index < size() ? index : COMPACTED;
     }
 
     @Override
@@ -179,7 +191,7 @@ public final class QuickList extends LargeValue {
     }
 
     private void addCopy(MemorySegment source, long from, int bytes, int count) {
-        int ref = space.allocate(bytes);
+        long ref = space.allocate(bytes);
         MemorySegment.copy(source, from, space.memory(), ValueSpace.offset(ref), bytes);
         if (chunks.size() > 0) {
             chunks.last();
@@ -359,7 +371,7 @@ public final class QuickList extends LargeValue {
     /** Inserts a single-element chunk before or after the chunk. */
     private void addElement(int after, byte[] value, int offset, int length) {
         int bytes = Listpack.EMPTY_BYTES + Listpack.entryBytes(value, offset, length);
-        int ref = space.allocate(Math.max(bytes, SMALLEST_BLOB_BYTES));
+        long ref = space.allocate(Math.max(bytes, SMALLEST_BLOB_BYTES));
         long at = ValueSpace.offset(ref);
         pack.init(at);
         pack.insert(at, pack.end(at), value, offset, length);
@@ -399,12 +411,12 @@ public final class QuickList extends LargeValue {
         if (removed == 0) {
             return 0;
         }
-        int old = chunks.ref();
+        long old = chunks.ref();
         int count = chunks.count();
         if (removed == count) {
             chunks.remove();
         } else {
-            int ref = space.allocate(pack.bytes(at) - (removed == matches ? matchBytes : 0));
+            long ref = space.allocate(pack.bytes(at) - (removed == matches ? matchBytes : 0));
             copyOthers(ValueSpace.offset(ref), value, offset, length, backward ? matches - removed : 0, removed);
             chunks.set(ref, 0, count - removed);
         }
@@ -442,7 +454,7 @@ public final class QuickList extends LargeValue {
         long at = open(0, 0, limit);
         long p = entry(at, within);
         int bytes = (int) (pack.end(at) - p);
-        int ref = space.allocate(capacityFor(Listpack.EMPTY_BYTES + bytes, limit));
+        long ref = space.allocate(capacityFor(Listpack.EMPTY_BYTES + bytes, limit));
         long to = ValueSpace.offset(ref);
         pack.init(to);
         pack.insertEntries(to, pack.end(to), pack.memory(), p, bytes, count - within);
@@ -483,7 +495,7 @@ public final class QuickList extends LargeValue {
     /** Appends the chunk's entries to the previous chunk, and moves the cursor there. */
     private void joinBefore(int countBefore, int limit) {
         long base = chunks.base();
-        int ref = chunks.ref();
+        long ref = chunks.ref();
         int count = chunks.count();
         long from = pack.first(at());
         int bytes = (int) (pack.end(at()) - from);
@@ -499,7 +511,7 @@ public final class QuickList extends LargeValue {
 
     /** Makes the chunk writable, with the given free space before and after it; returns its offset. */
     private long open(int before, int behind, int limit) {
-        int ref = chunks.ref();
+        long ref = chunks.ref();
         int start = chunks.start();
         long at = ValueSpace.offset(ref) + start;
         int bytes = pack.bytes(at);
@@ -509,7 +521,7 @@ public final class QuickList extends LargeValue {
         if (changeable && start >= before && start + (long) bytes + behind <= capacity) {
             return at;
         }
-        int into = changeable && needed <= capacity
+        long into = changeable && needed <= capacity
                 ? ref
                 : space.allocate(before + behind == 0 ? needed : capacityFor(needed, limit));
         // Most of the free space goes to the growing side, so that moves are rare.

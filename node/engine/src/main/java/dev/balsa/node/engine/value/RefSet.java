@@ -5,22 +5,22 @@ package dev.balsa.node.engine.value;
  * readers, so a lookup must take only one or two probes. It uses open addressing with linear probing at a load factor
  * of at most one half, and backward-shift deletion (Knuth vol. 3, 6.4, algorithm R) instead of tombstones.
  *
- *     places   [ 0 | ref | ref | 0 | ... ]     0 = free; 8 to 16 bytes per reference
+ *     places   [ 0 | ref | ref | 0 | ... ]     0 = free; 16 to 32 bytes per reference
  */
 
 /** A set of nonzero references. Its order is never observable. Owned by one thread. */
 final class RefSet {
-    private static final int[] NOTHING = {};
+    private static final long[] NOTHING = {};
 
-    private int[] places = NOTHING;
+    private long[] places = NOTHING;
     private int size;
 
-    boolean contains(int ref) {
+    boolean contains(long ref) {
         return size > 0 && places[placeOf(ref)] == ref;
     }
 
     /** Adds a reference that is not in the set. */
-    void add(int ref) {
+    void add(long ref) {
         if (size * 2 >= places.length) {
             grow();
         }
@@ -29,7 +29,7 @@ final class RefSet {
     }
 
     /** Returns false if the reference is not in the set. */
-    boolean remove(int ref) {
+    boolean remove(long ref) {
         if (!contains(ref)) {
             return false;
         }
@@ -48,7 +48,7 @@ final class RefSet {
     }
 
     /** The index of the reference, or the free index at which it would be inserted. */
-    private int placeOf(int ref) {
+    private int placeOf(long ref) {
         int i = homeIndex(ref);
         while (places[i] != 0 && places[i] != ref) {
             i = (i + 1) & (places.length - 1);
@@ -56,14 +56,14 @@ final class RefSet {
         return i;
     }
 
-    private int homeIndex(int ref) {
-        return ref * 0x9E37_79B9 >>> Integer.numberOfLeadingZeros(places.length - 1);
+    private int homeIndex(long ref) {
+        return Long.hashCode(ref) * 0x9E37_79B9 >>> Integer.numberOfLeadingZeros(places.length - 1);
     }
 
     private void grow() {
-        int[] before = places;
-        places = new int[Math.max(16, before.length * 2)];
-        for (int ref : before) {
+        long[] before = places;
+        places = new long[Math.max(16, before.length * 2)];
+        for (long ref : before) {
             if (ref != 0) {
                 places[placeOf(ref)] = ref;
             }

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Relocator;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,6 +114,11 @@ public final class Stream extends LargeValue {
             bytes += group.objectBytes() + group.mapBytes();
         }
         return bytes;
+    }
+
+    @Override
+    public long compact(long position, Relocator relocator) {
+        return nodes.compact(position, relocator);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
 
@@ -71,6 +72,15 @@ final class StreamNodes {
         return freed;
     }
 
+    /** As {@link LargeValue#compact}. */
+    long compact(long position, Relocator relocator) {
+        long place = map.resume(position);
+        for (; place != IdMap.NONE && relocator.hasBudget(); place = map.next(place)) {
+            map.set(place, 0, relocator.move(map.get(place, 0)));
+        }
+        return place == IdMap.NONE ? LargeValue.COMPACTED : place;
+    }
+
     IdMap map() {
         return map;
     }
@@ -86,7 +96,7 @@ final class StreamNodes {
 
     /** The offset of a node's listpack. */
     long at(long place) {
-        return ValueSpace.offset((int) map.get(place, 0));
+        return ValueSpace.offset(map.get(place, 0));
     }
 
     /** Entries of a node that are not deleted. */
@@ -153,7 +163,7 @@ final class StreamNodes {
     }
 
     private void begin(long ms, long seq, StreamFields fields, long before) {
-        int ref = space.allocate(nodeBytes(fields));
+        long ref = space.allocate(nodeBytes(fields));
         if (before != IdMap.NONE) {
             trimCapacity(before);
         }
@@ -224,7 +234,7 @@ final class StreamNodes {
 
     /** Appends a node with a verbatim copy of a listpack; returns its position. */
     long put(long ms, long seq, MemorySegment from, long offset, int bytes) {
-        int ref = space.allocate(bytes);
+        long ref = space.allocate(bytes);
         MemorySegment.copy(from, offset, space.memory(), ValueSpace.offset(ref), bytes);
         blobBytes += space.capacity(ref);
         long place = map.insert(ms, seq);
@@ -235,7 +245,7 @@ final class StreamNodes {
     // -- removing -----------------------------------------------------------------------------------------------
 
     void drop(long place) {
-        int ref = (int) map.get(place, 0);
+        long ref = map.get(place, 0);
         map.remove(place);
         blobBytes -= space.capacity(ref);
         space.free(ref);
@@ -273,7 +283,7 @@ final class StreamNodes {
     // -- capacity -----------------------------------------------------------------------------------------------
 
     private long roomy(long place, long more, long nodeMax) {
-        int ref = (int) map.get(place, 0);
+        long ref = map.get(place, 0);
         long at = ValueSpace.offset(ref);
         long needed = lp.bytes(at) + more + COUNTS_ROOM_BYTES;
         long capacity = space.capacity(ref);
@@ -286,15 +296,15 @@ final class StreamNodes {
 
     /** Releases the spare capacity of the last node. */
     private void trimCapacity(long place) {
-        int ref = (int) map.get(place, 0);
+        long ref = map.get(place, 0);
         int bytes = lp.bytes(ValueSpace.offset(ref));
         if (Slabs.capacityFor(bytes) < space.capacity(ref)) {
             moved(place, ref, bytes);
         }
     }
 
-    private int moved(long place, int ref, long bytes) {
-        int to = space.allocate(bytes);
+    private long moved(long place, long ref, long bytes) {
+        long to = space.allocate(bytes);
         long at = ValueSpace.offset(ref);
         MemorySegment.copy(space.memory(), at, space.memory(), ValueSpace.offset(to), lp.bytes(at));
         blobBytes += space.capacity(to) - space.capacity(ref);

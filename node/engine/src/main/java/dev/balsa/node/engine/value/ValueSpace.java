@@ -9,7 +9,7 @@ import java.util.Arrays;
  *   - a node of an older epoch (mustCopy) is copied before its first change, and the copy has the current epoch;
  *   - a blob older than the view (not changeable) is replaced instead of overwritten, and its free is deferred.
  *
- * Without a view everything is changed in place. Each node therefore has an `int epoch`, and a change begins with
+ * Without a view everything is changed in place. Each node on the heap has an `int epoch`, and a change begins with
  *
  *     if (space.mustCopy(node.epoch)) { node = node.copy(space.epoch()); parent.child = node; }
  *
@@ -27,9 +27,11 @@ import java.util.Arrays;
  * The storage for large values, which also tracks the data that a snapshot or a reader still needs. There is one per
  * keyspace and one per value that was held. Owned by the keyspace's engine thread.
  */
-public final class ValueSpace {
+public final class ValueSpace implements BlobSpace {
     private final Slabs slabs;
     private final Frees frees;
+    private final Elements elements;
+    private final TreeNodes treeNodes;
     /** The keyspace's space: this one, unless this is the space of a single value. */
     private final ValueSpace whole;
 
@@ -41,7 +43,7 @@ public final class ValueSpace {
     // For one value: its readers, the blobs allocated since the last one began, and the frees deferred until they end.
     private int readers;
     private RefSet fresh = new RefSet();
-    private int[] deferred = {};
+    private long[] deferred = {};
     private int deferredCount;
     private long ownDeferredBytes;
 
@@ -49,12 +51,12 @@ public final class ValueSpace {
     @FunctionalInterface
     public interface Frees {
         /** Frees the blob after the open view has closed. */
-        void later(int ref);
+        void later(long ref);
 
         /**
          * Frees the first {@code count} incrementally, after any open view has closed. Takes ownership of the array.
          */
-        default void inSlices(int[] refs, int count) {
+        default void inSlices(long[] refs, int count) {
             for (int i = 0; i < count; i++) {
                 later(refs[i]);
             }
@@ -64,12 +66,16 @@ public final class ValueSpace {
     public ValueSpace(Slabs slabs, Frees frees) {
         this.slabs = slabs;
         this.frees = frees;
+        elements = new Elements(slabs.memory());
+        treeNodes = new TreeNodes(elements);
         whole = this;
     }
 
     private ValueSpace(ValueSpace whole) {
         slabs = whole.slabs;
         frees = whole.frees;
+        elements = whole.elements;
+        treeNodes = whole.treeNodes;
         this.whole = whole;
     }
 
@@ -87,12 +93,21 @@ public final class ValueSpace {
         return own;
     }
 
+    /** The space for new values. */
+    ValueSpace whole() {
+        return whole;
+    }
+
+    public boolean hasReaders() {
+        return readers > 0;
+    }
+
     /** Called when a reader has finished. */
     public void readDone() {
         if (--readers == 0) {
             fresh = new RefSet();
             frees.inSlices(deferred, deferredCount);
-            deferred = new int[] {};
+            deferred = new long[] {};
             deferredCount = 0;
             whole.deferredBytes -= ownDeferredBytes;
             ownDeferredBytes = 0;
@@ -104,7 +119,7 @@ public final class ValueSpace {
         return whole.deferredBytes;
     }
 
-    private void holdBack(int ref) {
+    private void holdBack(long ref) {
         if (deferredCount == deferred.length) {
             deferred = Arrays.copyOf(deferred, Math.max(64, deferredCount * 2));
         }
@@ -115,30 +130,39 @@ public final class ValueSpace {
 
     // -- blobs --------------------------------------------------------------------------------------------------
 
-    /** The memory that offsets refer to. */
+    @Override
     public MemorySegment memory() {
         return slabs.memory();
     }
 
-    /** Allocates an uninitialized blob of at least {@code bytes}; the reference is never 0. */
-    public int allocate(long bytes) {
-        int ref = slabs.allocate(bytes);
+    Elements elements() {
+        return elements;
+    }
+
+    TreeNodes treeNodes() {
+        return treeNodes;
+    }
+
+    @Override
+    public long allocate(long bytes) {
+        long ref = slabs.allocate(bytes);
         if (readers > 0) {
             fresh.add(ref);
         }
         return ref;
     }
 
-    public static long offset(int ref) {
+    public static long offset(long ref) {
         return Slabs.offset(ref);
     }
 
-    public long capacity(int ref) {
+    @Override
+    public long capacity(long ref) {
         return slabs.capacity(ref);
     }
 
-    /** Frees a blob, immediately or once no view or reader needs it. */
-    public void free(int ref) {
+    @Override
+    public void free(long ref) {
         if (readers > 0 && !fresh.remove(ref)) {
             holdBack(ref);
         } else if (!whole.viewOpen || slabs.isFresh(ref)) {
@@ -148,8 +172,8 @@ public final class ValueSpace {
         }
     }
 
-    /** True if a blob may be changed in place. */
-    public boolean changeable(int ref) {
+    @Override
+    public boolean changeable(long ref) {
         return (!whole.viewOpen || slabs.isFresh(ref)) && (readers == 0 || fresh.contains(ref));
     }
 

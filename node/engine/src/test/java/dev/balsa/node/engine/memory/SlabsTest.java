@@ -23,7 +23,7 @@ class SlabsTest {
     private static final Path SMAPS = Path.of("/proc/self/smaps");
     private static final Pattern RANGE = Pattern.compile("([0-9a-f]+)-([0-9a-f]+) .*");
 
-    private record Blob(int ref, int bytes, byte pattern) {}
+    private record Blob(long ref, int bytes, byte pattern) {}
 
     @Test
     void every_size_gets_a_class_that_wastes_at_most_an_eighth() {
@@ -44,14 +44,14 @@ class SlabsTest {
         try (Slabs slabs = new Slabs(1L << 30, true)) {
             List<Blob> blobs = new ArrayList<>();
             boolean sealed = false;
-            Set<Integer> sinceSeal = new HashSet<>();
+            Set<Long> sinceSeal = new HashSet<>();
             long expected = 0;
             for (int step = 0; step < 60_000; step++) {
                 boolean grow = random.nextInt(100) < (step / 10_000 % 2 == 0 ? 60 : 40);
                 if (grow || blobs.isEmpty()) {
                     int bytes = size(random);
                     byte pattern = (byte) random.nextInt(256);
-                    int ref = slabs.allocate(bytes);
+                    long ref = slabs.allocate(bytes);
                     sinceSeal.add(ref);
                     assertThat(slabs.capacity(ref)).isEqualTo(Slabs.capacityFor(bytes)).isGreaterThanOrEqualTo(bytes);
                     slabs.memory().asSlice(Slabs.offset(ref), bytes).fill(pattern);
@@ -67,7 +67,7 @@ class SlabsTest {
                     slabs.trim(random.nextInt(40));
                 }
                 if (sealed && !blobs.isEmpty()) {
-                    int any = blobs.get(random.nextInt(blobs.size())).ref;
+                    long any = blobs.get(random.nextInt(blobs.size())).ref;
                     assertThat(slabs.isFresh(any)).isEqualTo(sinceSeal.contains(any));
                 }
                 assertThat(slabs.usedBytes()).isEqualTo(expected);
@@ -96,10 +96,10 @@ class SlabsTest {
         long seed = Seed.of(SlabsTest.class);
         Random random = new Random(seed);
         try (Slabs slabs = new Slabs(1L << 30, false)) {
-            int[] blobs = IntStream.range(0, 100_000).map(_ -> slabs.allocate(88)).toArray();
+            long[] blobs = IntStream.range(0, 100_000).mapToLong(_ -> slabs.allocate(88)).toArray();
             long live = slabs.usedBytes();
             for (int snapshot = 0; snapshot < 30; snapshot++) {
-                List<Integer> old = new ArrayList<>();
+                List<Long> old = new ArrayList<>();
                 slabs.seal();
                 for (int change = 0; change < blobs.length / 3; change++) {
                     int at = random.nextInt(blobs.length);
@@ -120,14 +120,14 @@ class SlabsTest {
     void what_was_freed_goes_back_to_the_system_in_steps() throws IOException {
         Assumptions.assumeTrue(Files.exists(SMAPS), "needs /proc");
         try (Slabs slabs = new Slabs(1L << 30, false)) {
-            List<Integer> refs = new ArrayList<>();
+            List<Long> refs = new ArrayList<>();
             long before = residentBytes(slabs);
             for (int i = 0; i < 2_000_000; i++) {
-                int ref = slabs.allocate(88);
+                long ref = slabs.allocate(88);
                 slabs.memory().set(ValueLayout.JAVA_BYTE, Slabs.offset(ref), (byte) 1);
                 refs.add(ref);
             }
-            int large = slabs.allocate(100 << 20);
+            long large = slabs.allocate(100 << 20);
             slabs.memory().asSlice(Slabs.offset(large), 100 << 20).fill((byte) 1);
             long full = residentBytes(slabs);
             assertThat(full - before).isGreaterThan(240L << 20);
@@ -144,7 +144,7 @@ class SlabsTest {
     @Test
     void a_full_space_refuses_and_works_again_after_a_free() {
         try (Slabs slabs = new Slabs(1 << 20, true)) {
-            List<Integer> refs = new ArrayList<>();
+            List<Long> refs = new ArrayList<>();
             assertThatThrownBy(() -> {
                         while (true) {
                             refs.add(slabs.allocate(1_000));
@@ -154,7 +154,7 @@ class SlabsTest {
             assertThat(refs.size()).isGreaterThan(900);
             assertThat(slabs.freeBytes()).isZero();
             refs.forEach(slabs::free);
-            int ref = slabs.allocate(900_000);
+            long ref = slabs.allocate(900_000);
             slabs.free(ref);
             assertThatThrownBy(() -> slabs.allocate(2 << 20)).isInstanceOf(OutOfSpaceException.class);
         }
@@ -163,9 +163,9 @@ class SlabsTest {
     @Test
     void checks_find_a_double_free_and_a_reference_to_nothing() {
         try (Slabs slabs = new Slabs(1 << 20, true)) {
-            int ref = slabs.allocate(100);
+            long ref = slabs.allocate(100);
             assertThatThrownBy(() -> slabs.verify(ref + 1)).isInstanceOf(IllegalStateException.class);
-            int other = slabs.allocate(100);
+            long other = slabs.allocate(100);
             slabs.free(ref);
             assertThatThrownBy(() -> slabs.free(ref)).isInstanceOf(IllegalStateException.class);
             slabs.free(other);
@@ -175,7 +175,7 @@ class SlabsTest {
     @Test
     void memory_that_was_closed_throws_instead_of_crashing() {
         Slabs slabs = new Slabs(1 << 20, false);
-        int ref = slabs.allocate(8);
+        long ref = slabs.allocate(8);
         slabs.close();
         assertThatThrownBy(() -> slabs.memory().get(ValueLayout.JAVA_BYTE, Slabs.offset(ref)))
                 .isInstanceOf(IllegalStateException.class);

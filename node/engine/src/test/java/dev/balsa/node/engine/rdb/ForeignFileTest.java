@@ -99,7 +99,7 @@ class ForeignFileTest {
         });
         try (Keyspace keyspace = load(valkey)) {
             byte[] key = "hash".getBytes(StandardCharsets.US_ASCII);
-            int ref = keyspace.database(0).find(key, 0, key.length);
+            long ref = keyspace.database(0).find(key, 0, key.length);
             assertThat(keyspace.database(0).entry(ref).hasFieldExpiry()).isTrue();
         }
         try (Keyspace keyspace = load(file("REDIS0099", out -> string(out, "plain")))) {

@@ -136,7 +136,7 @@ class ListFormatTest {
         Database db = keyspace.database(0);
         byte[] all = out.toByteArray();
         DumpPayload.Restored restored = DumpPayload.restore(all, 0, all.length, db, KEY, 0);
-        int ref = db.find(KEY, 0, KEY.length);
+        long ref = db.find(KEY, 0, KEY.length);
         assertThat(ref != Keyspace.MISSING).isEqualTo(restored == DumpPayload.Restored.DONE);
         if (ref != Keyspace.MISSING) {
             if (db.type(ref) == ValueType.LIST) {
@@ -174,7 +174,7 @@ class ListFormatTest {
         StringBuilder all = new StringBuilder();
         for (int i = 0; i < KEYS; i++) {
             byte[] key = RdbTest.bytes("k" + i);
-            int ref = keyspace.database(0).find(key, 0, key.length);
+            long ref = keyspace.database(0).find(key, 0, key.length);
             all.append(ref == Keyspace.MISSING ? "none" : keyspace.database(0).encoding(ref)).append(' ');
         }
         return all.toString();

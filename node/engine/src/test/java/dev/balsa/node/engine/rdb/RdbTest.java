@@ -177,7 +177,7 @@ class RdbTest {
         out.writeChecksum();
         try (Keyspace keyspace = keyspace()) {
             assertThat(RdbReader.load(write(out.toByteArray()), keyspace, new Fields())).isEqualTo(1);
-            int ref = keyspace.database(2).find(bytes("key"), 0, 3);
+            long ref = keyspace.database(2).find(bytes("key"), 0, 3);
             assertThat(keyspace.database(2).expireAtMillis(ref)).isEqualTo(0x7000_0000L * 1000);
         }
     }
@@ -330,7 +330,7 @@ class RdbTest {
 
     static String value(Database database, String key) {
         byte[] k = bytes(key);
-        int ref = database.find(k, 0, k.length);
+        long ref = database.find(k, 0, k.length);
         if (ref == Keyspace.MISSING) {
             return "(missing)";
         }

@@ -98,7 +98,7 @@ class RedisInteropTest {
                     String key = "k" + i;
                     assertThat(redis.call("GET", key)).isEqualTo(RdbTest.value(database, key));
                     byte[] k = RdbTest.bytes(key);
-                    int ref = database.find(k, 0, k.length);
+                    long ref = database.find(k, 0, k.length);
                     long deadline = database.expireAtMillis(ref);
                     assertThat(redis.call("PEXPIRETIME", key)).isEqualTo(Long.toString(deadline == 0 ? -1 : deadline));
                     assertThat(redis.call("OBJECT", "ENCODING", key)).isEqualTo(database.encoding(ref));

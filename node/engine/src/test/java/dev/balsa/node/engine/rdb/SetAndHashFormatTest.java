@@ -92,7 +92,7 @@ class SetAndHashFormatTest {
         Restored restored = restore(whole(damaged));
         if (restored == Restored.DONE) {
             shown();
-            int ref = db.find(KEY, 0, 1);
+            long ref = db.find(KEY, 0, 1);
             if (ref != Keyspace.MISSING) {
                 DumpPayload.dump(db, ref);
             }
@@ -146,7 +146,7 @@ class SetAndHashFormatTest {
     }
 
     private String shown() {
-        int ref = db.find(KEY, 0, 1);
+        long ref = db.find(KEY, 0, 1);
         if (ref == Keyspace.MISSING) {
             return "dead";
         }

@@ -194,7 +194,7 @@ class SortedSetFormatTest {
     private static void change(Database database, SortedSets sets, String key, Random random) {
         for (int i = 0; i < 500; i++) {
             byte[] name = RdbTest.bytes(key);
-            int ref = database.find(name, 0, name.length);
+            long ref = database.find(name, 0, name.length);
             sets.openForWrite(database, name, 0, name.length, ref);
             byte[] member = RdbTest.bytes("member" + random.nextInt(200));
             boolean there = sets.find(member, 0, member.length);

@@ -67,7 +67,7 @@ class StreamFuzzTest {
             assertThat(RdbTest.digest(keyspace)).isEqualTo(before);
             return false;
         }
-        int ref = database.find(TO, 0, TO.length);
+        long ref = database.find(TO, 0, TO.length);
         if (database.isLarge(ref) && database.large(ref) instanceof Stream stream) {
             assertThat(walk(stream, false)).isEqualTo(stream.size());
             assertThat(walk(stream, true)).isEqualTo(stream.size());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 class CountedTreeTest {
     private final Slabs slabs = new Slabs(1L << 30, true);
-    private final List<Integer> later = new ArrayList<>();
+    private final List<Long> later = new ArrayList<>();
     private final ValueSpace space = new ValueSpace(slabs, later::add);
     private long seed;
     private Random random = new Random(0);
@@ -122,7 +122,7 @@ class CountedTreeTest {
                 set.find(name, 0, name.length);
                 set.insert(name, 0, name.length, direction * i);
             }
-            assertThat(set.tree().usedBytes()).isLessThan(50_000 * 13L);
+            assertThat(set.tree().usedBytes()).isLessThan(50_000 * 15L);
             set.free(Integer.MAX_VALUE);
         }
     }
@@ -172,7 +172,7 @@ class CountedTreeTest {
 
     @Test
     void taking_out_what_is_not_there_is_an_error() {
-        CountedTree tree = new CountedTree(space, new Elements(space.memory()));
+        CountedTree tree = new CountedTree(space, 0);
         assertThatThrownBy(() -> tree.remove(1, 8)).isInstanceOf(IllegalStateException.class);
     }
 
@@ -190,7 +190,7 @@ class CountedTreeTest {
 
     private static void put(LargeSortedSet set, Map<String, Double> model, String name, double score) {
         byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
-        int ref = set.find(bytes, 0, bytes.length);
+        long ref = set.find(bytes, 0, bytes.length);
         assertThat(ref != 0).isEqualTo(model.containsKey(name));
         if (ref == 0) {
             set.insert(bytes, 0, bytes.length, score);
@@ -202,7 +202,7 @@ class CountedTreeTest {
 
     private static void remove(LargeSortedSet set, Map<String, Double> model, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
-        int ref = set.find(bytes, 0, bytes.length);
+        long ref = set.find(bytes, 0, bytes.length);
         Double score = model.remove(name);
         assertThat(ref != 0).isEqualTo(score != null);
         if (score != null) {
@@ -227,7 +227,7 @@ class CountedTreeTest {
         for (int rank = 0; rank < expected.size(); rank++) {
             Scored scored = expected.get(rank);
             byte[] name = scored.name.getBytes(StandardCharsets.ISO_8859_1);
-            int ref = set.find(name, 0, name.length);
+            long ref = set.find(name, 0, name.length);
             assertThat(ref).as(at).isNotZero();
             assertThat(set.rank(ref)).as(at).isEqualTo(rank);
             if (rank == 0) {

@@ -22,8 +22,8 @@ class ElementsTest {
         for (int i = 0; i < 20_000; i++) {
             byte[] first = name(random);
             byte[] second = random.nextInt(3) == 0 ? changed(first, random) : name(random);
-            int a = elements.create(space, first, 0, first.length, 0);
-            int b = elements.create(space, second, 0, second.length, 8);
+            long a = elements.create(space, first, 0, first.length, 0);
+            long b = elements.create(space, second, 0, second.length, 8);
             int expected = Integer.signum(Arrays.compareUnsigned(first, second));
             assertThat(Integer.signum(elements.compare(a, b))).as("seed %d", seed).isEqualTo(expected);
             assertThat(Integer.signum(elements.compareName(ValueSpace.offset(a), second, 0, second.length)))

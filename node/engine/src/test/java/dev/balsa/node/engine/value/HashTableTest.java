@@ -19,7 +19,7 @@ class HashTableTest {
     private static final long SEED = Seed.of(HashTableTest.class);
 
     private final Slabs slabs = new Slabs(256 << 20, true);
-    private final List<Integer> later = new ArrayList<>();
+    private final List<Long> later = new ArrayList<>();
     private final ValueSpace space = new ValueSpace(slabs, later::add);
     private final Random random = new Random(SEED);
 
@@ -34,14 +34,14 @@ class HashTableTest {
 
     @Test
     void a_table_and_a_map_agree_while_views_come_and_go() {
-        HashTable table = new HashTable(space);
+        HashTable table = new HashTable(space, 0);
         TreeMap<String, Integer> model = new TreeMap<>();
         for (int round = 0; round < 40; round++) {
             HashTable then = table;
             TreeSet<String> thenNames = new TreeSet<>(model.keySet());
             slabs.seal();
             space.viewOpened();
-            table = table.fork(space);
+            table = new HashTable(space, table.root());
             change(table, model, 500);
             assertThat(names(then).stream().sorted().toList()).isEqualTo(List.copyOf(thenNames));
             space.viewClosed();
@@ -52,9 +52,8 @@ class HashTableTest {
             assertThat(names(table).stream().sorted().toList()).isEqualTo(List.copyOf(model.keySet()));
             assertThat(table.size()).isEqualTo(model.size());
         }
-        LeafWalk walk = table.walk();
-        while (!walk.isDone()) {
-            table.freeAll(walk, 100);
+        while (table.root() != 0) {
+            table.free(100);
         }
         assertThat(slabs.usedBytes()).isZero();
         assertThat(space.heapBytes()).isZero();
@@ -62,8 +61,8 @@ class HashTableTest {
 
     @Test
     void order_does_not_depend_on_how_elements_came() {
-        HashTable one = new HashTable(space);
-        HashTable other = new HashTable(space);
+        HashTable one = new HashTable(space, 0);
+        HashTable other = new HashTable(space, 0);
         for (int i = 0; i < 20_000; i++) {
             add(one, "m" + i);
         }
@@ -78,7 +77,7 @@ class HashTableTest {
 
     @Test
     void a_scan_meets_every_element_that_stays() {
-        HashTable table = new HashTable(space);
+        HashTable table = new HashTable(space, 0);
         for (int i = 0; i < 5_000; i++) {
             add(table, "stays" + i);
         }
@@ -99,7 +98,7 @@ class HashTableTest {
 
     @Test
     void every_element_is_picked_equally_often() {
-        HashTable table = new HashTable(space);
+        HashTable table = new HashTable(space, 0);
         int count = 3_000;
         for (int i = 0; i < count; i++) {
             add(table, "e" + i);
@@ -129,8 +128,8 @@ class HashTableTest {
 
     private void add(HashTable table, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
-        int found = table.find(bytes, 0, bytes.length);
-        int ref = table.elements().create(space, bytes, 0, bytes.length, 0);
+        long found = table.find(bytes, 0, bytes.length);
+        long ref = table.elements().create(space, bytes, 0, bytes.length, 0);
         if (found == 0) {
             table.insert(ref);
         } else {
@@ -141,7 +140,7 @@ class HashTableTest {
 
     private boolean remove(HashTable table, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
-        int found = table.find(bytes, 0, bytes.length);
+        long found = table.find(bytes, 0, bytes.length);
         if (found != 0) {
             table.remove();
             space.free(found);
@@ -155,7 +154,7 @@ class HashTableTest {
         return names;
     }
 
-    private static String name(HashTable table, int ref) {
+    private static String name(HashTable table, long ref) {
         return new String(table.elements().name(Slabs.offset(ref)), StandardCharsets.ISO_8859_1);
     }
 }

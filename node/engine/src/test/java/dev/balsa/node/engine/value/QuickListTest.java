@@ -18,7 +18,7 @@ class QuickListTest {
     private static final int[] LIMITS = {-1, -2, 1, 2, 3, 16, 128};
 
     private final Slabs slabs = new Slabs(1L << 30, true);
-    private final List<Integer> waiting = new ArrayList<>();
+    private final List<Long> waiting = new ArrayList<>();
     private final ValueSpace space = new ValueSpace(slabs, waiting::add);
     private final Listpack pack = new Listpack(slabs.memory());
     private QuickList list = new QuickList(space);

@@ -2,11 +2,13 @@ package dev.balsa.node.engine.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.memory.RefStack;
+import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.testkit.Seed;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -48,30 +50,31 @@ class SmallStructuresTest {
     }
 
     @Test
-    void the_heap_gives_deadlines_in_their_order_with_the_hashes_that_belong_to_them() {
-        ExpiryHeap heap = new ExpiryHeap();
-        PriorityQueue<Long> model = new PriorityQueue<>();
-        for (int step = 0; step < 20_000; step++) {
-            if (random.nextInt(step / 10_000 + 2) == 0) {
-                long deadline = 1L + random.nextInt(5_000);
-                heap.add(deadline, (int) deadline * 31);
-                model.add(deadline);
-            } else if (!model.isEmpty()) {
-                assertThat(heap.first()).isEqualTo(model.remove());
-                assertThat(heap.firstHash()).isEqualTo((int) heap.first() * 31);
-                heap.removeFirst();
+    void a_stack_of_references_keeps_its_order_also_when_the_slabs_are_full() {
+        try (Slabs slabs = new Slabs(128 << 10, true)) {
+            RefStack stack = new RefStack(slabs);
+            ArrayDeque<Long> model = new ArrayDeque<>();
+            for (int step = 0; step < 60_000 || !model.isEmpty(); step++) {
+                if (model.isEmpty() || random.nextInt(4) < (step < 60_000 ? 3 : 1)) {
+                    model.push(random.nextLong());
+                    stack.push(model.getFirst());
+                } else {
+                    assertThat(stack.pop()).isEqualTo(model.pop());
+                }
+                assertThat(stack.isEmpty()).isEqualTo(model.isEmpty());
+                assertThat(model.size() < 2_000 || slabs.usedBytes() > 0).isTrue();
             }
-            assertThat(heap.size()).isEqualTo(model.size());
+            assertThat(slabs.usedBytes()).isZero();
         }
     }
 
     @Test
     void a_set_of_references_is_a_set() {
         RefSet set = new RefSet();
-        TreeSet<Integer> model = new TreeSet<>();
+        TreeSet<Long> model = new TreeSet<>();
         for (int step = 0; step < 100_000; step++) {
             // Keep the values close together, so that they collide.
-            int ref = 1 + random.nextInt(1 + step / 50) * (random.nextBoolean() ? 1 : 1 << 20);
+            long ref = 1 + random.nextInt(1 + step / 50) * (random.nextBoolean() ? 1 : 1L << 28);
             assertThat(set.contains(ref)).isEqualTo(model.contains(ref));
             if (random.nextInt(5) < 2) {
                 assertThat(set.remove(ref)).isEqualTo(model.remove(ref));
@@ -79,10 +82,10 @@ class SmallStructuresTest {
                 set.add(ref);
             }
         }
-        for (int ref : model) {
+        for (long ref : model) {
             assertThat(set.remove(ref)).isTrue();
         }
-        for (int ref : model) {
+        for (long ref : model) {
             assertThat(set.contains(ref)).isFalse();
         }
     }

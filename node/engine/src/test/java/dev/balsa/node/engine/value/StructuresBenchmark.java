@@ -27,7 +27,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
  * Nanoseconds per operation of the structures behind collections. Large ones have {@code elements} members of 16 bytes
- * (SlotTable and Elements through HashTable, ChunkTree through QuickList, StreamNodes through Stream); compact ones
+ * (Elements through HashTable, ChunkTree through QuickList, StreamNodes through Stream); compact ones
  * have 64 members.
  *
  * <p>Run {@link #main} with the test class path; its arguments filter the benchmarks by name.
@@ -55,7 +55,6 @@ public class StructuresBenchmark {
     private final QuickList list = new QuickList(space);
     private final Stream stream = new Stream(space);
     private final IdMap ids = new IdMap(space, 2);
-    private final ExpiryHeap deadlines = new ExpiryHeap();
     private final RefSet refs = new RefSet();
     private final CountedTree.Cursor cursor = new CountedTree.Cursor();
     private final MemorySegment memory = slabs.memory();
@@ -83,11 +82,10 @@ public class StructuresBenchmark {
             names[i] = String.format(Locale.ROOT, "member:%09d", i).getBytes(US_ASCII);
             boolean _ = set.add(names[i], 0, names[i].length);
             // An insertion goes where the last search ended.
-            int _ = sorted.find(names[i], 0, names[i].length);
+            long _ = sorted.find(names[i], 0, names[i].length);
             sorted.insert(names[i], 0, names[i].length, random.nextInt(elements));
             list.push(false, names[i], 0, names[i].length, LIST_LIMIT);
             ids.set(ids.insert(i, 0), 0, i);
-            deadlines.add(random.nextInt(elements), i);
             refs.add(i + 1);
             stream.add(new StreamId(1 + i, 0), new Pair(names[i]), EncodingLimits.DEFAULT);
         }
@@ -134,7 +132,7 @@ public class StructuresBenchmark {
     }
 
     @Benchmark
-    public int countedTreeSeek() {
+    public long countedTreeSeek() {
         cursor.seek(sorted.tree(), random.nextInt(elements));
         return cursor.ref();
     }
@@ -193,16 +191,8 @@ public class StructuresBenchmark {
     }
 
     @Benchmark
-    public void deadlineHeapTakeAndAdd() {
-        long first = deadlines.first();
-        int hash = deadlines.firstHash();
-        deadlines.removeFirst();
-        deadlines.add(first + elements, hash);
-    }
-
-    @Benchmark
     public boolean refSetRemoveAndAdd() {
-        int ref = 1 + random.nextInt(elements);
+        long ref = 1 + random.nextInt(elements);
         boolean there = refs.remove(ref);
         refs.add(ref);
         return there;

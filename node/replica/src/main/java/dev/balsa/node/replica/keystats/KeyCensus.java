@@ -167,7 +167,7 @@ public final class KeyCensus {
             return false;
         }
 
-        private void countKey(Database keys, int ref) {
+        private void countKey(Database keys, long ref) {
             int length = Math.min(name.length, keys.keyLength(ref));
             MemorySegment.copy(keys.segment(), ValueLayout.JAVA_BYTE, keys.keyOffset(ref), name, 0, length);
             long bytes = keys.memoryBytes(ref);

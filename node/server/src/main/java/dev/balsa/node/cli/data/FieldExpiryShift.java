@@ -40,7 +40,7 @@ final class FieldExpiryShift implements AutoCloseable {
             throw new IllegalStateException("a hash cannot be read from its own payload");
         }
         Hashes hashes = database.hashes();
-        int ref = database.find(KEY, 0, KEY.length);
+        long ref = database.find(KEY, 0, KEY.length);
         var names = hashes.namesWithExpiry(ref);
         hashes.open(KEY, 0, KEY.length, ref);
         for (byte[] name : names) {

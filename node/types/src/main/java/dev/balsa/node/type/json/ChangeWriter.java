@@ -127,7 +127,7 @@ final class ChangeWriter {
         }
 
         private void splice(int from, int to, Packer entries) {
-            int root = ropes.splice(current.isRope() ? current.ropeRoot() : 0, from, to, entries, width);
+            long root = ropes.splice(current.isRope() ? current.ropeRoot() : 0, from, to, entries, width);
             Packer header = new Packer(0);
             header.rope(tag, root, extra);
             current = root != 0 ? new JsonValue(header.array(), 0, memory)

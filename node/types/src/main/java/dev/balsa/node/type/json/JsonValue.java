@@ -87,13 +87,13 @@ public final class JsonValue {
         return Tag.isRope(tag());
     }
 
-    int ropeRoot() {
-        return (int) Tag.INT.get(bytes, at + 1);
+    long ropeRoot() {
+        return (long) Tag.LONG.get(bytes, at + 1);
     }
 
     /** Returns the length of a string's rope, or the number of the next member in an object's rope. */
     long ropeExtra() {
-        return (long) Tag.LONG.get(bytes, at + 1 + Integer.BYTES);
+        return (long) Tag.LONG.get(bytes, at + 1 + Long.BYTES);
     }
 
     public Type type() {

@@ -1,5 +1,6 @@
 package dev.balsa.node.type.json;
 
+import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleValue;
 import dev.balsa.node.engine.value.LargeValue;
@@ -17,7 +18,8 @@ final class LargeDocument extends ModuleValue {
     private long textBytes;
     private long nodeBytes;
     /** The nodes that remain to be freed; null before {@link #free}. */
-    private @Nullable ArrayDeque<Integer> unfreed;
+    private @Nullable ArrayDeque<Long> unfreed;
+    private @Nullable RopeCompaction compaction;
 
     private LargeDocument(ModuleType type, ValueSpace space, byte[] root, long textBytes, long nodeBytes) {
         super(type, space);
@@ -63,7 +65,7 @@ final class LargeDocument extends ModuleValue {
         RopeWriter writer = new RopeWriter(space);
         byte[] twin = root.clone();
         if (root().isRope()) {
-            Tag.INT.set(twin, 1, writer.copy(root().ropeRoot()));
+            Tag.LONG.set(twin, 1, writer.copy(root().ropeRoot()));
         }
         return of(type(), space, new JsonValue(twin, 0), textBytes, writer.commit());
     }
@@ -76,11 +78,20 @@ final class LargeDocument extends ModuleValue {
         }
         int work = 0;
         for (; work < limit && !unfreed.isEmpty(); work++) {
-            int node = unfreed.pop();
+            long node = unfreed.pop();
             Rope.forEachBelow(space.memory(), node, unfreed::push);
             space.free(node);
         }
         return Math.max(1, work);
+    }
+
+    /** The position does not fit into a number, so the document keeps it. */
+    @Override
+    public long compact(long position, Relocator relocator) {
+        RopeCompaction current = compaction == null ? new RopeCompaction(space.memory()) : compaction;
+        Tag.LONG.set(root, 1, current.step(root().ropeRoot(), relocator));
+        compaction = current.isDone() ? null : current;
+        return current.isDone() ? COMPACTED : position;
     }
 
     @Override

@@ -169,8 +169,8 @@ final class Packer {
     }
 
     /** @param extra the length of a string, or the number of an object's next member */
-    void rope(int tag, int root, long extra) {
-        fixed(tag + Tag.ROPE, root, Integer.BYTES);
+    void rope(int tag, long root, long extra) {
+        fixed(tag + Tag.ROPE, root, Long.BYTES);
         ensure(Long.BYTES);
         Tag.LONG.set(bytes, length, extra);
         length += Long.BYTES;

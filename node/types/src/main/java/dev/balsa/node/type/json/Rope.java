@@ -1,10 +1,12 @@
 package dev.balsa.node.type.json;
 
+import dev.balsa.node.engine.memory.Refs;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
-import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 
 /*
  * A string, array or object of more than 8 KiB is a counted B+tree whose nodes are blocks outside the heap:
@@ -26,71 +28,75 @@ final class Rope {
     static final int MEMBER_WIDTH = 3;
     static final int HEADER_BYTES = 8;
 
+    private static final int COUNT_BITS = Long.SIZE - Refs.BITS;
+    private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
+
     /** @param first the position of the leaf's first entry */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Leaf(int node, byte[] bytes, int first) {}
+    record Leaf(long node, byte[] bytes, int first) {}
 
     /** @param at the offset of an entry in the bytes of its leaf */
     record Place(Leaf leaf, int at) {}
 
     private Rope() {}
 
-    private static int length(MemorySegment memory, int node) {
+    private static int length(MemorySegment memory, long node) {
         return memory.get(ValueLayout.JAVA_INT, ValueSpace.offset(node));
     }
 
-    static boolean isLeaf(MemorySegment memory, int node) {
+    static boolean isLeaf(MemorySegment memory, long node) {
         return length(memory, node) > 0;
     }
 
     /** Returns the number of entries below a node. */
-    static int count(MemorySegment memory, int node) {
+    static int count(MemorySegment memory, long node) {
         return memory.get(ValueLayout.JAVA_INT, ValueSpace.offset(node) + Integer.BYTES);
     }
 
-    static byte[] entries(MemorySegment memory, int leaf) {
+    static byte[] entries(MemorySegment memory, long leaf) {
         return entries(memory, leaf, length(memory, leaf));
     }
 
-    private static byte[] entries(MemorySegment memory, int leaf, int length) {
+    private static byte[] entries(MemorySegment memory, long leaf, int length) {
         byte[] bytes = new byte[length];
         MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf) + HEADER_BYTES, bytes, 0, length);
         return bytes;
     }
 
     /** Returns the children of an inner node, each as a {@link #child}. */
-    static long[] children(MemorySegment memory, int node) {
+    static long[] children(MemorySegment memory, long node) {
         long[] children = new long[-length(memory, node)];
         MemorySegment.copy(memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + HEADER_BYTES, children, 0,
                 children.length);
         return children;
     }
 
-    private static long childAt(MemorySegment memory, int node, int index) {
+    private static long childAt(MemorySegment memory, long node, int index) {
         return memory.get(ValueLayout.JAVA_LONG_UNALIGNED,
                 ValueSpace.offset(node) + HEADER_BYTES + (long) index * Long.BYTES);
     }
 
-    /** Combines a node and the number of its entries. */
-    static long child(int node, int count) {
-        return (long) node << Integer.SIZE | count;
+    /** Combines a node and the number of its entries. A number that does not fit is read from the node. */
+    static long child(long node, int count) {
+        return node << COUNT_BITS | Math.min(count, COUNT_MAX);
     }
 
-    static int nodeOf(long child) {
-        return (int) (child >>> Integer.SIZE);
+    static long nodeOf(long child) {
+        return child >>> COUNT_BITS;
     }
 
-    static int countOf(long child) {
-        return (int) child;
+    static int countOf(MemorySegment memory, long child) {
+        int count = (int) child & COUNT_MAX;
+        return count < COUNT_MAX ? count : count(memory, nodeOf(child));
     }
 
-    static Leaf leafAt(MemorySegment memory, int root, int position) {
-        int node = root;
+    static Leaf leafAt(MemorySegment memory, long root, int position) {
+        long node = root;
         int first = 0;
         while (!isLeaf(memory, node)) {
             long child = childAt(memory, node, 0);
-            for (int index = 1; first + countOf(child) <= position; index++) {
-                first += countOf(child);
+            for (int index = 1; first + countOf(memory, child) <= position; index++) {
+                first += countOf(memory, child);
                 child = childAt(memory, node, index);
             }
             node = nodeOf(child);
@@ -99,8 +105,8 @@ final class Rope {
     }
 
     /** Returns the leaf of an object in which a name is or belongs. */
-    static Leaf leafOf(MemorySegment memory, int root, JsonValue name) {
-        int node = root;
+    static Leaf leafOf(MemorySegment memory, long root, JsonValue name) {
+        long node = root;
         int first = 0;
         while (!isLeaf(memory, node)) {
             int low = 0;
@@ -113,15 +119,15 @@ final class Rope {
                 }
             }
             for (int i = 0; i < low; i++) {
-                first += countOf(childAt(memory, node, i));
+                first += countOf(memory, childAt(memory, node, i));
             }
             node = nodeOf(childAt(memory, node, low));
         }
         return new Leaf(node, entries(memory, node), first);
     }
 
-    private static boolean beginsAfter(MemorySegment memory, int node, JsonValue name) {
-        int leaf = node;
+    private static boolean beginsAfter(MemorySegment memory, long node, JsonValue name) {
+        long leaf = node;
         while (!isLeaf(memory, leaf)) {
             leaf = nodeOf(childAt(memory, leaf, 0));
         }
@@ -133,17 +139,32 @@ final class Rope {
     }
 
     /** Visits the nodes directly below a node: its children, or the roots of the ropes in its entries. */
-    static void forEachBelow(MemorySegment memory, int node, IntConsumer visitor) {
+    static void forEachBelow(MemorySegment memory, long node, LongConsumer visitor) {
+        replaceEachBelow(memory, node, child -> {
+            visitor.accept(child);
+            return child;
+        });
+    }
+
+    /** As {@link #forEachBelow}. If the visitor returns a copy of a node, that is linked in place. */
+    static void replaceEachBelow(MemorySegment memory, long node, LongUnaryOperator visitor) {
+        long body = ValueSpace.offset(node) + HEADER_BYTES;
         if (isLeaf(memory, node)) {
             byte[] bytes = entries(memory, node);
             for (int at = 0; at < bytes.length; at = Tag.end(bytes, at)) {
-                if (Tag.isRope(bytes[at] & 0xff)) {
-                    visitor.accept((int) Tag.INT.get(bytes, at + 1));
+                long root = Tag.isRope(bytes[at] & 0xff) ? (long) Tag.LONG.get(bytes, at + 1) : 0;
+                long copy = root == 0 ? 0 : visitor.applyAsLong(root);
+                if (copy != root) {
+                    Refs.set(memory, body + at + 1, copy);
                 }
             }
-        } else {
-            for (long child : children(memory, node)) {
-                visitor.accept(nodeOf(child));
+            return;
+        }
+        long[] children = children(memory, node);
+        for (int i = 0; i < children.length; i++) {
+            long copy = visitor.applyAsLong(nodeOf(children[i]));
+            if (copy != nodeOf(children[i])) {
+                memory.set(ValueLayout.JAVA_LONG, body + (long) i * Long.BYTES, child(copy, count(memory, copy)));
             }
         }
     }

@@ -20,13 +20,13 @@ final class RopeWriter {
 
     private final ValueSpace space;
     private final MemorySegment memory;
-    private final Set<Integer> written = new LinkedHashSet<>();
-    private final List<Integer> replaced = new ArrayList<>();
+    private final Set<Long> written = new LinkedHashSet<>();
+    private final List<Long> replaced = new ArrayList<>();
     private final List<Overwritten> undo = new ArrayList<>();
     private long grownBytes;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Overwritten(int leaf, byte[] entries) {}
+    private record Overwritten(long leaf, byte[] entries) {}
 
     RopeWriter(ValueSpace space) {
         this.space = space;
@@ -106,22 +106,23 @@ final class RopeWriter {
     }
 
     /** Releases a node and everything below it. */
-    void releaseAll(int node) {
+    void releaseAll(long node) {
         Rope.forEachBelow(memory, node, this::releaseAll);
         release(node);
     }
 
     /** Returns a deep copy of a node. */
-    int copy(int node) {
+    long copy(long node) {
         if (!Rope.isLeaf(memory, node)) {
             long[] children = Rope.children(memory, node);
-            Arrays.setAll(children, i -> Rope.child(copy(Rope.nodeOf(children[i])), Rope.countOf(children[i])));
+            Arrays.setAll(children,
+                    i -> Rope.child(copy(Rope.nodeOf(children[i])), Rope.countOf(memory, children[i])));
             return Rope.nodeOf(inner(children));
         }
         byte[] bytes = Rope.entries(memory, node);
         for (int at = 0; at < bytes.length; at = Tag.end(bytes, at)) {
             if (Tag.isRope(bytes[at] & 0xff)) {
-                Tag.INT.set(bytes, at + 1, copy((int) Tag.INT.get(bytes, at + 1)));
+                Tag.LONG.set(bytes, at + 1, copy((long) Tag.LONG.get(bytes, at + 1)));
             }
         }
         return Rope.nodeOf(leaf(bytes, 0, bytes.length, Rope.count(memory, node)));
@@ -135,7 +136,7 @@ final class RopeWriter {
      *
      * @param width the number of packed values in an entry
      */
-    int splice(int root, int from, int to, Packer entries, int width) {
+    long splice(long root, int from, int to, Packer entries, int width) {
         List<Long> level = new ArrayList<>();
         if (root == 0) {
             leaves(entries, width, true, level);
@@ -147,9 +148,9 @@ final class RopeWriter {
             inners(level.stream().mapToLong(Long::longValue).toArray(), above);
             level = above;
         }
-        int top = level.isEmpty() ? 0 : Rope.nodeOf(level.getFirst());
+        long top = level.isEmpty() ? 0 : Rope.nodeOf(level.getFirst());
         while (top != 0 && !Rope.isLeaf(memory, top) && Rope.children(memory, top).length == 1) {
-            int only = Rope.nodeOf(Rope.children(memory, top)[0]);
+            long only = Rope.nodeOf(Rope.children(memory, top)[0]);
             release(top);
             top = only;
         }
@@ -182,7 +183,7 @@ final class RopeWriter {
         return true;
     }
 
-    private void splice(int node, int from, int to, Packer entries, int width, List<Long> result) {
+    private void splice(long node, int from, int to, Packer entries, int width, List<Long> result) {
         if (Rope.isLeaf(memory, node)) {
             byte[] bytes = Rope.entries(memory, node);
             int start = Tag.skip(bytes, 0, from * width);
@@ -196,13 +197,13 @@ final class RopeWriter {
             long[] children = Rope.children(memory, node);
             int low = 0;
             int first = 0;
-            while (low < children.length - 1 && from >= first + Rope.countOf(children[low])) {
-                first += Rope.countOf(children[low++]);
+            while (low < children.length - 1 && from >= first + Rope.countOf(memory, children[low])) {
+                first += Rope.countOf(memory, children[low++]);
             }
             List<Long> changed = new ArrayList<>();
             int high = low;
             do {
-                int count = Rope.countOf(children[high]);
+                int count = Rope.countOf(memory, children[high]);
                 splice(Rope.nodeOf(children[high]), Math.max(from - first, 0), Math.min(to - first, count),
                         high == low ? entries : new Packer(0), width, changed);
                 first += count;
@@ -249,12 +250,12 @@ final class RopeWriter {
     }
 
     private long leaf(byte[] bytes, int start, int end, int count) {
-        int node = allocate(end - start, end - start, count);
+        long node = allocate(end - start, end - start, count);
         fill(node, bytes, start, end);
         return Rope.child(node, count);
     }
 
-    private void fill(int leaf, byte[] bytes, int start, int end) {
+    private void fill(long leaf, byte[] bytes, int start, int end) {
         memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(leaf), end - start);
         MemorySegment.copy(bytes, start, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf) + Rope.HEADER_BYTES,
                 end - start);
@@ -263,16 +264,16 @@ final class RopeWriter {
     private long inner(long[] children) {
         int count = 0;
         for (long child : children) {
-            count += Rope.countOf(child);
+            count += Rope.countOf(memory, child);
         }
-        int node = allocate(children.length * Long.BYTES, -children.length, count);
+        long node = allocate(children.length * Long.BYTES, -children.length, count);
         MemorySegment.copy(children, 0, memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + Rope.HEADER_BYTES,
                 children.length);
         return Rope.child(node, count);
     }
 
-    private int allocate(int bytes, int length, int count) {
-        int node = space.allocate(Rope.HEADER_BYTES + (long) bytes);
+    private long allocate(int bytes, int length, int count) {
+        long node = space.allocate(Rope.HEADER_BYTES + (long) bytes);
         written.add(node);
         grownBytes += space.capacity(node);
         memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(node), length);
@@ -280,7 +281,7 @@ final class RopeWriter {
         return node;
     }
 
-    private void release(int node) {
+    private void release(long node) {
         grownBytes -= space.capacity(node);
         if (written.remove(node)) {
             space.free(node);

@@ -56,7 +56,7 @@ final class Tag {
                 : tag == UNSIGNED || tag == DOUBLE ? 1 + Long.BYTES
                 : tag == FLOAT ? 1 + Float.BYTES
                 : tag < STRING ? 1
-                : isRope(tag) ? 1 + Integer.BYTES + Long.BYTES : 0);
+                : isRope(tag) ? 1 + 2 * Long.BYTES : 0);
     }
 
     private Tag() {}

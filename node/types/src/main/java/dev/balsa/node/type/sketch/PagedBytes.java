@@ -1,5 +1,6 @@
 package dev.balsa.node.type.sketch;
 
+import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleValue;
 import dev.balsa.node.engine.value.LargeValue;
@@ -17,11 +18,11 @@ final class PagedBytes extends ModuleValue {
 
     private static final int HEAP_BYTES = 64;
 
-    private int[] pages;
+    private long[] pages;
     private long length;
     private int freedPages;
 
-    private PagedBytes(ModuleType type, ValueSpace space, int[] pages, long length) {
+    private PagedBytes(ModuleType type, ValueSpace space, long[] pages, long length) {
         super(type, space);
         this.pages = pages;
         this.length = length;
@@ -30,7 +31,7 @@ final class PagedBytes extends ModuleValue {
     /** Returns zeros. */
     static PagedBytes of(ModuleType type, ValueSpace space, long length) {
         space.heapChanged(HEAP_BYTES);
-        PagedBytes bytes = new PagedBytes(type, space, new int[0], 0);
+        PagedBytes bytes = new PagedBytes(type, space, new long[0], 0);
         bytes.resize(length);
         return bytes;
     }
@@ -45,12 +46,12 @@ final class PagedBytes extends ModuleValue {
         for (int i = count; i < pages.length; i++) {
             free(pages, i);
         }
-        space.heapChanged((long) (count - pages.length) * Integer.BYTES);
+        space.heapChanged((long) (count - pages.length) * Long.BYTES);
         pages = count == pages.length ? pages : Arrays.copyOf(pages, count);
         length = newLength;
     }
 
-    private void free(int[] all, int page) {
+    private void free(long[] all, int page) {
         if (all[page] != 0) {
             space.free(all[page]);
         }
@@ -58,22 +59,22 @@ final class PagedBytes extends ModuleValue {
 
     /** Returns the offset of a byte in memory, or -1 if its page is zeros. */
     long offset(long at) {
-        int ref = pages[(int) (at / PAGE_BYTES)];
+        long ref = pages[(int) (at / PAGE_BYTES)];
         return ref == 0 ? -1 : ValueSpace.offset(ref) + at % PAGE_BYTES;
     }
 
     long offsetForWrite(long at) {
         int page = (int) (at / PAGE_BYTES);
         if (pages[page] == 0 || !space.changeable(pages[page])) {
-            int own = copyOf(pages[page]);
+            long own = copyOf(pages[page]);
             free(pages, page);
             pages[page] = own;
         }
         return offset(at);
     }
 
-    private int copyOf(int page) {
-        int ref = space.allocate(PAGE_BYTES);
+    private long copyOf(long page) {
+        long ref = space.allocate(PAGE_BYTES);
         if (page == 0) {
             space.memory().asSlice(ValueSpace.offset(ref), PAGE_BYTES).fill((byte) 0);
         } else {
@@ -113,9 +114,18 @@ final class PagedBytes extends ModuleValue {
             free(pages, freedPages++);
         }
         if (isFreed()) {
-            space.heapChanged(-HEAP_BYTES - (long) pages.length * Integer.BYTES);
+            space.heapChanged(-HEAP_BYTES - (long) pages.length * Long.BYTES);
         }
         return count;
+    }
+
+    @Override
+    public long compact(long position, Relocator relocator) {
+        int page = (int) Math.min(position, pages.length);
+        for (; page < pages.length && relocator.hasBudget(); page++) {
+            pages[page] = pages[page] == 0 ? 0 : relocator.move(pages[page]);
+        }
+        return page < pages.length ? page : COMPACTED;
     }
 
     @Override
@@ -126,6 +136,6 @@ final class PagedBytes extends ModuleValue {
     /** Includes the pages of zeros, because the value will fill them, and its payload has them. */
     @Override
     public long memoryBytes() {
-        return HEAP_BYTES + (long) pages.length * (Integer.BYTES + PAGE_BYTES);
+        return HEAP_BYTES + (long) pages.length * (Long.BYTES + PAGE_BYTES);
     }
 }

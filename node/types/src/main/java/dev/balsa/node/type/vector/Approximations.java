@@ -40,7 +40,7 @@ public final class Approximations {
     private final int rowsPerPage;
     /** Exceeds the relative rounding error of a sum over all dimensions. */
     private final double rounding;
-    private int[] pages = {};
+    private long[] pages = {};
     private float[] figures = {};
     private int size;
 
@@ -86,7 +86,7 @@ public final class Approximations {
     }
 
     private long heapBytes() {
-        return (long) pages.length * Integer.BYTES + (long) figures.length * Float.BYTES;
+        return (long) pages.length * Long.BYTES + (long) figures.length * Float.BYTES;
     }
 
     private int pageCount() {

@@ -17,7 +17,7 @@ final class GraphLoader implements AutoCloseable {
     private final Nodes nodes;
     private final ValueSpace space;
     /** For each node, a block with its number of links and their IDs, layer by layer. */
-    private int[] waiting = new int[16];
+    private long[] waiting = new long[16];
     private long[] ids = new long[16];
     private boolean complete;
 

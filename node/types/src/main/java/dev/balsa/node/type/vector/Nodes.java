@@ -1,5 +1,7 @@
 package dev.balsa.node.type.vector;
 
+import dev.balsa.node.engine.memory.Relocator;
+import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -24,7 +26,7 @@ public final class Nodes {
     private static final int LEVEL_AT = 0;
     private static final int PAYLOAD_LENGTH_AT = 4;
     private static final int VECTOR_AT = 8;
-    private static final int NODE_HEAP_BYTES = Integer.BYTES;
+    private static final int NODE_HEAP_BYTES = Long.BYTES;
     private static final int SCAN_BATCH = 64;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
@@ -34,7 +36,7 @@ public final class Nodes {
     private final Metric metric;
     private final int dimensions;
     private final int linksAt;
-    private int[][] pages = {};
+    private long[][] pages = {};
     private int[] pageEpochs = {};
     private int size;
     private long bytes;
@@ -91,7 +93,7 @@ public final class Nodes {
 
     // -- blocks -----------------------------------------------------------------------------------------------------
 
-    private int ref(int node) {
+    private long ref(int node) {
         return pages[node >>> PAGE_SHIFT][node & PAGE_MASK];
     }
 
@@ -99,7 +101,7 @@ public final class Nodes {
         return ValueSpace.offset(ref(node));
     }
 
-    private void setRef(int node, int ref) {
+    private void setRef(int node, long ref) {
         int page = node >>> PAGE_SHIFT;
         if (space.mustCopy(pageEpochs[page]) || (node & PAGE_MASK) == pages[page].length) {
             int length = Math.max(pages[page].length, Math.min(PAGE_MASK + 1, 2 * (node & PAGE_MASK) + 2));
@@ -109,10 +111,10 @@ public final class Nodes {
         pages[page][node & PAGE_MASK] = ref;
     }
 
-    private int append(int ref) {
+    private int append(long ref) {
         if (size >>> PAGE_SHIFT == pages.length) {
             pages = Arrays.copyOf(pages, pages.length + 1);
-            pages[pages.length - 1] = new int[0];
+            pages[pages.length - 1] = new long[0];
             pageEpochs = Arrays.copyOf(pageEpochs, pages.length);
         }
         setRef(size, ref);
@@ -120,25 +122,25 @@ public final class Nodes {
         return size++;
     }
 
-    private int allocate(long length) {
-        int ref = space.allocate(length);
+    private long allocate(long length) {
+        long ref = space.allocate(length);
         bytes += space.capacity(ref);
         return ref;
     }
 
-    private void release(int ref) {
+    private void release(long ref) {
         bytes -= space.capacity(ref);
         space.free(ref);
     }
 
-    private int copyOf(int ref, long kept, long length) {
-        int copy = allocate(length);
+    private long copyOf(long ref, long kept, long length) {
+        long copy = allocate(length);
         MemorySegment.copy(memory, ValueSpace.offset(ref), memory, ValueSpace.offset(copy), kept);
         return copy;
     }
 
     private void reallocate(int node, long kept, long length) {
-        int old = ref(node);
+        long old = ref(node);
         setRef(node, copyOf(old, kept, length));
         release(old);
     }
@@ -172,7 +174,7 @@ public final class Nodes {
 
     /** Adds a node without links, and returns its number. */
     public int add(byte[] vector, int level, byte[] payload) {
-        int ref = allocate((long) layerAt(level + 1) + payload.length);
+        long ref = allocate((long) layerAt(level + 1) + payload.length);
         long at = ValueSpace.offset(ref);
         memory.set(INT, at + LEVEL_AT, level);
         memory.set(INT, at + PAYLOAD_LENGTH_AT, payload.length);
@@ -201,6 +203,15 @@ public final class Nodes {
             remove(size - 1);
         }
         return count;
+    }
+
+    /** As {@link LargeValue#compact}. */
+    long compact(long position, Relocator relocator) {
+        int node = (int) Math.min(position, size);
+        for (; node < size && relocator.hasBudget(); node++) {
+            setRef(node, relocator.move(ref(node)));
+        }
+        return node < size ? node : LargeValue.COMPACTED;
     }
 
     public int level(int node) {
@@ -240,7 +251,7 @@ public final class Nodes {
 
     /** Calls a function with the address of a temporary copy of an encoded vector. */
     public <T> T withVector(byte[] vector, LongFunction<T> function) {
-        int ref = space.allocate(vector.length);
+        long ref = space.allocate(vector.length);
         try {
             write(vector, ValueSpace.offset(ref));
             return function.apply(ValueSpace.offset(ref));

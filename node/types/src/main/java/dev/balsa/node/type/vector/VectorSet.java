@@ -1,5 +1,6 @@
 package dev.balsa.node.type.vector;
 
+import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleValue;
@@ -196,6 +197,12 @@ public final class VectorSet extends ModuleValue {
     @Override
     public boolean isFreed() {
         return freed;
+    }
+
+    @Override
+    public long compact(long position, Relocator relocator) {
+        long next = nodes.compact(position, relocator);
+        return next == COMPACTED && names.compact(relocator) ? nodes.size() : next;
     }
 
     @Override
