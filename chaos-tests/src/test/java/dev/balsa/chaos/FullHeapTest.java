@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes more than the heap could describe. Only streams need it, and the node then behaves as at {@code maxmemory}. */
+/** Fills a node with a small heap. Streams exhaust it, and the node then behaves as at {@code maxmemory}. */
 @Nightly
 class FullHeapTest {
     private static final int AT_ONCE = 1_000;

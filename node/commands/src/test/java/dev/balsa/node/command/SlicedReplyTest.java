@@ -11,6 +11,8 @@ import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Seed;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +94,34 @@ class SlicedReplyTest {
     }
 
     @Test
+    void a_range_of_a_stream_in_slices_is_that_of_its_instant() throws IOException {
+        List<Reading> readings = new ArrayList<>();
+        int paused = 0;
+        run("XGROUP CREATE s g 0 MKSTREAM");
+        for (int id = 1; id < 8_000; id++) {
+            run("XADD s MAXLEN 3000 " + id + " field " + "v".repeat(random.nextInt(200)) + id);
+            run(id % 3 == 0 ? "XDEL s " + random.nextInt(id) : "XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+            if (readings.size() < 4 && random.nextInt(30) == 0) {
+                int low = random.nextInt(id);
+                int high = low + random.nextInt(id);
+                String read = (id % 2 == 0 ? "XRANGE s " + low + " " + high : "XREVRANGE s " + high + " " + low)
+                        + (random.nextBoolean() ? "" : " COUNT " + random.nextInt(1, 2_000));
+                ByteArrayInputStream whole = new ByteArrayInputStream(run(read).getBytes(StandardCharsets.US_ASCII));
+                Reply.read(whole);
+                assertThat(whole.available()).as("bytes beyond the announced entries").isZero();
+                paused -= readings.size();
+                begin(read, readings);
+                paused += readings.size();
+            }
+            readings.removeIf(reading -> random.nextInt(10) == 0 && !reading.advance());
+            toggleView();
+        }
+        run("DEL s");
+        finish(readings);
+        assertThat(paused).isGreaterThan(20);
+    }
+
+    @Test
     void an_exact_vector_search_in_slices_is_that_of_its_instant() {
         List<Reading> readings = new ArrayList<>();
         int paused = 0;
@@ -112,6 +142,12 @@ class SlicedReplyTest {
             toggleView();
         }
         run("DEL vectors");
+        finish(readings);
+        assertThat(paused).isGreaterThan(20);
+    }
+
+    /** Completes the replies about a deleted value, whose memory must then be freed. */
+    private void finish(List<Reading> readings) {
         while (!readings.isEmpty()) {
             boolean _ = state.keyspace().reclaim(100_000);
             readings.removeIf(reading -> !reading.advance());
@@ -122,7 +158,6 @@ class SlicedReplyTest {
         while (state.keyspace().reclaim(1_000)) {
             // Reclaim until everything is freed.
         }
-        assertThat(paused).isGreaterThan(20);
         assertThat(state.keyspace().space().deferredBytes()).isZero();
         assertThat(state.keyspace().space().heapBytes()).isZero();
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call {
     /** Approximate size of the slice of a long reply per event loop iteration: well under a millisecond of work. */
-    static final int SLICE_BYTES = 16 << 10;
+    public static final int SLICE_BYTES = 16 << 10;
 
     /** Up to this many elements are written unsliced, whatever their size. Most ranges of large values are short. */
     public static final int DIRECT_MAX = 64;

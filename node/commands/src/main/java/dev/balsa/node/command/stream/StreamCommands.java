@@ -180,7 +180,7 @@ public final class StreamCommands {
                 return;
             }
             Stream stream = Streams.at(call.db(), ref);
-            StreamReplies.entries(call, stream, stream.range(start, end, backwards), Math.max(0, count));
+            StreamReplies.entriesInSlices(call, ref, stream, stream.range(start, end, backwards), Math.max(0, count));
         }
     }
 

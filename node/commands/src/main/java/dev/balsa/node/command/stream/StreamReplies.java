@@ -1,6 +1,7 @@
 package dev.balsa.node.command.stream;
 
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.Stream;
@@ -17,11 +18,14 @@ final class StreamReplies {
     }
 
     static void id(Call call, long ms, long seq) {
-        byte[] text = call.scratch();
+        id(call.reply(), call.scratch(), ms, seq);
+    }
+
+    private static void id(RespWriter reply, byte[] text, long ms, long seq) {
         int length = unsigned(ms, text, 0);
         text[length++] = '-';
         length = unsigned(seq, text, length);
-        call.reply().bulk(text, 0, length);
+        reply.bulk(text, 0, length);
     }
 
     private static int unsigned(long value, byte[] into, int at) {
@@ -38,20 +42,19 @@ final class StreamReplies {
     /** Writes the entry at the cursor as an array of its ID and its fields. */
     static void entry(Call call, Stream stream, StreamCursor entry) {
         call.reply().array(2);
-        idAndFields(call, stream, entry);
+        idAndFields(call.reply(), call.scratch(), stream, entry);
     }
 
     /** Writes an entry of XREADGROUP CLAIM, which includes its idle time and its number of earlier deliveries. */
     static void claimedEntry(Call call, Stream stream, StreamCursor entry, long idleMillis, long deliveries) {
         call.reply().array(4);
-        idAndFields(call, stream, entry);
+        idAndFields(call.reply(), call.scratch(), stream, entry);
         call.reply().integer(idleMillis);
         call.reply().integer(deliveries);
     }
 
-    private static void idAndFields(Call call, Stream stream, StreamCursor entry) {
-        RespWriter reply = call.reply();
-        id(call, entry.ms(), entry.seq());
+    private static void idAndFields(RespWriter reply, byte[] scratch, Stream stream, StreamCursor entry) {
+        id(reply, scratch, entry.ms(), entry.seq());
         int fields = entry.fieldCount();
         reply.array(2L * fields);
         Listpack lp = stream.listpack();
@@ -79,6 +82,42 @@ final class StreamReplies {
             entries++;
         }
         call.reply().arrayLength(mark, entries);
+    }
+
+    /** As {@link #entries}, for a new cursor whose entries end the reply. A long reply continues in slices. */
+    static void entriesInSlices(Call call, long ref, Stream stream, StreamCursor cursor, long count) {
+        long most = count == 0 ? Long.MAX_VALUE : count;
+        EntrySlices slices = new EntrySlices(stream, cursor, most);
+        int mark = call.reply().arrayLater();
+        boolean more = slices.next(call.reply(), Call.SLICE_BYTES);
+        call.reply().arrayLength(mark, Math.toIntExact(more ? cursor.count(most) : slices.written));
+        if (more) {
+            call.reply(ref, slices);
+        }
+    }
+
+    private static final class EntrySlices implements SlicedReply.Slices {
+        private final byte[] idText = new byte[2 * Decimal.LENGTH_MAX + 1];
+        private final Stream stream;
+        private final StreamCursor cursor;
+        private long left;
+        private long written;
+
+        EntrySlices(Stream stream, StreamCursor cursor, long most) {
+            this.stream = stream;
+            this.cursor = cursor;
+            left = cursor.next() ? most : 0;
+        }
+
+        @Override
+        public boolean next(RespWriter reply, int bytes) {
+            for (long end = (long) reply.length() + bytes; left > 0 && reply.length() < end; written++) {
+                reply.array(2);
+                idAndFields(reply, idText, stream, cursor);
+                left = left > 1 && cursor.next() ? left - 1 : 0;
+            }
+            return left > 0;
+        }
     }
 
     /** Writes the entry with an ID. If it was deleted, writes an array of the ID and nil, and returns false. */

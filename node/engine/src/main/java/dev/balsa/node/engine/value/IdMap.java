@@ -67,7 +67,12 @@ public final class IdMap {
 
     /** Returns a map with the same content that receives all further changes. O(1). */
     public IdMap fork() {
-        IdMap twin = new IdMap(space, stride - 2);
+        return fork(space);
+    }
+
+    /** As {@link #fork()}, under the copy-on-write rules of another space. */
+    IdMap fork(ValueSpace to) {
+        IdMap twin = new IdMap(to, stride - 2);
         twin.chunks = chunks;
         twin.chunkCount = chunkCount;
         twin.chunksEpoch = chunksEpoch;

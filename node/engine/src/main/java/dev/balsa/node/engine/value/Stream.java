@@ -55,10 +55,7 @@ public final class Stream extends LargeValue {
 
     @Override
     protected Stream fork(ValueSpace to) {
-        if (to != space) {
-            throw new IllegalArgumentException("A stream is read at once, or by ids: it cannot be held");
-        }
-        return twin(new Stream(space, nodes.fork(), groups, groupsEpoch));
+        return twin(new Stream(to, nodes.fork(to), groups, groupsEpoch));
     }
 
     @Override
@@ -70,7 +67,7 @@ public final class Stream extends LargeValue {
             bytes += own[i].objectBytes();
         }
         space.heapChanged(bytes + producerBytes());
-        Stream copy = twin(new Stream(space, nodes.copy(), own, space.epoch()));
+        Stream copy = twin(new Stream(space.whole(), nodes.copy(), own, space.epoch()));
         copy.producers = producers == null ? null : producers.copy();
         return copy;
     }

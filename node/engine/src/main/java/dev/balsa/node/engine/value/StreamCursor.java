@@ -66,6 +66,32 @@ public final class StreamCursor {
         return false;
     }
 
+    /** Counts up to {@code most} entries of the whole range. Only the nodes at its ends are read entry by entry. */
+    public long count(long most) {
+        StreamCursor other = new StreamCursor(nodes, start, end, backwards);
+        long count = 0;
+        while (count < most && other.next()) {
+            count++;
+            for (; count < most && isWithinRange(other.nextNode); other.nextNode = following(other.nextNode)) {
+                count += nodes.entries(other.nextNode);
+            }
+        }
+        return Math.min(count, most);
+    }
+
+    /** True if a node that the cursor has not reached yet is known to have no entry beyond the range. */
+    private boolean isWithinRange(long place) {
+        IdMap map = nodes.map();
+        long bound = backwards || place == IdMap.NONE ? place : map.next(place);
+        return bound != IdMap.NONE && (backwards
+                ? IdMap.compare(map.ms(bound), map.seq(bound), start.ms(), start.seq()) >= 0
+                : IdMap.compare(map.ms(bound), map.seq(bound), end.ms(), end.seq()) <= 0);
+    }
+
+    private long following(long place) {
+        return backwards ? nodes.map().previous(place) : nodes.map().next(place);
+    }
+
     public long ms() {
         return ms;
     }
@@ -120,7 +146,7 @@ public final class StreamCursor {
     private void enter() {
         inNode = true;
         at = nodes.at(node);
-        nextNode = backwards ? nodes.map().previous(node) : nodes.map().next(node);
+        nextNode = following(node);
         long fields = lp.seek(at, 2);
         masterFields = (int) lp.integer(fields);
         firstField = fields;

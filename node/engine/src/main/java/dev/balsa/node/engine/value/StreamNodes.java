@@ -51,12 +51,12 @@ final class StreamNodes {
         this.blobBytes = blobBytes;
     }
 
-    StreamNodes fork() {
-        return new StreamNodes(space, map.fork(), lp, blobBytes);
+    StreamNodes fork(ValueSpace to) {
+        return new StreamNodes(to, map.fork(to), lp, blobBytes);
     }
 
     StreamNodes copy() {
-        StreamNodes twin = new StreamNodes(space);
+        StreamNodes twin = new StreamNodes(space.whole());
         for (long place = map.first(); place != IdMap.NONE; place = map.next(place)) {
             twin.put(map.ms(place), map.seq(place), space.memory(), at(place), lp.bytes(at(place)));
         }
