@@ -173,7 +173,7 @@ public final class Hashes {
         long p = packs.next(pack(ref), step * index);
         field.entry(p);
         value.entry(packs.next(p));
-        return index + 1;
+        return index + 1L;
     }
 
     /**

@@ -129,7 +129,7 @@ public final class Sets {
         } else {
             member.entry(packs.seek(at, index));
         }
-        return index + 1;
+        return index + 1L;
     }
 
     private LargeSet large(long ref) {

@@ -192,7 +192,7 @@ public class StructuresBenchmark {
 
     @Benchmark
     public boolean refSetRemoveAndAdd() {
-        long ref = 1 + random.nextInt(elements);
+        long ref = 1L + random.nextInt(elements);
         boolean there = refs.remove(ref);
         refs.add(ref);
         return there;
