@@ -52,18 +52,18 @@ final class FirstStart {
     private static final int IN_FLIGHT_MAX_BYTES = 4 << 20;
     /** The overhead of a key in flight, in addition to the bytes of key and value. */
     private static final int KEY_BYTES = 256;
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ReplicaRegistry groups;
     private final BooleanSupplier stopped;
     private final CommandSpec set;
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX_BYTES);
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    private final LoadProgress progress;
     private long keys;
-    private final Pace pace = new Pace();
 
     /** @param stopped whether a group has failed, so that no more replies will arrive */
-    FirstStart(ReplicaRegistry groups, BooleanSupplier stopped) {
+    FirstStart(ReplicaRegistry groups, BooleanSupplier stopped, LoadProgress progress) {
+        this.progress = progress;
         this.groups = groups;
         this.stopped = stopped;
         this.set = Objects.requireNonNull(Commands.TABLE.find(Args.of("SET"))).spec();
@@ -76,14 +76,14 @@ final class FirstStart {
      *
      * @throws ConfigException if the data cannot be imported; the message gives the remedy
      */
-    static @Nullable Staging begin(NodeConfig config) throws IOException {
+    static @Nullable Staging begin(NodeConfig config, LoadProgress progress) throws IOException {
         Path directory = config.dir();
         Path marker = directory.resolve(MARKER);
         boolean interrupted = Files.exists(marker);
         if (!config.members().isEmpty() || !interrupted && Files.exists(directory.resolve("g0"))) {
             return null;
         }
-        Staging staging = read(config);
+        Staging staging = read(config, progress);
         if (staging == null && interrupted) {
             throw new ConfigException("an earlier import of Redis data was interrupted, and the Redis files are"
                     + " missing: restore them, or remove everything else in " + directory);
@@ -95,7 +95,7 @@ final class FirstStart {
         return staging;
     }
 
-    private static @Nullable Staging read(NodeConfig config) {
+    private static @Nullable Staging read(NodeConfig config, LoadProgress progress) {
         try {
             RedisData data = RedisData.in(config.dir(), new RedisData.Names(config.dbFileName(),
                     config.value("appendfilename"), config.value("appenddirname"),
@@ -107,7 +107,7 @@ final class FirstStart {
             data.passedOver().forEach(path -> LOG.info("first start: ignoring {}, {}", path, data.isAppendOnly()
                     ? "because the append-only file takes precedence"
                             : "because 'appendonly no' is configured"));
-            Staging staging = Staging.load(data, new ImportLogger());
+            Staging staging = Staging.streaming(data, new ImportLogger(progress));
             staging.fitsInto(config.databases());
             return staging;
         } catch (IOException e) {
@@ -194,10 +194,7 @@ final class FirstStart {
         } else {
             putPieces(group, database, key, entry);
         }
-        keys++;
-        if (pace.isReportDue()) {
-            LOG.info("first start: {} of {} keys written to the log", keys, total);
-        }
+        progress.report("first start: writing the keys to the log", ++keys, total);
     }
 
     /** Writes a large key in pieces. No client can read yet, so none sees a partial value. */
@@ -261,20 +258,6 @@ final class FirstStart {
         }
     }
 
-    /** Limits progress messages to one every few seconds. */
-    private static final class Pace {
-        private long toldNanos = System.nanoTime();
-
-        boolean isReportDue() {
-            long now = System.nanoTime();
-            boolean tell = now - toldNanos >= PROGRESS_NANOS;
-            if (tell) {
-                toldNanos = now;
-            }
-            return tell;
-        }
-    }
-
     private Replica groupOf(int slot) {
         for (Replica group : groups) {
             if (group.spec().slots().stream().anyMatch(range -> range.contains(slot))) {
@@ -284,9 +267,7 @@ final class FirstStart {
         throw new IllegalStateException("slot " + slot + " is in no group");
     }
 
-    private static final class ImportLogger implements RedisData.Listener {
-        private final Pace pace = new Pace();
-
+    private record ImportLogger(LoadProgress progress) implements RedisData.Listener {
         @Override
         public void odd(String line) {
             LOG.warn("first start: {}", line);
@@ -294,9 +275,7 @@ final class FirstStart {
 
         @Override
         public void moved(Path file, long bytes) {
-            if (pace.isReportDue()) {
-                LOG.info("first start: {} MiB of {} read", bytes >> 20, file.getFileName());
-            }
+            progress.read(file, bytes);
         }
     }
 }

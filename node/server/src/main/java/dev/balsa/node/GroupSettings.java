@@ -1,21 +1,23 @@
 package dev.balsa.node;
 
-import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
+import dev.balsa.node.replica.CommandGuard;
 import dev.balsa.node.replica.EvictionSettings;
 import dev.balsa.node.replica.GroupEnvironment;
 import dev.balsa.node.replica.MessageSink;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
-import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupSettings implements GroupEnvironment {
     /** The lowest distinct value of {@code list-max-listpack-size}; lower values are equivalent. */
     private static final int LIST_SIZE_LEAST = -5;
-    /** The memory use assumed for a node without keys. */
-    private static final long EMPTY_BYTES = 1024;
 
     private final NodeView.Identity identity;
     private final ReplicaRegistry groups;
@@ -32,8 +32,9 @@ final class GroupSettings implements GroupEnvironment {
     private final ScriptServices scripts;
     private final LongSupplier busyReplyMillis;
     private final LongSupplier snapshotLogBytes;
-    private final long machineLimitBytes = MachineMemory.ofThisProcess().dataLimitBytes();
-    private volatile long maxMemoryBytes;
+    private final NodeMemory memory;
+    private final Function<String, CommandGuard> guards;
+    private final LoadProgress progress;
     private volatile boolean compacts;
     private volatile boolean syncEachBatch = true;
     private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
@@ -42,7 +43,11 @@ final class GroupSettings implements GroupEnvironment {
 
     /** @param groups this node's replicas, which may change at any time */
     GroupSettings(Settings settings, NodeView.Identity identity, ReplicaRegistry groups,
-            KeyspaceNotifications notifications, ScriptServices scripts) {
+            KeyspaceNotifications notifications, ScriptServices scripts, Function<String, CommandGuard> guards,
+            LoadProgress progress) {
+        this.guards = guards;
+        this.progress = progress;
+        this.memory = new NodeMemory(groups);
         this.identity = identity;
         this.groups = groups;
         this.notifications = notifications;
@@ -52,7 +57,7 @@ final class GroupSettings implements GroupEnvironment {
         this.snapshotLogBytes = settings.number("snapshot-log-bytes");
         settings.follow("appendfsync", value -> syncEachBatch = value.equals("always"));
         settings.followNumber("maxmemory", bytes -> {
-            maxMemoryBytes = bytes;
+            memory.maxMemory(bytes);
             groups.forEach(Replica::evictionChanged);
         });
         settings.follow("activedefrag", value -> {
@@ -117,7 +122,7 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public long overMemoryBytes() {
-        return Math.max(overMaxMemoryBytes(), overHeapShareBytes());
+        return memory.overBytes();
     }
 
     @Override
@@ -141,47 +146,32 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public String outOfMemory() {
-        return overMaxMemoryBytes() <= 0 ? HeapShare.USED_UP
-                : maxMemoryBytes == 0 ? MachineMemory.USED_UP : GroupEnvironment.super.outOfMemory();
+        return memory.refusal(GroupEnvironment.super.outOfMemory());
     }
 
-    private long overHeapShareBytes() {
-        // This runs for each write. Far from the limit, a slightly stale value is sufficient.
-        boolean near = heapBytes(false) > HeapShare.MAX_BYTES / 4 * 3;
-        return near ? heapBytes(true) - HeapShare.MAX_BYTES : 0;
+    @Override
+    public long freeMemoryBytes() {
+        return memory.freeBytes();
     }
 
-    private long heapBytes(boolean exactly) {
-        long bytes = 0;
-        for (Replica group : groups) {
-            bytes += group.heapBytes(exactly);
-        }
-        return bytes;
+    @Override
+    public boolean holdsTooMuch() {
+        return memory.holdsTooMuch();
     }
 
-    private long overMaxMemoryBytes() {
-        long max = maxMemoryBytes;
-        if (max == 0) {
-            max = machineLimitBytes;
-            // This runs for each write. Far from the limit, a slightly stale value is sufficient.
-            if (publishedUsedBytes() < max / 2) {
-                return 0;
-            }
-        }
-        // The base amount makes maxmemory 1 reject every write, even without keys.
-        long needed = EMPTY_BYTES;
-        for (Replica group : groups) {
-            needed += group.neededBytes();
-        }
-        return needed - max;
+    @Override
+    public ReplySpool.Memory replyMemory() {
+        return memory;
     }
 
-    private long publishedUsedBytes() {
-        long bytes = 0;
-        for (Replica group : groups) {
-            bytes += group.publishedUsedBytes();
-        }
-        return bytes;
+    @Override
+    public CommandGuard guard(String group) {
+        return guards.apply(group);
+    }
+
+    @Override
+    public void loading(Path file, long bytes) {
+        progress.read(file, bytes);
     }
 
     @Override

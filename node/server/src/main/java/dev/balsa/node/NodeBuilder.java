@@ -195,7 +195,9 @@ final class NodeBuilder {
         ReplicatedSettings replicated = new ReplicatedSettings(settings, config.dir());
         replicated.load();
         Latency latency = trackLatency();
-        Replicas replicas = openReplicas(latency);
+        LoadProgress progress = new LoadProgress(config, loops, tls);
+        node.onClose(progress::endStart);
+        Replicas replicas = openReplicas(latency, progress);
         Routing routing = connect(replicas);
         ControllerLoop controllers = new ControllerLoop();
         NodeView.Services services = createServices(replicas, routing, controllers);
@@ -222,6 +224,10 @@ final class NodeBuilder {
         node.onClose(services.backups()::close);
         node.serving(view, new GracefulShutdown(registry, () -> view.transferAll(null), clients, listeners));
         replicated.follow(routing.metadata);
+        if (identity.map().nodes().size() == 1) {
+            registry.forEach(replica -> progress.awaitReplay(replica, node::isStopped));
+        }
+        progress.endStart();
         openPorts(listeners, routing.tls);
         Durability.logWarnings(config, settings);
         settings.checkAllAreFollowed();
@@ -250,8 +256,10 @@ final class NodeBuilder {
         return id == 0 ? null : frontend.resultNow().clients().describe(id, NodeState.Client::new);
     }
 
-    private Replicas openReplicas(Latency latency) throws IOException {
-        GroupSettings groupSettings = new GroupSettings(settings, identity, registry, notifications, scripts);
+    private Replicas openReplicas(Latency latency, LoadProgress progress) throws IOException {
+        Set<String> skipped = CrashGuard.positions(config.value("skip-commands"));
+        GroupSettings groupSettings = new GroupSettings(settings, identity, registry, notifications, scripts,
+                group -> new CrashGuard(group, config.dir().resolve(group), skipped), progress);
         var limits = new DumpFile.Limits(
                 config.dbFileName().isEmpty(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         // The dump has its own thread, so that snapshots do not wait for it with their views open.
@@ -262,7 +270,7 @@ final class NodeBuilder {
                 new Replica.Surroundings(groupSettings, latency.requests, background, this::onLeader, node::fail),
                 registry, feeds::attach, groupPrefix);
         node.onClose(local::close);
-        Staging redisData = FirstStart.begin(config);
+        Staging redisData = FirstStart.begin(config, progress);
         FirstStart.setRedisFilesAside(config, redisData, dump);
         if (redisData == null) {
             // The feeds record the replay of the logs.
@@ -270,7 +278,7 @@ final class NodeBuilder {
             local.start();
         } else {
             local.start();
-            new FirstStart(registry, node::isStopped).run(config, redisData);
+            new FirstStart(registry, node::isStopped, progress).run(config, redisData);
             feeds.follow(settings);
         }
         return new Replicas(local, groupSettings, dump, feeds);

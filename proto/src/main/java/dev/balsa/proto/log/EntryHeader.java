@@ -12,7 +12,8 @@ package dev.balsa.proto.log;
  *                   delivered as soon as it is committed, because the running script precedes it in the log.
  *               16 = the group's slots have changed: bytes 28 to 31 are valid,
  *               32 = some commands have client session sequence numbers: runs follow the header,
- *               64 = cluster version 3.
+ *               64 = cluster version 3,
+ *               128 = the entry ends with a memory budget (from cluster version 4 on).
  *               A reader that does not know the version or a flag must stop applying the log.
  *  2  2  number of runs of sequence numbers
  *  4  4  CRC32C of everything from byte 8 on
@@ -24,6 +25,7 @@ package dev.balsa.proto.log;
  *        Runs are contiguous from the first command on. Commands of session 0, or after the last run, have no numbers.
  *        Then the commands as RESP arrays, as in an append-only file.
  *        Each entry begins in database 0; SELECT changes it.
+ * -8  8  with flag 128, the two numbers of a {@link MemoryBudget} in MiB
  * </pre>
  */
 public final class EntryHeader {
@@ -45,9 +47,10 @@ public final class EntryHeader {
     static final int SENDERS = 32;
     /** The flag of entries at cluster version 3. */
     static final int VERSION_3 = 64;
+    /** The flag of entries that end with a memory budget. */
+    static final int BUDGET = 128;
 
-    /** All flags that this program knows. */
-    static final int KNOWN = WAITS | PARTS | VERDICT | VERSION_2 | SLOTS | SENDERS | VERSION_3;
+    static final int BUDGET_BYTES = 8;
     public static final int RUNS_AT = 2;
     public static final int RUN_BYTES = 16;
     public static final int CHECKSUM_AT = 4;

@@ -76,9 +76,10 @@ public final class EntryReader {
                     String.format(Locale.ROOT, "checksum is %08x, expected %08x", (int) checksum.getValue(), stored),
                     EntryHeader.CHECKSUM_AT);
         }
-        if ((array[start + EntryHeader.FLAGS_AT] & ~EntryHeader.KNOWN) != 0) {
+        if (hasBudget() && !version().supports(Feature.MEMORY_BUDGET)) {
             throw new EntryFormatException("unknown flags", EntryHeader.FLAGS_AT);
         }
+        end -= hasBudget() ? EntryHeader.BUDGET_BYTES : 0;
         // The checksum does not cover the flags.
         boolean moved = (array[start + EntryHeader.FLAGS_AT] & EntryHeader.SLOTS) != 0;
         if (moved != (slotsVersion() != 0)) {
@@ -86,7 +87,7 @@ public final class EntryReader {
         }
         numbered = (array[start + EntryHeader.FLAGS_AT] & EntryHeader.SENDERS) != 0;
         int commandsAt = EntryHeader.BYTES + runs() * EntryHeader.RUN_BYTES;
-        if (numbered != (runs() != 0) || commandsAt > size) {
+        if (numbered != (runs() != 0) || commandsAt > end - start) {
             throw new EntryFormatException(runs() + " runs of numbers", EntryHeader.RUNS_AT);
         }
         left = count();
@@ -100,6 +101,16 @@ public final class EntryReader {
     /** The leader's time, milliseconds since 1970. */
     public long leaderMillis() {
         return (long) EntryWriter.LONG.get(array, start + EntryHeader.TIME_AT);
+    }
+
+    public MemoryBudget budget() {
+        return !hasBudget() ? MemoryBudget.UNLIMITED : new MemoryBudget(
+                (int) EntryWriter.INT.get(array, end) * MemoryBudget.UNIT_BYTES,
+                (int) EntryWriter.INT.get(array, end + Integer.BYTES) * MemoryBudget.UNIT_BYTES);
+    }
+
+    private boolean hasBudget() {
+        return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.BUDGET) != 0;
     }
 
     /** Returns whether blocking commands in the entry block; in entries of an older release they reply immediately. */

@@ -38,6 +38,7 @@ public final class EntryWriter {
     private int flags;
     private ClusterVersion version = ClusterVersion.V1;
     private int slotsVersion;
+    private MemoryBudget budget = MemoryBudget.UNLIMITED;
     /** The number of commands that the runs cover. */
     private int sequence;
 
@@ -146,6 +147,16 @@ public final class EntryWriter {
         version = agreed;
     }
 
+    /** Limits the memory of the commands, if the {@link #version} that was set supports that. */
+    public void budget(MemoryBudget limits) {
+        budget = limits;
+        flags |= version.supports(Feature.MEMORY_BUDGET) ? EntryHeader.BUDGET : 0;
+    }
+
+    private boolean hasBudget() {
+        return (flags & EntryHeader.BUDGET) != 0;
+    }
+
     /** Sets the version of the group's slots under which the commands were accepted; 0 if no slot has ever moved. */
     public void slotsVersion(int version) {
         slotsVersion = version;
@@ -154,7 +165,8 @@ public final class EntryWriter {
 
     /** The current size of the entry in bytes, including the header. */
     public int bytes() {
-        return EntryHeader.BYTES + runCount * EntryHeader.RUN_BYTES + length;
+        return EntryHeader.BYTES + runCount * EntryHeader.RUN_BYTES + length
+                + (hasBudget() ? EntryHeader.BUDGET_BYTES : 0);
     }
 
     /** The current number of commands, excluding inserted SELECTs. */
@@ -187,6 +199,10 @@ public final class EntryWriter {
             at += Long.BYTES;
         }
         System.arraycopy(commands, 0, entry, at, length);
+        if (hasBudget()) {
+            INT.set(entry, at + length, MemoryBudget.units(budget.dataBytes()));
+            INT.set(entry, at + length + Integer.BYTES, MemoryBudget.units(budget.heapBytes()));
+        }
         checksum.reset();
         checksum.update(entry, EntryHeader.CHECKED_FROM, entry.length - EntryHeader.CHECKED_FROM);
         INT.set(entry, EntryHeader.CHECKSUM_AT, (int) checksum.getValue());

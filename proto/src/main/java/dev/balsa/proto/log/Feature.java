@@ -48,7 +48,9 @@ public enum Feature {
     /** Corrected effects of unusual commands. The IDs of the change feed depend on the number of effects. */
     EXACT_EFFECTS(V4, "replicate the exact effects of unusual commands"),
     /** Each group executes its own commands of a cross-group transaction. */
-    TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies");
+    TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies"),
+    /** Entries carry a {@link MemoryBudget}, and indexes leave out oversized documents. */
+    MEMORY_BUDGET(V4, "limit the memory of commands");
 
     private final ClusterVersion since;
     private final String action;

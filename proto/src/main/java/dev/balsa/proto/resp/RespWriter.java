@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes RESP into a growing byte array: replies in RESP2 or RESP3 (see {@link #protocol()}), and requests, which are
@@ -37,6 +38,10 @@ public final class RespWriter {
     private int protocol = 2;
     private int most = TEXT_MAX_BYTES;
     private boolean lost;
+    private ReplySpool.@Nullable Memory spoolMemory;
+    private int spoolFrom;
+    /** The output that precedes the array. */
+    private @Nullable ReplySpool spool;
 
     public RespWriter(int capacityBytes) {
         bytes = new byte[Math.max(capacityBytes, 32)];
@@ -62,6 +67,31 @@ public final class RespWriter {
         return this;
     }
 
+    /**
+     * Lets the output leave the heap when it exceeds {@code fromBytes}, after which {@link #limit} does not apply.
+     *
+     * @param memory null to keep the output in the array
+     */
+    public void spoolTo(ReplySpool.@Nullable Memory memory, int fromBytes) {
+        spoolMemory = memory;
+        spoolFrom = fromBytes;
+    }
+
+    /** Removes and returns the output if it has left the heap, and otherwise null. The caller must close it. */
+    public @Nullable ReplySpool takeSpool() {
+        if (spool != null) {
+            spill(MemorySegment.NULL);
+        }
+        ReplySpool taken = spool;
+        spool = null;
+        return taken;
+    }
+
+    /** Returns whether {@link #array} holds all of the output. */
+    public boolean isInArray() {
+        return !lost && spool == null;
+    }
+
     /** The limit in bytes. A caller with longer output can call {@link #lose} instead of producing it. */
     public int most() {
         return most;
@@ -69,6 +99,7 @@ public final class RespWriter {
 
     /** Marks the output as lost, as if it had exceeded {@link #limit}. */
     public void lose() {
+        dropSpool();
         lost = true;
         length = 0;
     }
@@ -80,6 +111,7 @@ public final class RespWriter {
 
     /** Discards the output; keeps the protocol and the limit. */
     public void reset() {
+        dropSpool();
         length = 0;
         lost = false;
         if (bytes.length > KEPT_BYTES) {
@@ -89,7 +121,26 @@ public final class RespWriter {
 
     /** Truncates the output to {@code newLength} bytes. */
     public void truncate(int newLength) {
-        length = Math.min(length, newLength);
+        if (spool != null && newLength < spool.size()) {
+            spool.replace(newLength, spool.size(), new byte[0]);
+        }
+        if (newLength == 0) {
+            dropSpool();
+        }
+        length = Math.min(length, newLength - spooled());
+    }
+
+    /** Inserts a few bytes of RESP at a position of the output. */
+    public void insert(int position, byte[] text) {
+        ensureCapacity(text.length);
+        if (spool != null && position < spool.size()) {
+            spool.replace(position, position, text);
+        } else if (!lost) {
+            int at = position - spooled();
+            System.arraycopy(bytes, at, bytes, at + text.length, length - at);
+            System.arraycopy(text, 0, bytes, at, text.length);
+            length += text.length;
+        }
     }
 
     /** The array that holds the output, from 0 to {@link #length()}. Valid until the next write. */
@@ -98,7 +149,7 @@ public final class RespWriter {
     }
 
     public int length() {
-        return length;
+        return spooled() + length;
     }
 
     /** Returns a copy of the output. */
@@ -135,7 +186,8 @@ public final class RespWriter {
     }
 
     public void bulk(byte[] source, int offset, int size) {
-        if (!hasCapacity((long) size + 16)) {
+        if (!hasCapacity(size + 24L)) {
+            spillBulk(MemorySegment.ofArray(source).asSlice(offset, size));
             return;
         }
         header('$', size);
@@ -150,7 +202,8 @@ public final class RespWriter {
     }
 
     public void bulk(MemorySegment source, long offset, int size) {
-        if (!hasCapacity((long) size + 16)) {
+        if (!hasCapacity(size + 24L)) {
+            spillBulk(source.asSlice(offset, size));
             return;
         }
         header('$', size);
@@ -268,8 +321,8 @@ public final class RespWriter {
      * @return the mark for {@link #arrayLength}, which must be called once the elements are written
      */
     public int arrayLater() {
-        ensureCapacity(LATER_BYTES);
-        int mark = length;
+        ensureCapacity(2 * LATER_BYTES); // The header must not move the array when it is written.
+        int mark = length();
         length += LATER_BYTES;
         return mark;
     }
@@ -293,9 +346,13 @@ public final class RespWriter {
         if (lost) {
             return;
         }
+        if (spool != null && mark < spool.size()) {
+            spool.replace(mark, mark + LATER_BYTES, ascii(type + Long.toString(size) + "\r\n"));
+            return;
+        }
         int end = length;
-        int body = mark + LATER_BYTES;
-        length = mark;
+        length = mark - spooled();
+        int body = length + LATER_BYTES;
         header(type, size);
         System.arraycopy(bytes, body, bytes, length, end - body);
         length += end - body;
@@ -318,6 +375,7 @@ public final class RespWriter {
     /** Appends bytes that are already RESP. */
     public void raw(byte[] source, int offset, int size) {
         if (!hasCapacity(size)) {
+            spill(MemorySegment.ofArray(source).asSlice(offset, size));
             return;
         }
         System.arraycopy(source, offset, bytes, length, size);
@@ -326,7 +384,10 @@ public final class RespWriter {
 
     /** Appends off-heap bytes that are already RESP, or a fragment of it. */
     public void raw(MemorySegment source, long offset, int size) {
-        ensureCapacity(size);
+        if (!hasCapacity(size)) {
+            spill(source.asSlice(offset, size));
+            return;
+        }
         MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes, length, size);
         length += size;
     }
@@ -421,19 +482,24 @@ public final class RespWriter {
         var _ = hasCapacity(more);
     }
 
-    /** Ensures capacity; returns false if this single write exceeds the limit. */
+    /** Ensures capacity; returns false if this single write exceeds the limit, or belongs in the spool. */
     private boolean hasCapacity(long more) {
         return bytes.length - length >= more || grow(more);
     }
 
     private boolean grow(long more) {
+        if (spoolMemory != null && length + more > spoolFrom) {
+            spill(MemorySegment.NULL);
+            if (bytes.length >= more || more > spoolFrom) {
+                return bytes.length >= more;
+            }
+        }
         long least = length + more;
         if (least > most) {
             if (most == TEXT_MAX_BYTES) {
                 throw new OutOfMemoryError("a text of " + least + " bytes");
             }
-            lost = true;
-            length = 0;
+            lose();
             if (bytes.length >= more || more > most) {
                 return bytes.length >= more;
             }
@@ -441,6 +507,34 @@ public final class RespWriter {
         }
         bytes = Arrays.copyOf(bytes, (int) Math.min(Math.max(bytes.length * 2L, least), most));
         return true;
+    }
+
+    private int spooled() {
+        return spool == null ? 0 : spool.size();
+    }
+
+    private void spillBulk(MemorySegment value) {
+        header('$', value.byteSize());
+        spill(value);
+        crlf();
+    }
+
+    /** Moves the array's content and further bytes to the spool, or loses the output. */
+    private void spill(MemorySegment more) {
+        if (spool == null && spoolMemory != null && !lost) {
+            spool = new ReplySpool(spoolMemory);
+        }
+        if (spool == null || !spool.append(MemorySegment.ofArray(bytes).asSlice(0, length)) || !spool.append(more)) {
+            lose();
+        }
+        length = 0;
+    }
+
+    private void dropSpool() {
+        if (spool != null) {
+            spool.close();
+            spool = null;
+        }
     }
 
     private static byte[] ascii(String text) {

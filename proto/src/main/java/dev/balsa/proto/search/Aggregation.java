@@ -174,9 +174,8 @@ public final class Aggregation {
         private final TopRows top;
         private long total;
 
-        public InGroup() {
+        public InGroup(HeapBudget budget) {
             Step step = before.size() == steps.size() ? null : steps.get(before.size());
-            HeapBudget budget = new HeapBudget();
             grouping = step instanceof GroupBy by ? new Grouping(by.keys, by.reducers, budget) : null;
             top = step instanceof Arrange arrange
                     ? new TopRows(Objects.requireNonNullElse(arrange.order, BY_KEY), arrange.end(), budget)
@@ -203,23 +202,23 @@ public final class Aggregation {
     }
 
     /** Runs the remaining steps over the results of {@link InGroup}. */
-    Result finish(List<ResultRow> parts, long total) {
+    Result finish(List<ResultRow> parts, long total, HeapBudget limit) {
         int shared = firstShared();
         if (shared < steps.size() && steps.get(shared) instanceof GroupBy by) {
-            Grouping grouping = new Grouping(by.keys, by.reducers, new HeapBudget());
+            Grouping grouping = new Grouping(by.keys, by.reducers, limit.another());
             parts.forEach(grouping::merge);
-            return run(grouping.results(), shared + 1);
+            return run(grouping.results(), shared + 1, limit);
         }
-        Result result = run(parts.stream().sorted(BY_KEY).toList(), shared);
+        Result result = run(parts.stream().sorted(BY_KEY).toList(), shared, limit);
         return shared + 1 >= steps.size() ? new Result(result.rows, total) : result;
     }
 
     /** Runs the steps from a position on. */
-    Result run(List<ResultRow> input, int from) {
+    Result run(List<ResultRow> input, int from, HeapBudget limit) {
         List<ResultRow> rows = input;
         long total = rows.size();
         for (Step step : steps.subList(from, steps.size())) {
-            HeapBudget budget = new HeapBudget();
+            HeapBudget budget = limit.another();
             total = step instanceof Apply ? total : rows.size();
             switch (step) {
                 case Apply _, Filter _ -> {

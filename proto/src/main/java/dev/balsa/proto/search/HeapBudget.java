@@ -4,13 +4,29 @@ package dev.balsa.proto.search;
 public final class HeapBudget {
     public static final long MAX_BYTES = 128 << 20;
 
+    private final long maxBytes;
     private long bytes;
+
+    /** @param availableBytes lowers {@link #MAX_BYTES} */
+    public HeapBudget(long availableBytes) {
+        maxBytes = Math.min(MAX_BYTES, availableBytes);
+    }
+
+    /** Returns an unused budget of the same size. */
+    public HeapBudget another() {
+        return new HeapBudget(maxBytes);
+    }
 
     /** @param more negative for memory that is released */
     public void spend(long more) {
         bytes += more;
-        if (bytes > MAX_BYTES) {
-            throw new SearchException("ERR the result needs more than " + (MAX_BYTES >> 20)
+        require(0);
+    }
+
+    /** Refuses the search unless this much more would fit. */
+    public void require(long more) {
+        if (bytes + more > maxBytes) {
+            throw new SearchException("ERR the result needs more than " + (maxBytes >> 20)
                     + " MB: narrow the query, load fewer fields, or use a smaller LIMIT");
         }
     }

@@ -58,6 +58,11 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
         }
     }
 
+    /** Estimates the size on the heap, which is usually more than that of {@link #toBytes} or of a reply. */
+    public long heapBytes() {
+        return 256 + (outcome instanceof Rows rows ? rows.rows.stream().mapToLong(ResultRow::heapBytes).sum() : 0);
+    }
+
     public byte[] toBytes() {
         List<Value> items = new ArrayList<>(List.of(Value.of(catalog),
                 slots == null ? Value.NIL : Value.of(Letters.of(slots.toByteArray())), texts(prefixes)));
@@ -74,7 +79,7 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
                 counts.forEach((name, count) -> items.addAll(List.of(Value.of(name), Value.of(count))));
             }
         }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream((int) heapBytes());
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             new Value.Items(items).write(out);
         } catch (IOException e) {
@@ -83,8 +88,8 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
         return bytes.toByteArray();
     }
 
-    public static Partial of(byte[] bytes) {
-        List<Value> items = Value.read(ByteBuffer.wrap(bytes)).items();
+    public static Partial of(byte[] bytes, int offset) {
+        List<Value> items = Value.read(ByteBuffer.wrap(bytes).position(offset)).items();
         List<Value> rest = items.subList(4, items.size());
         Outcome outcome = switch (items.get(3).text()) {
             case "refused" -> new Refused(rest.getFirst().text());

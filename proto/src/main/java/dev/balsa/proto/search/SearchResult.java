@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The merged result of FT.SEARCH or FT.AGGREGATE, and its reply. Immutable. */
 public record SearchResult(SearchRequest request, long total, List<ResultRow> rows) {
-    public static SearchResult merge(SearchRequest request, List<Partial.Rows> parts) {
+    public static SearchResult merge(SearchRequest request, List<Partial.Rows> parts, HeapBudget limit) {
         List<ResultRow> rows = parts.stream().flatMap(part -> part.rows().stream()).toList();
         long total = parts.stream().mapToLong(Partial.Rows::total).sum();
         int nearest = parts.getFirst().nearest();
@@ -21,8 +21,8 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
             return new SearchResult(request, total,
                     rows.stream().sorted(request.order()).skip(request.offset()).limit(request.count()).toList());
         }
-        Aggregation.Result result = nearest == Partial.Rows.ALL ? aggregation.finish(rows, total)
-                : aggregation.run(rows, 0);
+        Aggregation.Result result = nearest == Partial.Rows.ALL ? aggregation.finish(rows, total, limit)
+                : aggregation.run(rows, 0, limit);
         return new SearchResult(request, result.total(), result.rows());
     }
 

@@ -156,6 +156,8 @@ public final class Subscriptions implements Subscriber {
         int max = client.frontend().settings().subscriptionsMax();
         if (refusal.isEmpty() && !client.session().isFrontend() && total() + fresh.size() > max) {
             refusal = "ERR a client may have at most " + max + " subscriptions (client-subscriptions-max)";
+        } else if (refusal.isEmpty() && !client.session().isFrontend()) {
+            refusal = channels.refusal(fresh);
         }
         if (!refusal.isEmpty()) {
             String line = refusal;

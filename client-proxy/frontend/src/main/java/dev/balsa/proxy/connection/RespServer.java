@@ -90,7 +90,7 @@ public final class RespServer implements AutoCloseable {
         }), address, loops);
     }
 
-    private static RespServer bind(ServerBootstrap bootstrap, InetSocketAddress address, EventLoopGroup loops)
+    static RespServer bind(ServerBootstrap bootstrap, InetSocketAddress address, EventLoopGroup loops)
             throws IOException {
         ChannelFuture bound = bootstrap.channel(IoTransport.of(loops).listening())
                 .option(ChannelOption.SO_REUSEADDR, true)

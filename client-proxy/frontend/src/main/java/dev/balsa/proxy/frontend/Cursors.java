@@ -8,6 +8,7 @@ import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchResult;
 import dev.balsa.proto.search.Words;
+import dev.balsa.proxy.backend.HeapLimits;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
  * user who opened it. Thread-safe (synchronized).
  */
 public final class Cursors {
-    private static final long MAX_BYTES = 2 * HeapBudget.MAX_BYTES;
+    private static final long MAX_BYTES = 2 * Math.min(HeapBudget.MAX_BYTES, HeapLimits.WORKING_BYTES);
 
     private final Map<Long, Cursor> open = new HashMap<>();
     private final SecureRandom ids = new SecureRandom();

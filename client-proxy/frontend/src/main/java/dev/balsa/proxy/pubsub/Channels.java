@@ -1,13 +1,16 @@
 package dev.balsa.proxy.pubsub;
 
+import dev.balsa.proxy.backend.HeapLimits;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -22,11 +25,15 @@ public final class Channels {
         }
     }
 
+    /** The heap of a subscription without its name, if it is the only one of that name. */
+    private static final int SUBSCRIPTION_BYTES = 340;
+    private static final long MAX_BYTES = HeapLimits.AVAILABLE_BYTES / 5 * 2;
     private static final Count NOBODY = new Count(0, 0);
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
     private final AtomicInteger subscriptions = new AtomicInteger();
+    private final AtomicLong heapBytes = new AtomicLong();
     private final LongAdder gaps = new LongAdder();
     private volatile MessageSource source = MessageSource.NONE;
 
@@ -55,9 +62,21 @@ public final class Channels {
 
     // -- subscriptions ------------------------------------------------------------------------------------------
 
+    /** Returns the error for subscriptions that exceed the limit of the process, or an empty string. */
+    public String refusal(Collection<ChannelName> names) {
+        return names.isEmpty() || heapBytes.get() + names.stream().mapToLong(Channels::heapBytes).sum() <= MAX_BYTES
+                ? "" : "OOM the subscriptions of this process would exceed " + (MAX_BYTES >> 20)
+                        + " MB: unsubscribe, connect to another node or proxy, or raise -Xmx";
+    }
+
+    private static long heapBytes(ChannelName name) {
+        return (long) SUBSCRIPTION_BYTES + name.bytes().length;
+    }
+
     /** Announces a subscription that {@link #add} makes effective when it is established everywhere. */
     public void want(ChannelKind kind, ChannelName name, boolean frontend) {
         subscriptions.incrementAndGet();
+        heapBytes.addAndGet(heapBytes(name));
         of(kind).compute(name, (_, count) -> {
             Count now = count == null ? NOBODY : count;
             if (!frontend) {
@@ -70,6 +89,7 @@ public final class Channels {
     /** Reverts {@link #want}. */
     public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
         subscriptions.decrementAndGet();
+        heapBytes.addAndGet(-heapBytes(name));
         of(kind).computeIfPresent(name, (_, count) -> {
             if (!frontend) {
                 source.counted(kind, name, count.clients - 1);

@@ -2,6 +2,7 @@ package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ public abstract class GroupRequests implements ReplySink {
     private byte[][] replies = {};
     private Pending[] parts = {};
     private int unanswered;
+    private long replyBytes;
     private boolean failed;
 
     protected GroupRequests(Router router, Pending whole) {
@@ -45,7 +47,8 @@ public abstract class GroupRequests implements ReplySink {
     @Override
     public final void replied(Pending part, byte[] bytes, int offset, int length) {
         part.keepReply(bytes, offset, 0);
-        for (int i = 0; i < parts.length; i++) {
+        replyBytes += length;
+        for (int i = 0; i < parts.length && replyBytes <= HeapLimits.WORKING_BYTES; i++) {
             if (parts[i] == part) {
                 replies[i] = Arrays.copyOfRange(bytes, offset, offset + length);
             }
@@ -59,6 +62,10 @@ public abstract class GroupRequests implements ReplySink {
         }
         if (failed) {
             whole.outcomeUnknown("the outcome of a part of " + whole.entry().name() + " is unknown");
+            return;
+        }
+        if (replyBytes > HeapLimits.WORKING_BYTES) {
+            whole.replyTooLong();
             return;
         }
         for (byte[] reply : replies) {

@@ -3,6 +3,7 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class Split implements ReplySink {
     private final int[] partOfKey;
     private final Pending[] parts;
     private int unanswered;
+    private long replyBytes;
     private boolean failed;
     private @Nullable Pending whole;
     private @Nullable Owner owner;
@@ -92,7 +94,8 @@ public final class Split implements ReplySink {
 
     @Override
     public void replied(Pending part, byte[] bytes, int offset, int length) {
-        part.keepReply(bytes, offset, length);
+        replyBytes += length;
+        part.keepReply(bytes, offset, replyBytes > HeapLimits.WORKING_BYTES ? 0 : length);
         ended(part);
     }
 
@@ -123,6 +126,10 @@ public final class Split implements ReplySink {
     private void answer(Pending to) {
         if (failed) {
             to.outcomeUnknown("the outcome of a part of " + to.entry().name() + " is unknown");
+            return;
+        }
+        if (replyBytes > HeapLimits.WORKING_BYTES) {
+            to.replyTooLong();
             return;
         }
         for (Pending part : parts) {

@@ -2,9 +2,11 @@ package dev.balsa.proxy.search;
 
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.backend.SlotMap;
@@ -77,6 +79,7 @@ final class Scatter {
         private final List<byte[]> request = InternalCommand.SEARCH.words(
                 Long.toHexString(ThreadLocalRandom.current().nextLong()), statistics, SearchCall.bytes(command));
         private final Partial[] parts = new Partial[groups.length];
+        private final HeapBudget budget = new HeapBudget(HeapLimits.WORKING_BYTES);
         private int unanswered = groups.length;
 
         void ask(int at) {
@@ -92,7 +95,7 @@ final class Scatter {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' ->
                         throw new SearchException(ReplyBytes.errorLine(reply));
-                case Response.Reply(byte[] reply) -> onPart(at, Partial.of(ReplyBytes.bulk(reply, 0)));
+                case Response.Reply(byte[] reply) -> onPart(at, Partial.of(reply, ReplyBytes.lineEnd(reply, 0)));
                 case Response.Refused(Request.Refusal why, _) -> retry(why.errorLine(), () -> ask(at));
                 case Response.Unknown(String reason) ->
                         retry("TRYAGAIN a group has not answered: " + reason, () -> ask(at));
@@ -107,6 +110,7 @@ final class Scatter {
                 retry("TRYAGAIN the index is being built, or waits for a long search: FT.INFO shows the progress",
                         () -> ask(at));
             } else {
+                budget.spend(part.heapBytes());
                 parts[at] = part;
                 if (--unanswered == 0) {
                     onParts(groups, List.of(parts));

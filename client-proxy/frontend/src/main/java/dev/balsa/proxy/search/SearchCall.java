@@ -9,6 +9,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.search.Catalog;
+import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
@@ -17,6 +18,7 @@ import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
 import dev.balsa.proto.search.Words;
 import dev.balsa.proxy.acl.Account;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
@@ -94,7 +96,8 @@ public final class SearchCall {
     }
 
     private static SearchResult merge(SearchRequest request, List<Partial> parts) {
-        return SearchResult.merge(request, parts.stream().map(part -> (Partial.Rows) part.outcome()).toList());
+        return SearchResult.merge(request, parts.stream().map(part -> (Partial.Rows) part.outcome()).toList(),
+                new HeapBudget(HeapLimits.WORKING_BYTES));
     }
 
     private static List<Partial.Counts> counts(List<Partial> parts) {
@@ -204,8 +207,9 @@ public final class SearchCall {
     }
 
     private void reply(Consumer<RespWriter> writer) {
-        RespWriter out = new RespWriter(256).protocol(whole.protocol());
+        RespWriter out = new RespWriter(256).protocol(whole.protocol()).limit(HeapLimits.REPLY_BYTES);
         writer.accept(out);
+        SearchException.require(!out.isLost(), HeapLimits.REPLY_TOO_LONG);
         whole.reply(out.array(), 0, out.length());
     }
 }

@@ -5,6 +5,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
@@ -302,12 +303,18 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Forwards the part of a long reply that has arrived so far. */
+    /** Forwards the part of a long reply that has arrived so far, or discards it if nothing can hold it. */
     private void passOn() {
         InFlightRequest first = inFlight.peekFirst();
-        if (replies.size() < PART_BYTES || state != State.READY || first == null || key.lane() == Lane.BLOCKING
-                || !first.request().spec().isReadOnly() || !first.request().takesParts()
-                || alone && longReply.isHeldUp()) {
+        if (replies.size() < PART_BYTES || state != State.READY || first == null || alone && longReply.isHeldUp()) {
+            return;
+        }
+        // The client of a write cannot be given the link for itself, so it must keep up with a streamed reply.
+        boolean blocks = key.lane() == Lane.BLOCKING;
+        boolean reads = !blocks && first.request().spec().isReadOnly();
+        boolean streams = first.request().takesParts();
+        long bufferedMax = !streams ? HeapLimits.REPLY_BYTES : reads ? 0 : HeapLimits.STREAMED_FROM_BYTES;
+        if (!first.begun && replies.size() < bufferedMax) {
             return;
         }
         byte[] array = replies.array();
@@ -318,8 +325,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         replies.consumed(length);
         first.begun = true;
+        if (!streams) {
+            return;
+        }
+        alone |= blocks;
         longReply.part(first.request(), array, from, length);
-        if (successor != null && longReply.delaysOthers() && !alone) {
+        if (reads && successor != null && longReply.delaysOthers() && !alone) {
             sendOthersElsewhere(successor.apply(this));
         }
         Channel open = channel;
@@ -432,9 +443,14 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         Refusal refusal = error.isEmpty() ? null : refusal(entry.group, error);
         if (refusal == null) {
+            boolean discarded = entry.begun && !request.takesParts();
             requests.remove(entry);
             recycle(entry);
-            request.reply(bytes, from, length);
+            if (discarded) {
+                request.replyTooLong();
+            } else {
+                request.reply(bytes, from, length);
+            }
         } else {
             Args args = requests.giveBack(entry);
             recycle(entry);

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.backend;
 
 import dev.balsa.proto.internal.ErrorCode;
+import dev.balsa.proto.resp.ReplyBytes;
 import org.jspecify.annotations.Nullable;
 
 /** A command submitted to a backend. The methods here are optional: they support streamed replies and blocking. */
@@ -94,6 +95,16 @@ public interface Request extends RequestContext, ReplyChannel {
                 case Migrating(int slot) -> ErrorCode.slotMigrating(slot);
                 case Unavailable(String line) -> line;
             };
+        }
+    }
+
+    /** Ends a request whose reply does not fit in memory. An error would suggest that a write had no effect. */
+    default void replyTooLong() {
+        if (spec().isWrite()) {
+            outcomeUnknown("there is no memory for its reply");
+        } else {
+            byte[] error = ReplyBytes.error(HeapLimits.REPLY_TOO_LONG);
+            reply(error, 0, error.length);
         }
     }
 }

@@ -111,7 +111,7 @@ final class OneKeyCommand {
 
     /** Returns a command with the elements of the reply, or null if the reply was not kept. */
     private @Nullable List<byte[]> withReplied(String word) {
-        if (reply.isLost()) {
+        if (!reply.isInArray()) {
             return null;
         }
         List<byte[]> words = RequestBytes.words(word, key);

@@ -91,6 +91,9 @@ public final class ReplicaState implements AutoCloseable {
 
     public void raiseVersion(ClusterVersion to) {
         version = version.max(to);
+        if (supports(Feature.MEMORY_BUDGET)) {
+            indexes.limitDocuments();
+        }
     }
 
     public boolean supports(Feature feature) {

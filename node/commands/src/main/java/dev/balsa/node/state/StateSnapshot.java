@@ -4,6 +4,7 @@ import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.AuxFields;
 import dev.balsa.node.engine.rdb.RdbListener;
+import dev.balsa.node.engine.rdb.RdbProgress;
 import dev.balsa.node.engine.rdb.RdbReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,11 @@ public final class StateSnapshot implements AuxFields, AutoCloseable {
 
     /** Loads a file into an empty state and returns its log time, which is 0 in a file that Redis wrote. */
     public static long load(Path file, ReplicaState into) throws IOException {
-        Loader loader = new Loader(into);
+        return load(file, into, RdbProgress.NONE);
+    }
+
+    public static long load(Path file, ReplicaState into, RdbProgress progress) throws IOException {
+        Loader loader = new Loader(into, progress);
         RdbReader.load(file, into.keyspace(), loader);
         loader.afterKeys.forEach(Runnable::run);
         return loader.logMillis;
@@ -73,10 +78,12 @@ public final class StateSnapshot implements AuxFields, AutoCloseable {
 
     private static final class Loader implements RdbListener {
         private final ReplicaState state;
+        private final RdbProgress progress;
         private final List<Runnable> afterKeys = new ArrayList<>();
         private long logMillis;
 
-        Loader(ReplicaState state) {
+        Loader(ReplicaState state, RdbProgress progress) {
+            this.progress = progress;
             this.state = state;
         }
 
@@ -96,6 +103,8 @@ public final class StateSnapshot implements AuxFields, AutoCloseable {
         }
 
         @Override
-        public void moved(long bytes, long keys) {}
+        public void moved(long bytes, long keys) {
+            progress.moved(bytes, keys);
+        }
     }
 }

@@ -94,7 +94,7 @@ public final class TransactionTable {
 
     /** Returns a copy of the reply that starts at {@code from}, or null if it is too long to be cached. */
     public static byte @Nullable [] replyToKeep(RespWriter reply, int from) {
-        return reply.isLost() || reply.length() - from > REPLY_MAX_BYTES ? null
+        return !reply.isInArray() || reply.length() - from > REPLY_MAX_BYTES ? null
                 : Arrays.copyOfRange(reply.array(), from, reply.length());
     }
 

@@ -15,6 +15,7 @@ import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.log.MemoryBudget;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
@@ -69,8 +70,13 @@ final class LoggedReplica implements AutoCloseable {
 
     /** Applies an entry and returns its reply, one char per byte. */
     String apply(Entry entry) {
+        return apply(entry, MemoryBudget.UNLIMITED);
+    }
+
+    String apply(Entry entry, MemoryBudget budget) {
         writer.reset();
         writer.version(entry.version);
+        writer.budget(budget);
         writer.append(args(entry.request), 0);
         instructions = 0;
         applier.begin(1, writer.finish(entry.millis, entry.seed));

@@ -43,7 +43,7 @@ class SearchMemoryTest {
 
     private Partial.Outcome search() throws IOException {
         Reply part = server.call("BALSA", "SEARCH", "id", "", "FT.SEARCH", "i", "*", "NOCONTENT");
-        return Partial.of(Letters.bytes(((Reply.Bulk) part).bytes())).outcome();
+        return Partial.of(Letters.bytes(((Reply.Bulk) part).bytes()), 0).outcome();
     }
 
     @Test

@@ -174,7 +174,7 @@ class SearchModelTest {
 
     private Partial.Outcome part(String id, List<String> command) throws IOException {
         Reply reply = server.call(Stream.concat(Stream.of("BALSA", "SEARCH", id, ""), command.stream()).toList());
-        return Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes())).outcome();
+        return Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes()), 0).outcome();
     }
 
     /**

@@ -100,6 +100,13 @@ public final class Database extends KeyPlaces {
                 valueLength);
     }
 
+    /** Sets a raw string, and returns its memory for the caller to fill. */
+    public MemorySegment putString(byte[] key, int length, long deadlineMillis) {
+        long ref = put(locateForWrite(key, 0, key.length), Blobs.kind(ValueType.STRING, Blobs.RAW), length,
+                deadlineMillis);
+        return segment().asSlice(valueOffset(ref), length);
+    }
+
     private void fill(long ref, byte[] value, int valueOffset, int valueLength) {
         long to = blobs.valueOffset(Slabs.offset(ref));
         MemorySegment.copy(value, valueOffset, blobs.memory(), ValueLayout.JAVA_BYTE, to, valueLength);

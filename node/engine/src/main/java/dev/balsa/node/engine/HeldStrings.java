@@ -1,5 +1,6 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.memory.RefStack;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.util.ArrayList;
@@ -44,7 +45,9 @@ public final class HeldStrings {
             if (--held.readers == 0) {
                 readings.remove(held);
                 if (held.left) {
-                    frees.inSlices(new long[] {ref}, 1);
+                    RefStack refs = new RefStack(slabs);
+                    refs.push(ref);
+                    frees.inSlices(refs, slabs.capacity(ref));
                 }
             }
         };

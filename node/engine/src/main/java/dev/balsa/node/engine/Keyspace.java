@@ -53,6 +53,7 @@ public final class Keyspace implements AutoCloseable {
     private KeyspaceListener listener = KeyspaceListener.NONE;
     private @Nullable KeyChanges changes;
     private long changeCount;
+    private MemoryAccount account = MemoryAccount.unlimited();
 
     private long logMillis;
     private long nowMillis;
@@ -393,7 +394,32 @@ public final class Keyspace implements AutoCloseable {
         if (view == null && !dropped.isEmpty()) {
             dropped.free(left);
         }
-        return slabs.trim(limit) || !slots.left().isEmpty() || !leaving.isEmpty() || view == null && !dropped.isEmpty();
+        return slabs.trim(limit) || hasGarbage();
+    }
+
+    /** True if {@link #reclaim} would do something. */
+    public boolean hasGarbage() {
+        return !snapshotOpen() && !dropped.isEmpty() || !leaving.isEmpty() || !slots.left().isEmpty() || slabs.trim(0);
+    }
+
+    /** The account of the running command. */
+    public MemoryAccount account() {
+        return account;
+    }
+
+    public void account(MemoryAccount charged) {
+        account = charged;
+    }
+
+    /** Runs commands that another server has accepted, and that therefore must not be refused for their size. */
+    public void withoutBudget(Runnable commands) {
+        MemoryAccount limited = account;
+        account = MemoryAccount.unlimited();
+        try {
+            commands.run();
+        } finally {
+            account = limited;
+        }
     }
 
     public Compaction compaction() {

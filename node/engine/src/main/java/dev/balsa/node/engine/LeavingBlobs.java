@@ -28,14 +28,12 @@ final class LeavingBlobs implements ValueSpace.Frees {
     }
 
     @Override
-    public void inSlices(long[] refs, int count) {
-        RefStack list = viewed ? waiting : new RefStack(slabs);
-        for (int i = 0; i < count; i++) {
-            bytes += slabs.capacity(refs[i]);
-            list.push(refs[i]);
-        }
-        if (!viewed) {
-            freed.add(list);
+    public void inSlices(RefStack refs, long total) {
+        if (viewed) {
+            ValueSpace.Frees.super.inSlices(refs, total);
+        } else {
+            bytes += total;
+            freed.add(refs);
         }
     }
 

@@ -43,6 +43,10 @@ public final class ModuleKey {
         return database.keyspace().space();
     }
 
+    public MemoryAccount account() {
+        return database.keyspace().account();
+    }
+
     public ModuleView view() {
         return database.entry(ref).module();
     }

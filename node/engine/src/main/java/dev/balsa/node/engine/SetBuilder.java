@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * sources and a damaged file must change nothing. An instance builds one set.
  */
 public final class SetBuilder {
+    /** Longer members do not wait on the heap. */
+    private static final int BUFFERED_MAX_BYTES = 8 << 10;
+
     private final Database db;
     private final EncodingLimits limits;
     private final List<byte[]> few = new ArrayList<>();
@@ -31,8 +34,9 @@ public final class SetBuilder {
         return large == null ? few.size() : large.size();
     }
 
-    /** Adds a member that is not there yet. */
+    /** Adds a member that is not there yet, and charges its memory. */
     public void add(StringView member) {
+        db.keyspace.account().charge(MemoryAccount.ELEMENT_BYTES + (long) member.length());
         add(member.copy());
     }
 
@@ -43,7 +47,8 @@ public final class SetBuilder {
             return;
         }
         few.add(member);
-        if (!staysPacked && few.size() > Math.max(limits.setMaxIntsetEntries(), limits.setMaxListpackEntries())) {
+        if (!staysPacked && (few.size() > Math.max(limits.setMaxIntsetEntries(), limits.setMaxListpackEntries())
+                || member.length > Math.max(BUFFERED_MAX_BYTES, limits.setMaxListpackValueBytes()))) {
             makeLarge();
         }
     }

@@ -23,6 +23,7 @@ public final class SortedSetResult implements AutoCloseable {
     private final @Nullable DoubleBinaryOperator aggregate;
     private ScoredMembers buffer = new ScoredMembers();
     private @Nullable LargeSortedSet large;
+    private long charged;
     private int longest;
     private boolean complete;
     private boolean ownedByKey;
@@ -62,6 +63,7 @@ public final class SortedSetResult implements AutoCloseable {
         for (int i = 0; i < buffer.count(); i++) {
             long element = large.find(buffer.bytes(), buffer.offset(i), buffer.length(i));
             if (element == 0) {
+                charge(MemoryAccount.ELEMENT_BYTES + (long) buffer.length(i));
                 large.insert(buffer.bytes(), buffer.offset(i), buffer.length(i), buffer.score(i));
                 longest = Math.max(longest, buffer.length(i));
             } else if (aggregate != null) {
@@ -69,6 +71,11 @@ public final class SortedSetResult implements AutoCloseable {
             }
         }
         buffer.clear();
+    }
+
+    private void charge(long bytes) {
+        database.keyspace.account().charge(bytes);
+        charged += bytes;
     }
 
     /** Leaves the distinct members either in the buffer or in the large set. */
@@ -112,6 +119,8 @@ public final class SortedSetResult implements AutoCloseable {
         complete();
         EncodingLimits limits = database.keyspace.limits();
         if (large == null) {
+            database.keyspace.account().charge(
+                    (long) MemoryAccount.ELEMENT_BYTES * buffer.count() + buffer.offset(buffer.count()));
             sets.store(database, key, offset, length, buffer, buffer.byScore());
         } else if (large.size() <= limits.zsetMaxListpackEntries() && longest <= limits.zsetMaxListpackValueBytes()) {
             ScoredMembers few = new ScoredMembers();
@@ -126,8 +135,9 @@ public final class SortedSetResult implements AutoCloseable {
 
     @Override
     public void close() {
-        while (large != null && !ownedByKey && !large.isFreed()) {
-            large.free(Integer.MAX_VALUE);
+        if (large != null && !ownedByKey) {
+            large.discard();
+            database.keyspace.account().refund(charged);
         }
     }
 }

@@ -69,6 +69,8 @@ final class Admission {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
             Refusals.error(request, eviction.outOfMemory());
+        } else if (request.spec().has(CommandFlag.DENYOOM) && group.isShortOfMemory()) {
+            request.notExecuted(new Request.Refusal.Busy("memory is full until a snapshot has been written"), args);
         } else if (!proposals.hasCapacity(bytes)) {
             request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
         } else if (bytes > LongWrites.WHOLE_MAX_BYTES) {

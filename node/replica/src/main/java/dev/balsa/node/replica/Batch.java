@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.log.MemoryBudget;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -102,6 +103,10 @@ final class Batch {
     /** Sets the cluster version at which the commands run. */
     void version(ClusterVersion agreed) {
         entry.version(agreed);
+    }
+
+    void budget(MemoryBudget limits) {
+        entry.budget(limits);
     }
 
     /** Returns the original arguments of request {@code i}, given its arguments {@code words} in the entry. */

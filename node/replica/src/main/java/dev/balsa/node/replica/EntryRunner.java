@@ -9,14 +9,17 @@ import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 public final class EntryRunner {
     /** Limit for a discarded reply. The reply of a transaction could otherwise exceed the heap. */
     static final int UNREAD_MAX_BYTES = 1 << 20;
-    /** The longest reply that the heap can hold: while an array grows, the old and the new one coexist. */
-    static final long READ_MAX_BYTES = Runtime.getRuntime().maxMemory() / 3;
     /** The limit of the expiry work at the end of an entry: a few milliseconds. */
     private static final int EXPIRY_SLICES = 8;
 
@@ -61,6 +62,9 @@ public final class EntryRunner {
     private Consumer<Request> onWaiting = request -> {};
     private Runnable onSearchPaused = () -> {};
     private BooleanSupplier activeExpiry = () -> false;
+    private MemoryAccount readAccount = MemoryAccount.unlimited();
+    private ReplySpool.@Nullable Memory spools;
+    private CommandGuard guard = CommandGuard.NONE;
     private long appliedIndex;
     private long reportedIndex;
     /** The number of writes applied before the last snapshot was installed. */
@@ -101,6 +105,16 @@ public final class EntryRunner {
         keyspace.listener(removals);
         state.indexes().sliceBy(nanos, () -> onSearchPaused.run());
         startNanos = nanos.getAsLong();
+    }
+
+    /** Sets the limits of reads and of long replies. */
+    void memory(LongSupplier ofReads, ReplySpool.@Nullable Memory ofReplies) {
+        readAccount = new MemoryAccount(ofReads, () -> HeapLimits.WORKING_BYTES);
+        spools = ofReplies;
+    }
+
+    void guard(CommandGuard ofEntries) {
+        guard = ofEntries;
     }
 
     void watch(ScriptWatch scripts) {
@@ -218,7 +232,6 @@ public final class EntryRunner {
     void apply(long index, Batch batch) {
         boolean tracked = tracked();
         note(listeners.events().wanted(), tracked);
-        reply.limit(READ_MAX_BYTES);
         starts(0);
         leaderSink.apply(batch);
         endOfEntry(index, tracked);
@@ -229,7 +242,8 @@ public final class EntryRunner {
         beginEntry(term, data);
         boolean tracked = tracked();
         note(listeners.events().wanted(), tracked);
-        reply.limit(UNREAD_MAX_BYTES);
+        // Some effects are derived from the reply, and must be those of the leader.
+        reply.limit(scripting.recorder() == null ? UNREAD_MAX_BYTES : HeapLimits.STREAMED_FROM_BYTES).spoolTo(null, 0);
         reach.answers(null, true);
         call.touches(true);
         applier.apply(followerSink);
@@ -346,7 +360,7 @@ public final class EntryRunner {
         }
         reply.reset();
         scripting.beginRead();
-        reply.protocol(request.protocol()).limit(READ_MAX_BYTES);
+        prepareReply(request);
         Call on = with(readArgs);
         reach.answersRead(request);
         on.touches(!request.isNoTouch());
@@ -449,7 +463,13 @@ public final class EntryRunner {
         }
     }
 
+    private void prepareReply(Request request) {
+        reply.protocol(request.protocol()).limit(HeapLimits.REPLY_BYTES)
+                .spoolTo(request.takesParts() ? spools : null, HeapLimits.STREAMED_FROM_BYTES);
+    }
+
     private void executeRead(Request request, Call on, long seed) {
+        keyspace.account(readAccount.reset());
         on.next(request.database(), seed).sliced(request.takesParts());
         applier.execute(on.mayWait());
     }
@@ -463,13 +483,16 @@ public final class EntryRunner {
     private void answer(Request request, Call ran) {
         ended(request, ran.args());
         SlicedReply rest = ran.takeRest();
+        ReplySpool spool = reply.takeSpool();
         if (reply.isLost()) {
             discard(rest);
-            Refusals.tooLong(request);
+            request.replyTooLong();
             return;
         }
         try {
-            if (rest == null) {
+            if (spool != null) {
+                longReplies.begin(request, spool, rest);
+            } else if (rest == null) {
                 request.reply(reply.array(), 0, reply.length());
             } else {
                 longReplies.begin(request, reply, rest);
@@ -499,6 +522,11 @@ public final class EntryRunner {
     /** Discards replies. Key changes are still published, and blocked reads are still served. */
     private class FollowerSink implements OutcomeSink {
         private boolean hadWaiters;
+
+        @Override
+        public final boolean isQuarantined(Args words) {
+            return guard.isQuarantined(words);
+        }
 
         @Override
         public void executed(Call on) {
@@ -577,7 +605,7 @@ public final class EntryRunner {
         }
 
         private void prepare(Request request, boolean logged) {
-            reply.protocol(request.protocol());
+            prepareReply(request);
             reach.answers(request, logged);
             call.touches(!request.isNoTouch());
         }

@@ -1,6 +1,8 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.proto.log.MemoryBudget;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
@@ -26,6 +28,7 @@ final class GroupContext {
     final ApplyQueue applied;
     final Refusals refusals;
     final ScriptWatch scripts;
+    final WorkScheduler background;
 
     /** Null until the log has been opened. */
     @Nullable RaftGroup raft;
@@ -43,6 +46,7 @@ final class GroupContext {
         applied = new ApplyQueue(loop, config.applyQueueMaxBytes(), environment::nanos);
         refusals = new Refusals(environment);
         scripts = new ScriptWatch(new ScriptNesting(name, loop), environment, clock, seeds, applied);
+        background = new WorkScheduler(this);
     }
 
     void become(Role next) {
@@ -59,6 +63,19 @@ final class GroupContext {
 
     RaftGroup log() {
         return Objects.requireNonNull(raft, "the group is not open");
+    }
+
+    /** Returns the budget of a read or an entry. It shares half of the free memory with the entries before it. */
+    MemoryBudget budget(int entriesInFlight) {
+        long free = Math.min(environment.freeMemoryBytes(), runner.keyspace().freeBytes());
+        return new MemoryBudget(Math.max(MemoryBudget.UNIT_BYTES, free / 2 / (1 + entriesInFlight)),
+                HeapLimits.WORKING_BYTES);
+    }
+
+    /** Returns whether an open snapshot of this group retains so much that the data must not grow until it closes. */
+    boolean isShortOfMemory() {
+        return runner.keyspace().snapshotOpen() && runner.keyspace().leavingBytes() > MemoryBudget.UNIT_BYTES
+                && environment.holdsTooMuch();
     }
 
     void refuseNotLeader(Request request, Args args) {

@@ -2,6 +2,8 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.resp.ReplySpool;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,29 @@ public interface GroupEnvironment extends ScriptSettings {
     default String outOfMemory() {
         return "OOM command not allowed when used memory > 'maxmemory'.";
     }
+
+    /** Returns the memory that the machine or the container has left. */
+    default long freeMemoryBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns whether the process holds far more than {@code maxmemory}, including what snapshots retain. */
+    default boolean holdsTooMuch() {
+        return false;
+    }
+
+    /** Returns the memory for replies that are too long for the heap, or null if there is none. */
+    default ReplySpool.@Nullable Memory replyMemory() {
+        return null;
+    }
+
+    /** Returns the guard for the replica of a group that is being opened. */
+    default CommandGuard guard(String group) {
+        return CommandGuard.NONE;
+    }
+
+    /** Reports how much of a snapshot has been loaded. */
+    default void loading(Path file, long bytes) {}
 
     EvictionSettings eviction();
 

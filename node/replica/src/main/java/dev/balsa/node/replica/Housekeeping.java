@@ -1,35 +1,23 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.search.Indexes;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Expires keys, reclaims and compacts memory and builds indexes, in slices between iterations of the group's loop,
- * which owns the instance.
- */
+/** Decides when a replica expires keys, frees and compacts memory, and builds indexes. Owned by the group's loop. */
 final class Housekeeping {
-    private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
-
-    /** Keys and blobs freed in one slice: well under a millisecond. */
+    /** The keys that expire in one step of an entry, or after an access. */
     static final int SLICE = 512;
-    private static final long INDEXING_NANOS = 1_000_000;
-    private static final long ABANDONED_CHECK_MILLIS = 5_000;
+    /** The keys or blobs of one background step: about 50 microseconds. */
+    private static final int STEP = 64;
 
     private final GroupContext group;
     private final EntryRunner runner;
     private final ProposalQueue proposals;
     private final Eviction eviction;
     private final HousekeepingTimer timer;
-    private final Runnable work = this::work;
+    private final Indexing indexing;
     private Runnable onChange = () -> {};
-    private boolean scheduled;
     private Expiry expiry = Expiry.AT_ONCE;
     private boolean met;
-    private boolean indexingPaused;
-    private boolean closed;
 
     Housekeeping(GroupContext group, ProposalQueue proposals, Eviction eviction) {
         this.group = group;
@@ -37,7 +25,14 @@ final class Housekeeping {
         this.proposals = proposals;
         this.eviction = eviction;
         this.timer = new HousekeepingTimer(group.loop, () -> group.scripts.isRunning() ? 0 : onTimer());
-        runner.onSearchPaused(() -> schedule(false));
+        indexing = new Indexing(group);
+        WorkScheduler background = group.background;
+        background.onSlice(timer::changed);
+        background.add(BackgroundWork.of(this::hasExpiredKeys, this::removeExpiredKeys));
+        background.add(indexing);
+        background.add(BackgroundWork.of(() -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
+        background.add(BackgroundWork.of(() -> runner.keyspace().compaction().hasWork(),
+                () -> runner.keyspace().compaction().step(STEP)));
     }
 
     /** Sets a listener that runs on the loop, at most ten times a second, after the statistics may have changed. */
@@ -54,18 +49,9 @@ final class Housekeeping {
         tickIfDue();
         eviction.evictMore();
         onChange.run();
-        logIndexingPause();
         long next = group.leads() && isActive() ? runner.keyspace().nextExpiryMillis() : HousekeepingTimer.NEVER;
         long millis = next == HousekeepingTimer.NEVER ? next : Math.max(0, next - group.clock.nowMillis());
-        return runner.state().indexes().searches().dropAbandoned() ? Math.min(millis, ABANDONED_CHECK_MILLIS) : millis;
-    }
-
-    private void logIndexingPause() {
-        boolean paused = runner.state().indexes().lacksMemory();
-        if (paused && !indexingPaused) {
-            LOG.warn("group {}: indexing has paused, because arena-max-bytes is nearly used up", group.name);
-        }
-        indexingPaused = paused;
+        return Math.min(millis, indexing.onTimer());
     }
 
     /** Advances the log time if a key has expired by the clock. */
@@ -73,7 +59,7 @@ final class Housekeeping {
         if (group.leads() && isActive() && runner.keyspace().nextExpiryMillis() <= group.clock.nowMillis()) {
             proposals.tick();
         }
-        schedule(false);
+        group.background.wake();
     }
 
     /** Returns whether active expiry is on. It is off during a migration, where the source deletes the keys. */
@@ -84,56 +70,28 @@ final class Housekeeping {
     void expiry(Expiry when) {
         timer.changed();
         expiry = when;
-        schedule(false);
+        group.background.wake();
     }
 
     /** Called after a read, which may have found an expired key. */
     void hasRead() {
         if (expiry == Expiry.WHEN_MET) {
-            schedule(false);
+            group.background.wake();
         }
     }
 
-    private boolean mayRemove() {
+    private boolean hasExpiredKeys() {
         met |= expiry == Expiry.WHEN_MET && !runner.state().source().isFollowed() && runner.keyspace().sawExpired();
-        return isActive() || met;
+        return (isActive() || met) && runner.keyspace().nextExpiryMillis() <= runner.logMillis();
     }
 
-    /** @param garbage whether there is memory to reclaim */
-    void schedule(boolean garbage) {
-        if (!scheduled && (garbage || runner.state().indexes().hasWork() || runner.keyspace().compaction().hasWork()
-                || mayRemove() && runner.keyspace().nextExpiryMillis() <= runner.logMillis())) {
-            scheduled = true;
-            // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
-            var _ = group.loop.schedule(work, 0, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private void work() {
-        scheduled = false;
-        if (!closed && !group.scripts.isRunning()) {
-            timer.changed();
-            runner.keyspace().time(runner.logMillis(), runner.logMillis());
-            if (mayRemove()) {
-                runner.keyspace().removeDue(SLICE); // This may also remove other expired keys.
-                met = false;
-            }
-            maintainIndexes();
-            runner.keyspace().compaction().step(SLICE);
-            schedule(runner.keyspace().reclaim(SLICE));
-        }
-    }
-
-    private void maintainIndexes() {
-        Indexes indexes = runner.state().indexes();
-        long began = runner.nanos();
-        for (int i = 0; i < SLICE && indexes.hasWork() && runner.nanos() - began < INDEXING_NANOS; i++) {
-            indexes.step();
-        }
+    private void removeExpiredKeys() {
+        runner.keyspace().removeDue(met ? SLICE : STEP); // This may also remove other expired keys.
+        met = false;
     }
 
     void close() {
-        closed = true;
+        group.background.close();
         timer.close();
     }
 }

@@ -1,17 +1,21 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.SlicedReply;
+import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams read replies that are too long for one loop iteration. Each iteration writes one slice, and only as fast as
+ * Streams replies that are too long for one loop iteration. Each iteration writes one slice, and only as fast as
  * the client consumes it, so other clients are not delayed and little of the reply is in memory. The value is pinned,
  * so the reply reflects the time at which the read ran. Owned by the group's loop.
  */
@@ -19,6 +23,7 @@ public final class LongReplies {
     private static final Logger LOG = LoggerFactory.getLogger(LongReplies.class);
     /** A writer that has grown beyond this size for a large element is replaced. */
     private static final int KEPT_BYTES = 256 << 10;
+    private static final int SPOOL_SLICE_BYTES = 128 << 10;
     /** The most memory retained for clients that read a large value while it is being modified. */
     private static final long HELD_BACK_MAX_BYTES = 256L << 20;
 
@@ -47,7 +52,26 @@ public final class LongReplies {
         request.replyPart(beginning.array(), 0, beginning.length(), reply);
     }
 
-    /** Completes all open replies immediately, because their values are about to be freed. */
+    /** Sends a reply that has left the heap, and then its remaining slices, if any. */
+    void begin(Request request, ReplySpool spool, @Nullable SlicedReply rest) {
+        boolean[] spooled = {true};
+        LongReply reply = new LongReply(request, new SlicedReply((slice, _) -> {
+            if (!spooled[0]) {
+                return Objects.requireNonNull(rest).next(slice);
+            }
+            spooled[0] = spool.next(slice, SPOOL_SLICE_BYTES);
+            return spooled[0] || rest != null;
+        }, () -> {
+            spool.close();
+            if (rest != null) {
+                rest.close();
+            }
+        }));
+        open.add(reply);
+        reply.slice();
+    }
+
+    /** Completes or aborts all open replies immediately, because their values are about to be freed. */
     void finish() {
         while (!open.isEmpty()) {
             open.getLast().finish();
@@ -55,8 +79,8 @@ public final class LongReplies {
     }
 
     /** If too much memory is retained, aborts the replies to clients that are not reading and disconnects them. */
-    void limit(long deferredBytes) {
-        if (deferredBytes <= HELD_BACK_MAX_BYTES) {
+    void limit(long deferredBytes, long heapBytes) {
+        if (deferredBytes <= HELD_BACK_MAX_BYTES && heapBytes <= HeapLimits.WORKING_BYTES / 2) {
             return;
         }
         for (LongReply reply : List.copyOf(open)) {
@@ -126,9 +150,13 @@ public final class LongReplies {
                 if (!write(slice)) {
                     return;
                 }
-            } while (more);
+            } while (more && slice.length() < HeapLimits.STREAMED_FROM_BYTES);
             end();
-            request.reply(slice.array(), 0, slice.length());
+            if (more) {
+                request.outcomeUnknown("the replica has released its data before the client read the reply");
+            } else {
+                request.reply(slice.array(), 0, slice.length());
+            }
         }
 
         /** Returns false on failure, after failing the request so that the client does not wait forever. */

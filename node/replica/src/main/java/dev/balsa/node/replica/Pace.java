@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Limits the impact of a snapshot on the log, which shares its disk and cores. The snapshot is rate-limited and synced
@@ -16,9 +17,17 @@ public final class Pace implements RdbProgress {
 
     private final FileChannel channel;
     private final Throttle throttle;
+    private final BooleanSupplier urgent;
+    private boolean unlimited;
     private long syncedBytes;
 
     public Pace(FileChannel channel, long bytesPerSecondMax) {
+        this(channel, bytesPerSecondMax, () -> false);
+    }
+
+    /** @param urgent whether the snapshot retains too much memory, which lifts the rate limit for good */
+    public Pace(FileChannel channel, long bytesPerSecondMax, BooleanSupplier urgent) {
+        this.urgent = urgent;
         this.channel = channel;
         this.throttle = new Throttle(bytesPerSecondMax, System::nanoTime, LockSupport::parkNanos);
     }
@@ -29,7 +38,10 @@ public final class Pace implements RdbProgress {
             syncedBytes = bytes;
             sync();
         }
-        throttle.moved(bytes, keys);
+        unlimited |= urgent.getAsBoolean();
+        if (!unlimited) {
+            throttle.moved(bytes, keys);
+        }
     }
 
     private void sync() {

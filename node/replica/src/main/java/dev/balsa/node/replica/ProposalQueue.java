@@ -176,6 +176,7 @@ final class ProposalQueue {
             batch.tick();
         }
         features.mark(batch, group.log());
+        batch.budget(group.budget(inFlight.size()));
         long millis = group.clock.nowMillis();
         ByteBuffer data = batch.finish(millis, group.seeds.next());
         inFlight.propose(group.log(), batch, data, millis, reads.unanswered(millis));

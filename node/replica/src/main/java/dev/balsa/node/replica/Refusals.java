@@ -60,16 +60,6 @@ final class Refusals {
         request.notExecuted(locked ? new Refusal.Busy(SlotLockQueue.LOCKED) : new Refusal.Migrating(slot), args);
     }
 
-    /** Fails a request whose reply does not fit in the heap. */
-    static void tooLong(Request request) {
-        if (request.spec().isWrite()) {
-            request.outcomeUnknown("there is no memory for its reply");
-        } else {
-            error(request, "ERR the reply is longer than " + EntryRunner.READ_MAX_BYTES
-                    + " bytes, a third of the node's heap");
-        }
-    }
-
     /** Rejects a write that exceeds the size limit. */
     static void tooLong(Request request, int bytes, int most) {
         error(request, "ERR command of " + bytes + " bytes is larger than command-max-bytes (" + most + ")");

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -245,7 +246,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the bytes charged to the {@link HeapShare}. Slightly stale unless {@code exactly} is set on the loop. */
     public long heapBytes(boolean exactly) {
-        return exactly && loop().inEventLoop() ? HeapShare.neededBy(slots.keyspace()) : stats.heapBytes();
+        return exactly && loop().inEventLoop() ? HeapShare.neededBy(state()) : stats.heapBytes();
     }
 
     /** Called when the eviction settings may have changed. */
@@ -475,9 +476,11 @@ public final class Replica implements AutoCloseable {
             }
             StateSnapshot data = state().snapshot();
             moment.run();
-            result.complete(new View(spec.id(), data, state().usedBytes(), () -> loop().execute(() -> {
+            BooleanSupplier urgent = slots.context().environment::holdsTooMuch;
+            result.complete(new View(spec.id(), data, state().usedBytes(), urgent, () -> loop().execute(() -> {
                 data.close();
                 views.closed();
+                slots.housekeeping().changed();
             })));
         });
         return result;
@@ -487,9 +490,11 @@ public final class Replica implements AutoCloseable {
      * A point-in-time view of the data. One thread reads and closes it.
      *
      * @param usedBytes the size of the data in memory
+     * @param urgent see {@link Pace}
      * @param end releases the view
      */
-    public record View(int group, StateSnapshot state, long usedBytes, Runnable end) implements AutoCloseable {
+    public record View(int group, StateSnapshot state, long usedBytes, BooleanSupplier urgent, Runnable end)
+            implements AutoCloseable {
         @Override
         public void close() {
             end.run();

@@ -200,7 +200,7 @@ final class ScriptReach implements Scripting.Surroundings {
 
     @Override
     public void repliesKnownError(RespWriter reply, int from) {
-        if (answered != null) {
+        if (answered != null && reply.isInArray()) {
             messages.erred(reply.array(), from, reply.length() - from, -1);
         }
     }

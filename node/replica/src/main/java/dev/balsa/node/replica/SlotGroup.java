@@ -52,7 +52,8 @@ public final class SlotGroup implements Backend {
         runner.activeExpiry(housekeeping::isActive);
         runner.watch(group.scripts);
         runner.onWaiting(blocked::began);
-        runner.longReplies().onEnd(() -> housekeeping.schedule(true));
+        runner.longReplies().onEnd(group.background::wake);
+        runner.memory(() -> group.budget(0).dataBytes(), environment.replyMemory());
     }
 
     /** See {@link Housekeeping#onChange}. */
@@ -71,6 +72,10 @@ public final class SlotGroup implements Backend {
 
     public EventLoop loop() {
         return group.loop;
+    }
+
+    GroupContext context() {
+        return group;
     }
 
     FeatureGate features() {
@@ -164,14 +169,16 @@ public final class SlotGroup implements Backend {
         proposals.apply(index, term, data, proposal);
         settings.applied(proposal);
         group.scripts.verdicts().applied(data);
-        runner.longReplies().limit(keyspace().space().deferredBytes() + keyspace().strings().deferredBytes());
+        runner.longReplies().limit(keyspace().space().deferredBytes() + keyspace().strings().deferredBytes(),
+                keyspace().space().trackingBytes());
         group.clock.applied(runner.logMillis());
         housekeeping.changed();
         eviction.evictMore();
         blocked.tick();
         locks().onApplied();
         proposals.reads().onApplied();
-        housekeeping.schedule(keyspace().reclaim(1));
+        keyspace().reclaim(1);
+        group.background.wake();
         proposals.scheduleFlushIfNeeded();
     }
 

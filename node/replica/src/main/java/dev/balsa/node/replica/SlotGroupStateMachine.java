@@ -42,6 +42,10 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final String self;
     private final Lookahead lookahead = new Lookahead();
     private final AtomicReference<@Nullable SnapshotDone> queuedSave = new AtomicReference<>();
+    private final WorkScheduler scheduler;
+    private final CommandGuard guard;
+    /** Whether a snapshot is being written. Owned by the loop. */
+    private boolean saving;
     private volatile long term;
     /** Whether an entry was abandoned, so that only a snapshot or a restart can rebuild the state. */
     private volatile boolean abandoned;
@@ -90,6 +94,9 @@ public final class SlotGroupStateMachine implements StateMachine {
         group.scripts().self(self);
         group.scripts().onStall(this::cancelQueuedSave);
         this.onFailure = parts.onFailure();
+        scheduler = group.context().background;
+        guard = group.context().environment.guard(group.name());
+        group.runner().guard(guard);
     }
 
     @Override
@@ -109,7 +116,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         }
     }
 
-    /** Answers the costly reads that precede an entry, applies the entry, and indexes the keys that it has changed. */
+    /** Answers the costly reads that precede an entry, applies the entry, and lets the background work catch up. */
     private final class EntryTask implements ApplyQueue.Task {
         private final long index;
         private final long entryTerm;
@@ -134,15 +141,15 @@ public final class SlotGroupStateMachine implements StateMachine {
                 return Progress.DONE;
             }
             if (applied) {
-                guarded(group.state().indexes()::catchUp);
-            } else if (group.scripts().nesting().defers(data)) {
+                guarded(scheduler::catchUp);
+            } else if (group.scripts().nesting().defers(data) || awaitsSnapshot()) {
                 return Progress.BLOCKED;
             } else if (group.tryAnswerCostlyRead(proposal)) {
                 return Progress.MORE;
             } else {
                 apply();
             }
-            return group.state().indexes().holdsBackWrites() ? Progress.MORE : Progress.DONE;
+            return scheduler.holdsBackWrites() ? Progress.MORE : Progress.DONE;
         }
 
         private void apply() {
@@ -151,12 +158,21 @@ public final class SlotGroupStateMachine implements StateMachine {
             GroupTimes times = group.runner().times;
             times.applies(way);
             guarded(() -> {
+                guard.beginEntry(index, data);
                 lookahead.entry(group.keyspace(), data);
                 group.apply(index, entryTerm, data, proposal);
             });
+            if (guard.endEntry()) {
+                trigger.force();
+            }
             times.applies(null);
             trigger.applied(bytes, System.nanoTime() - began, group.state().usedBytes());
         }
+    }
+
+    /** A follower cannot refuse writes, so it falls behind until its snapshot has released memory. */
+    private boolean awaitsSnapshot() {
+        return saving && !group.leads() && group.context().isShortOfMemory();
     }
 
     @Override
@@ -184,8 +200,10 @@ public final class SlotGroupStateMachine implements StateMachine {
                 StateSnapshot view = group.state().snapshot();
                 saved.writing(System.currentTimeMillis(), group.runner().appliedWrites());
                 var options = new SnapshotFiles.SaveOptions(
-                        System.currentTimeMillis(), group.state().usedBytes(), compress, snapshotBytesPerSecondMax);
+                        System.currentTimeMillis(), group.state().usedBytes(), compress, snapshotBytesPerSecondMax,
+                        group.context().environment::holdsTooMuch);
                 background.execute(() -> write(directory, view, options, done));
+                saving = true;
             } catch (RuntimeException e) {
                 views.closed();
                 done.failed(e);
@@ -217,8 +235,10 @@ public final class SlotGroupStateMachine implements StateMachine {
                 saved.written(System.currentTimeMillis(), false);
             }
             group.loop().execute(() -> {
+                saving = false;
                 view.close();
                 views.closed();
+                group.housekeeping().changed();
             });
         }
     }
@@ -230,9 +250,11 @@ public final class SlotGroupStateMachine implements StateMachine {
         onLoopAndWait(this::releaseState);
         group.scripts().snapshotFollows(false);
         abandoned = false;
+        Path file = directory.resolve(SnapshotFiles.FILE);
         ReplicaState loading = emptyState.get();
         try {
-            long logMillis = SnapshotFiles.load(directory, loading);
+            long logMillis = StateSnapshot.load(file, loading,
+                    (bytes, _) -> group.context().environment.loading(file, bytes));
             onLoopAndWait(() -> {
                 group.state().close();
                 group.runner().restore(loading, lastIndex, logMillis);
@@ -318,6 +340,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         } catch (RuntimeException | Error broken) {
             // This replica may have diverged from the others, so it must not serve any more requests.
             LOG.error("group {}: failed to apply a log entry, stopping this replica", group.name(), broken);
+            guard.failed();
             group.close();
             onFailure.accept(broken);
         }

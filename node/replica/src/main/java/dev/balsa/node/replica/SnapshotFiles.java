@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.BooleanSupplier;
 
 /** A group's snapshot on disk: one RDB file that redis-server can also load. Balsa's own state is in AUX fields. */
 public final class SnapshotFiles {
@@ -31,13 +32,21 @@ public final class SnapshotFiles {
                             options.usedBytes(),
                             view,
                             options.compress(),
-                            new Pace(channel, options.bytesPerSecondMax())));
+                            new Pace(channel, options.bytesPerSecondMax(), options.urgent())));
             channel.force(true);
         }
     }
 
-    /** @param compress whether long strings are compressed */
-    record SaveOptions(long createdMillis, long usedBytes, boolean compress, long bytesPerSecondMax) {}
+    /**
+     * @param compress whether long strings are compressed
+     * @param urgent see {@link Pace}
+     */
+    record SaveOptions(long createdMillis, long usedBytes, boolean compress, long bytesPerSecondMax,
+            BooleanSupplier urgent) {
+        SaveOptions(long createdMillis, long usedBytes, boolean compress, long bytesPerSecondMax) {
+            this(createdMillis, usedBytes, compress, bytesPerSecondMax, () -> false);
+        }
+    }
 
     /** See {@link StateSnapshot#load}. */
     public static long load(Path directory, ReplicaState into) throws IOException {

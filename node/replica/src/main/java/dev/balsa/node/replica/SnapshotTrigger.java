@@ -52,6 +52,11 @@ public final class SnapshotTrigger {
         }
     }
 
+    /** Requests a snapshot regardless of the size of the log. */
+    void force() {
+        start.run();
+    }
+
     /** Resets the counters after a snapshot has been saved or has failed. */
     public void saved() {
         reset = true;

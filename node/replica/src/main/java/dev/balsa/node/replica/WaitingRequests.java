@@ -6,6 +6,7 @@ import dev.balsa.node.state.Waiters.Waiter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -69,7 +70,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
     /** A blocked command runs on every replica, so its reply is limited to protect each replica's heap. */
     @Override
     public void begins(long id, RespWriter reply) {
-        reply.limit(requests.containsKey(id) ? EntryRunner.READ_MAX_BYTES : EntryRunner.UNREAD_MAX_BYTES);
+        reply.limit(requests.containsKey(id) ? HeapLimits.REPLY_BYTES : EntryRunner.UNREAD_MAX_BYTES);
     }
 
     @Override
@@ -101,7 +102,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
             ids.remove(request);
             ends.answered(waiting, served);
             if (reply.isLost()) {
-                request.outcomeUnknown("there is no memory for its reply");
+                request.replyTooLong();
                 return;
             }
             try {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.tartarus.snowball.SnowballStemmer;
 
 /** Splits text into words and finds their stems. Owned by the engine thread. */
@@ -21,6 +22,11 @@ final class Analyzer {
     /** Returns the words in lower case. A backslash makes the separator after it a part of the word. */
     static List<String> words(String text) {
         List<String> words = new ArrayList<>();
+        forEachWord(text, words::add);
+        return words;
+    }
+
+    static void forEachWord(String text, Consumer<String> visitor) {
         StringBuilder word = new StringBuilder();
         for (int i = 0; i <= text.length(); i++) {
             char c = i == text.length() ? ' ' : text.charAt(i);
@@ -29,11 +35,10 @@ final class Analyzer {
             } else if (!isSeparator(c)) {
                 word.append(c);
             } else if (!word.isEmpty()) {
-                words.add(Letters.lower(word.toString()));
+                visitor.accept(Letters.lower(word.toString()));
                 word.setLength(0);
             }
         }
-        return words;
     }
 
     /** Returns the stem under which a word is indexed, which is the word itself if that is short. */

@@ -1,22 +1,14 @@
 package dev.balsa.node.search;
 
-import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
 import dev.balsa.proto.search.Letters;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 
 /*
- * A record:     size | key length | score | length | key | (field, step of the position, text length, text)...
- *
- * The three numbers of a term are varints.
+ * A record:     size | key length | score | length | key | terms
  */
 
 /** The {@link Document}s of an index by their numbers, outside the heap. Owned by the engine thread. */
@@ -25,7 +17,6 @@ final class Documents {
     private static final int SCORE_AT = 8;
     private static final int LENGTH_AT = 16;
     private static final int KEY_AT = 24;
-    private static final int TERM_HEAD_MAX_BYTES = 13;
 
     private final ValueSpace space;
     private final MemorySegment memory;
@@ -65,12 +56,9 @@ final class Documents {
         return firstFree;
     }
 
-    @SuppressWarnings("ByteBufferBackingArray") // encode allocates it
     void put(int number, Document document) {
         remove(number);
-        ByteBuffer record = encode(document);
-        long ref = space.allocate(record.position());
-        MemorySegment.copy(record.array(), 0, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(ref), record.position());
+        long ref = write(document);
         if (number >= refs.length) {
             space.heapChanged((number / 2 + 8L) * Long.BYTES);
             refs = Arrays.copyOf(refs, refs.length + number / 2 + 8);
@@ -124,48 +112,24 @@ final class Documents {
         return memory.get(ValueLayout.JAVA_LONG, at(number) + LENGTH_AT);
     }
 
-    Document get(int number) {
-        ByteBuffer in = ByteBuffer.allocate(memory.get(ValueLayout.JAVA_INT, at(number)));
-        MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, at(number), in.array(), 0, in.capacity());
-        String key = key(number);
-        List<Term> terms = new ArrayList<>();
-        int position = 0;
-        for (in.position(KEY_AT + key.length()); in.hasRemaining(); ) {
-            int field = readVarint(in);
-            position += readVarint(in);
-            int length = readVarint(in);
-            terms.add(new Term(field, new String(in.array(), in.position(), length, StandardCharsets.ISO_8859_1),
-                    position));
-            in.position(in.position() + length);
-        }
-        return new Document(key, score(number), length(number), terms);
+    Terms terms(int number) {
+        int from = KEY_AT + memory.get(ValueLayout.JAVA_INT, at(number) + KEY_LENGTH_AT);
+        return new Terms(memory.asSlice(at(number) + from, memory.get(ValueLayout.JAVA_INT, at(number)) - from)
+                .toArray(ValueLayout.JAVA_BYTE));
     }
 
-    private static ByteBuffer encode(Document document) {
-        int most = KEY_AT + document.key().length();
-        for (Term term : document.terms()) {
-            most += TERM_HEAD_MAX_BYTES + term.text().length();
-        }
-        ByteBuffer out = ByteBuffer.allocate(most).order(ByteOrder.nativeOrder());
-        out.putInt(0).putInt(document.key().length()).putDouble(document.score()).putLong(document.length())
-                .put(Letters.bytes(document.key()));
-        int position = 0;
-        for (Term term : document.terms()) {
-            OrderedMap.writeVarint(out, term.field());
-            OrderedMap.writeVarint(out, term.position() - position);
-            OrderedMap.writeVarint(out, term.text().length());
-            out.put(Letters.bytes(term.text()));
-            position = term.position();
-        }
-        return out.putInt(0, out.position());
-    }
-
-    private static int readVarint(ByteBuffer in) {
-        int value = 0;
-        for (int shift = 0, next = -1; next < 0; shift += 7) {
-            next = in.get();
-            value |= (next & Byte.MAX_VALUE) << shift;
-        }
-        return value;
+    private long write(Document document) {
+        byte[] key = Letters.bytes(document.key());
+        MemorySegment terms = document.terms().bytes();
+        int size = Math.toIntExact(KEY_AT + key.length + terms.byteSize());
+        long ref = space.allocate(size);
+        long at = ValueSpace.offset(ref);
+        memory.set(ValueLayout.JAVA_INT, at, size);
+        memory.set(ValueLayout.JAVA_INT, at + KEY_LENGTH_AT, key.length);
+        memory.set(ValueLayout.JAVA_DOUBLE, at + SCORE_AT, document.score());
+        memory.set(ValueLayout.JAVA_LONG, at + LENGTH_AT, document.length());
+        MemorySegment.copy(key, 0, memory, ValueLayout.JAVA_BYTE, at + KEY_AT, key.length);
+        MemorySegment.copy(terms, 0, memory, at + KEY_AT + key.length, terms.byteSize());
+        return ref;
     }
 }

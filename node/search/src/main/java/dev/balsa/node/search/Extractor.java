@@ -23,13 +23,16 @@ final class Extractor {
     private final IndexDefinition index;
     private final Analyzer analyzer;
     private final Source source;
-    private final List<Term> terms = new ArrayList<>();
+    private final DocumentLimit limit;
+    private final Terms terms = new Terms();
     private final Map<Integer, List<float[]>> vectors = new LinkedHashMap<>();
     private final String language;
     private int position;
     private double length;
+    private long valueBytes;
 
-    Extractor(IndexDefinition index, Analyzer analyzer, Source source) {
+    Extractor(IndexDefinition index, Analyzer analyzer, Source source, DocumentLimit limit) {
+        this.limit = limit;
         this.index = index;
         this.analyzer = analyzer;
         this.source = source;
@@ -79,6 +82,7 @@ final class Extractor {
         boolean present = false;
         for (JsonValue match : matches) {
             if (field.type() == Field.Type.VECTOR && match.type() != JsonValue.Type.NULL) {
+                count(field, VectorBytes.size(field.vectors()));
                 addVector(number, field, floats(match, field));
             } else if (match.type() == JsonValue.Type.ARRAY) {
                 for (Entries elements = match.entries(); elements.next(); ) {
@@ -103,6 +107,7 @@ final class Extractor {
     }
 
     private void addScalar(int number, Field field, JsonValue value) {
+        count(field, Long.BYTES);
         switch (value.type()) {
             case NULL -> {}
             case STRING -> {
@@ -128,6 +133,7 @@ final class Extractor {
             return false;
         }
         String text = value.text();
+        count(field, text.length());
         switch (field.type()) {
             case TEXT -> addWords(number, field, text);
             case TAG -> addTags(number, field, text);
@@ -149,6 +155,11 @@ final class Extractor {
         return true;
     }
 
+    private void count(Field field, long bytes) {
+        valueBytes += field.has(Field.Flag.NOINDEX) ? 0 : bytes;
+        limit.check(valueBytes);
+    }
+
     private void add(int number, Field field, String text) {
         if (!field.has(Field.Flag.NOINDEX)) {
             terms.add(new Term(number, text, position));
@@ -167,7 +178,7 @@ final class Extractor {
         if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
             add(number, field, "");
         }
-        for (String word : Analyzer.words(text)) {
+        Analyzer.forEachWord(text, word -> {
             if (!index.stopWords().contains(word)) {
                 position++;
                 length += field.weight();
@@ -177,7 +188,7 @@ final class Extractor {
                     add(number, field, Term.STEM + stem);
                 }
             }
-        }
+        });
     }
 
     private void addTags(int number, Field field, String text) {

@@ -17,7 +17,6 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,8 @@ public final class Index {
     private final Keyspace keyspace;
     private final Analyzer analyzer;
     private final List<byte[]> prefixes;
-    private final Source.Paths paths = new Source.Paths();
+    private final Source.Paths paths;
+    private final DocumentLimit limit;
     private final OrderedMap entries;
     private final Documents documents;
     private final Map<Integer, VectorField> vectors = new TreeMap<>();
@@ -67,7 +67,9 @@ public final class Index {
     private long failures;
     private @Nullable Pin pin;
 
-    Index(IndexDefinition definition, Keyspace keyspace, ValueSpace space, Analyzer analyzer) {
+    Index(IndexDefinition definition, Keyspace keyspace, ValueSpace space, Analyzer analyzer, DocumentLimit limit) {
+        this.limit = limit;
+        this.paths = new Source.Paths(limit::check);
         this.definition = definition;
         this.keyspace = keyspace;
         this.analyzer = analyzer;
@@ -258,14 +260,14 @@ public final class Index {
         return Slots.slot(Letters.bytes(key), 0, key.length());
     }
 
-    /** Replaces the document of a key. A key with an invalid value is left out. */
+    /** Replaces the document of a key. A key with an invalid value or too much text is left out. */
     private void refresh(String key) {
         Source source = slots.get(slotOf(key)) ? open(key, paths) : null;
         long nextExpiry = source == null ? 0 : keyspace.nextExpiryMillis(0, Letters.bytes(key), 0, key.length());
         Extractor extractor = null;
         Document document = null;
         try {
-            extractor = source == null ? null : new Extractor(definition, analyzer, source);
+            extractor = source == null ? null : new Extractor(definition, analyzer, source, limit);
             document = extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry);
         } catch (SearchException | ModuleException _) {
             failures++;
@@ -288,8 +290,7 @@ public final class Index {
             return;
         }
         int number = old == OrderedMap.ABSENT ? documents.freeNumber() : old;
-        Map<Term, Integer> before =
-                old == OrderedMap.ABSENT ? new LinkedHashMap<>() : documents.get(old).frequencies();
+        Terms before = old == OrderedMap.ABSENT ? new Terms() : documents.terms(old);
         if (document == null) {
             documents.remove(number);
             entries.remove(Term.prefix(Term.KEY, key));
@@ -298,20 +299,15 @@ public final class Index {
             if (old == OrderedMap.ABSENT) {
                 entries.put(Term.prefix(Term.KEY, key), number);
             }
-            document.frequencies().forEach((term, count) -> {
-                if (!count.equals(before.remove(term))) {
-                    entries.put(term.key(number), count);
-                }
-            });
         }
-        before.keySet().forEach(term -> entries.remove(term.key(number)));
+        (document == null ? new Terms() : document.terms()).replace(before, number, entries);
         vectors.forEach((field, stored) ->
                 stored.put(number, extractor == null ? List.of() : extractor.vectors(field)));
     }
 
     /** Frees a part of an index that is no longer used. Returns false if nothing was left. */
-    boolean free(int limit) {
-        return entries.free(limit) + documents.free(limit)
-                + vectors.values().stream().mapToInt(field -> field.free(limit)).sum() > 0;
+    boolean free(int most) {
+        return entries.free(most) + documents.free(most)
+                + vectors.values().stream().mapToInt(field -> field.free(most)).sum() > 0;
     }
 }

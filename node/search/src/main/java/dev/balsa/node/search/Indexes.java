@@ -35,6 +35,7 @@ public final class Indexes {
     /** A space of its own, because snapshots never read an index. */
     private final ValueSpace space;
     private final Analyzer analyzer = new Analyzer();
+    private final DocumentLimit limit = new DocumentLimit();
     private final Map<String, Index> contents = new TreeMap<>();
     private final ArrayDeque<Index> dropped = new ArrayDeque<>();
     private final LongSearches searches;
@@ -84,7 +85,7 @@ public final class Indexes {
 
     /** Refuses a definition whose JSON paths are malformed. */
     public static void check(IndexDefinition index) {
-        Source.Paths paths = new Source.Paths();
+        Source.Paths paths = new Source.Paths(_ -> {});
         index.fields().stream().filter(_ -> index.isOfJson()).forEach(field -> paths.get(field.identifier()));
     }
 
@@ -138,6 +139,13 @@ public final class Indexes {
         }
     }
 
+    /** Leaves oversized documents out from now on, which earlier releases do not. */
+    public void limitDocuments() {
+        if (limit.enforce()) {
+            replaced();
+        }
+    }
+
     /** Called when database 0 gets other keys. */
     public void replaced() {
         List.copyOf(contents.values()).forEach(this::drop);
@@ -160,7 +168,7 @@ public final class Indexes {
             BitSet held = readSlots(new BitSet());
             for (IndexDefinition definition : definitions) {
                 contents.computeIfAbsent(definition.name(), _ -> {
-                    Index index = new Index(definition, keyspace, space, analyzer);
+                    Index index = new Index(definition, keyspace, space, analyzer, limit);
                     index.slotsChanged(held, held);
                     return index;
                 });

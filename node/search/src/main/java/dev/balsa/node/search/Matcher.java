@@ -29,7 +29,7 @@ final class Matcher {
     private final Index index;
     private final Agenda agenda;
     private final String language;
-    private final HeapBudget budget = new HeapBudget();
+    private final HeapBudget budget;
     /** The matches of the conditions that scores and phrases need again. */
     private final IdentityHashMap<Condition, BitSet> matches = new IdentityHashMap<>();
     private final IdentityHashMap<Condition, Set<String>> expansions = new IdentityHashMap<>();
@@ -41,7 +41,8 @@ final class Matcher {
         void accept(int field, int document, int occurrences);
     }
 
-    Matcher(Index index, Agenda agenda, String language) {
+    Matcher(Index index, Agenda agenda, HeapBudget budget, String language) {
+        this.budget = budget;
         this.index = index;
         this.agenda = agenda;
         this.language = language;
@@ -128,18 +129,18 @@ final class Matcher {
         agenda.each(parts, found::and);
         if (and.slop() >= 0 || and.inOrder()) {
             agenda.each(found, document -> found.set(document, Proximity.holds(
-                    positionsOfParts(and, document, index.documents().get(document).terms()), and.slop(),
+                    positionsOfParts(and, document, index.documents().terms(document)), and.slop(),
                     and.inOrder())));
         }
     }
 
     /** Returns the positions of the words of each part that has some in a document. */
-    List<int[]> positionsOfParts(Condition.And and, int document, List<Term> terms) {
+    List<int[]> positionsOfParts(Condition.And and, int document, Terms terms) {
         return and.parts().stream().map(part -> positions(part, document, terms).sorted().distinct().toArray())
                 .filter(positions -> positions.length > 0).toList();
     }
 
-    private IntStream positions(Condition condition, int document, List<Term> terms) {
+    private IntStream positions(Condition condition, int document, Terms terms) {
         return switch (condition) {
             case Condition.Word word -> {
                 spend(terms.size());

@@ -24,6 +24,7 @@ final class Plan {
     private final Index index;
     private final SearchRequest request;
     private final Agenda agenda;
+    private final HeapBudget limit;
     private final boolean reproducible;
     private final Condition query;
     private final Condition filter;
@@ -31,14 +32,15 @@ final class Plan {
     private final Ranking ranking;
     private IntToDoubleFunction scores = _ -> 0;
 
-    Plan(Index index, SearchRequest request, Agenda agenda, boolean reproducible) {
+    Plan(Index index, SearchRequest request, Agenda agenda, HeapBudget limit, boolean reproducible) {
+        this.limit = limit;
         this.index = index;
         this.request = request;
         this.agenda = agenda;
         this.reproducible = reproducible;
         query = QueryParser.parse(index.definition(), request);
         filter = query instanceof Condition.Neighbors neighbors ? neighbors.filter() : query;
-        matcher = new Matcher(index, agenda,
+        matcher = new Matcher(index, agenda, limit.another(),
                 Objects.requireNonNullElse(request.language(), index.definition().language()));
         ranking = new Ranking(index, agenda, matcher, request.scorer(), filter);
     }
@@ -68,13 +70,13 @@ final class Plan {
         if (query instanceof Condition.Neighbors neighbors) {
             matcher.distances().put(neighbors.alias(), distances);
         }
-        RowLoader loader = new RowLoader(index, request, matcher.distances());
+        RowLoader loader = new RowLoader(index, request, matcher.distances(), limit);
         Aggregation aggregation = request.aggregation();
         agenda.then(() -> {
             if (query instanceof Condition.Neighbors neighbors) {
                 nearest(neighbors, matches, distances, loader, result);
             } else if (aggregation != null) {
-                aggregate(aggregation.new InGroup(), matches, loader, result);
+                aggregate(aggregation.new InGroup(limit.another()), matches, loader, result);
             } else {
                 select(matches, loader, result);
             }
@@ -98,7 +100,7 @@ final class Plan {
     }
 
     private void select(BitSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
-        TopRows top = new TopRows(request.order(), (long) request.offset() + request.count(), new HeapBudget());
+        TopRows top = new TopRows(request.order(), (long) request.offset() + request.count(), limit.another());
         if (request.count() > 0) {
             agenda.each(matches, document -> top.add(row(document, 0, loader)));
         }
@@ -130,7 +132,7 @@ final class Plan {
         boolean all = matches.cardinality() == index.documents().count();
         index.vectors(clause.field()).nearest(clause.center(), new Closest(clause.k(), distances),
                 all ? null : matches, reproducible ? -1 : clause.ef(), agenda);
-        TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), new HeapBudget());
+        TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), limit.another());
         agenda.each(distances.entrySet(), near -> top.add(row(near.getKey(), near.getValue(), loader)));
         agenda.then(() -> {
             // The rows behind the requested page only count towards the total, so they need no content.
@@ -148,7 +150,7 @@ final class Plan {
     }
 
     private void fill(List<ResultRow> rows, RowLoader loader) {
-        HeapBudget budget = new HeapBudget();
+        HeapBudget budget = limit.another();
         agenda.each(rows, row -> {
             loader.fill(index.find(row.key()), row);
             budget.spend(row.heapBytes());

@@ -160,7 +160,7 @@ final class Ranking {
 
     private double highestFrequency(int document) {
         Map<String, Double> frequencies = new LinkedHashMap<>();
-        index.documents().get(document).terms().stream().filter(term -> textFields.contains(term.field()))
+        index.documents().terms(document).stream().filter(term -> textFields.contains(term.field()))
                 .forEach(term -> frequencies.merge(term.text(), index.definition().fields().get(term.field()).weight(),
                 Double::sum));
         return frequencies.values().stream().reduce(1.0, Math::max);
@@ -171,7 +171,7 @@ final class Ranking {
         if (!(query instanceof Condition.And and)) {
             return 1;
         }
-        List<int[]> words = matcher.positionsOfParts(and, document, index.documents().get(document).terms());
+        List<int[]> words = matcher.positionsOfParts(and, document, index.documents().terms(document));
         double squares = 0;
         for (int i = 1; i < words.size(); i++) {
             double distance = Proximity.span(words.subList(i - 1, i + 1));

@@ -2,6 +2,7 @@ package dev.balsa.node.search;
 
 import dev.balsa.proto.search.Aggregation;
 import dev.balsa.proto.search.Field;
+import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
@@ -19,14 +20,15 @@ final class RowLoader {
 
     private final Index index;
     private final SearchRequest request;
-    private final Source.Paths paths = new Source.Paths();
+    private final Source.Paths paths;
     /** The distances of the documents, by the names of their fields. */
     private final Map<String, Map<Integer, Float>> distances;
     /** The fields that the steps of an aggregation read, and that LOAD does not name. */
     private final List<String> implied = new ArrayList<>();
     private final boolean asArrays;
 
-    RowLoader(Index index, SearchRequest request, Map<String, Map<Integer, Float>> distances) {
+    RowLoader(Index index, SearchRequest request, Map<String, Map<Integer, Float>> distances, HeapBudget limit) {
+        this.paths = new Source.Paths(limit::require);
         this.index = index;
         this.request = request;
         this.distances = distances;

@@ -29,9 +29,9 @@ public final class Search {
     }
 
     /** Plans a query whose result every replica computes alike, so that the HNSW graph is not used. */
-    public static Search reproducible(Index index, SearchRequest request) {
+    public static Search reproducible(Index index, SearchRequest request, HeapBudget limit) {
         Search search = new Search(index);
-        new Plan(index, request, search.agenda, true).rows(null, search::end);
+        new Plan(index, request, search.agenda, limit, true).rows(null, search::end);
         return search;
     }
 
@@ -42,9 +42,9 @@ public final class Search {
      * @param isOnlyGroup whether this group's statistics are those of all
      */
     public static Search of(Index index, SearchRequest request, Partial.@Nullable Counts statistics,
-            boolean isOnlyGroup) {
+            boolean isOnlyGroup, HeapBudget limit) {
         Search search = new Search(index);
-        Plan plan = new Plan(index, request, search.agenda, false);
+        Plan plan = new Plan(index, request, search.agenda, limit, false);
         if (statistics == null && !isOnlyGroup && plan.needsStatistics()) {
             Partial.Counts own = plan.statistics();
             search.agenda.then(() -> search.end(own));
@@ -55,14 +55,14 @@ public final class Search {
     }
 
     /** Plans the listing of the distinct values of a tag field. */
-    public static Search ofTags(Index index, String name) {
+    public static Search ofTags(Index index, String name, HeapBudget limit) {
         Field field = index.definition().field(name);
         SearchException.require(field != null, "No such field");
         SearchException.require(Objects.requireNonNull(field).type() == Field.Type.TAG, "Not a tag field");
         Search search = new Search(index);
         Set<String> tags = new LinkedHashSet<>();
-        HeapBudget budget = new HeapBudget();
-        new Matcher(index, search.agenda, index.definition().language()).distinctTerms(
+        HeapBudget budget = limit.another();
+        new Matcher(index, search.agenda, limit.another(), index.definition().language()).distinctTerms(
                 index.definition().numberOf(name), "", tag -> budget.spend(tags.add(tag) ? 100L + tag.length() : 0));
         search.agenda.then(() -> search.end(new Partial.Counts(Collections.emptyMap(), List.copyOf(tags))));
         return search;

@@ -12,10 +12,12 @@ import dev.balsa.node.type.json.JsonPrinter;
 import dev.balsa.node.type.json.JsonType;
 import dev.balsa.node.type.json.JsonValue;
 import dev.balsa.node.type.json.Node;
+import dev.balsa.node.type.json.TextSize;
 import dev.balsa.node.type.jsonpath.Budget;
 import dev.balsa.node.type.jsonpath.JsonPath;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.ResultRow;
+import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -35,7 +37,7 @@ sealed interface Source {
             return null;
         }
         if (!ofJson) {
-            return database.type(ref) == ValueType.HASH ? new Hash(database.hashes(), ref) : null;
+            return database.type(ref) == ValueType.HASH ? new Hash(database.hashes(), ref, paths.heapCheck) : null;
         }
         return database.type(ref) == ValueType.MODULE && database.entry(ref).module().type().equals(JSON)
                 ? new Json(JsonDocument.rootOf(database.entry(ref).module()), paths) : null;
@@ -54,26 +56,41 @@ sealed interface Source {
     /** Returns a copy that stays valid, and reports its size on the heap. */
     Source copy(LongConsumer heapBytes);
 
-    /** The JSON paths that have been parsed. */
+    /** The JSON paths that one reader has parsed, and the limit of what it copies to the heap. */
     final class Paths {
         private final Map<String, JsonPath> parsed = new LinkedHashMap<>();
+        private final LongConsumer heapCheck;
+
+        /** @param heapCheck throws {@link SearchException} if a copy of that size is too large */
+        Paths(LongConsumer heapCheck) {
+            this.heapCheck = heapCheck;
+        }
 
         JsonPath get(String text) {
             return parsed.computeIfAbsent(text, _ -> JsonPath.parse(Letters.bytes(text), 0, text.length()));
         }
     }
 
-    record Hash(Hashes hashes, long ref) implements Source {
+    record Hash(Hashes hashes, long ref, LongConsumer heapCheck) implements Source {
+        private static final int FIELD_BYTES = 150;
+
         @Override
         public Value load(String identifier, boolean all) {
-            return hashes.find(ref, Letters.bytes(identifier), 0, identifier.length())
-                    ? Value.of(Letters.of(hashes.value().copy())) : Value.NIL;
+            if (!hashes.find(ref, Letters.bytes(identifier), 0, identifier.length())) {
+                return Value.NIL;
+            }
+            heapCheck.accept(hashes.value().length());
+            return Value.of(Letters.of(hashes.value().copy()));
         }
 
         @Override
         public void loadAll(Map<String, Value> into, boolean all) {
-            hashes.forEach(ref, (field, value) ->
-                    into.putIfAbsent(Letters.of(field.copy()), Value.of(Letters.of(value.copy()))));
+            long[] bytes = {0};
+            hashes.forEach(ref, (field, value) -> {
+                bytes[0] += FIELD_BYTES + field.length() + value.length();
+                heapCheck.accept(bytes[0]);
+                into.putIfAbsent(Letters.of(field.copy()), Value.of(Letters.of(value.copy())));
+            });
         }
 
         @Override
@@ -105,7 +122,8 @@ sealed interface Source {
 
     record Json(JsonValue root, Paths paths) implements Source {
         List<JsonValue> select(String path) {
-            return paths.get(path).select(Node.root(root), new Budget()).stream().map(Node::value).toList();
+            return paths.get(path).select(Node.root(root), new Budget(paths.heapCheck)).stream()
+                    .map(Node::value).toList();
         }
 
         @Override
@@ -115,7 +133,8 @@ sealed interface Source {
                 return Value.NIL;
             }
             if (all) {
-                return Value.of("[" + String.join(",", matches.stream().map(Json::text).toList()) + "]");
+                paths.heapCheck.accept(matches.stream().mapToLong(TextSize::of).sum());
+                return Value.of("[" + String.join(",", matches.stream().map(this::text).toList()) + "]");
             }
             JsonValue first = matches.getFirst();
             return switch (first.type()) {
@@ -139,7 +158,8 @@ sealed interface Source {
             return new Json(JsonParser.parse(text, 0, text.length), paths);
         }
 
-        private static String text(JsonValue value) {
+        private String text(JsonValue value) {
+            paths.heapCheck.accept(TextSize.of(value));
             JsonPrinter printer = new JsonPrinter(Integer.MAX_VALUE);
             printer.print(value);
             return new String(printer.array(), 0, printer.length(), StandardCharsets.ISO_8859_1);

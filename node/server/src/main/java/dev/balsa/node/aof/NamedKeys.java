@@ -25,8 +25,6 @@ final class NamedKeys {
     private long[] hashes = new long[1 << 12];
     private int count;
 
-    private NamedKeys() {}
-
     /** Collects the keys. Returns null if a command may affect keys that it does not name. */
     static @Nullable NamedKeys in(List<Path> files) throws IOException {
         NamedKeys named = new NamedKeys();

@@ -1,6 +1,7 @@
 package dev.balsa.node.aof;
 
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
 import java.io.IOException;
@@ -52,6 +53,7 @@ public final class RedisData {
     }
 
     private static final int ODD_MAX = 20;
+    private static final long LARGE_DUMP_BYTES = 16 << 20;
 
     private final Path place;
     private final List<Path> files;
@@ -170,6 +172,35 @@ public final class RedisData {
     /** Returns the first file if it is a dump and command files follow it, or else null. */
     @Nullable Path base() throws IOException {
         return files.size() > 1 && isDump(files.getFirst()) ? files.getFirst() : null;
+    }
+
+    /** Returns a view that holds no keys in memory, or null unless the data is a large dump and nothing else. */
+    @Nullable Snapshot viewOfLargeDump(Keyspace empty, Listener listener) throws IOException {
+        if (files.size() != 1 || Files.size(files.getFirst()) < LARGE_DUMP_BYTES || !isDump(files.getFirst())) {
+            return null;
+        }
+        Path dump = files.getFirst();
+        Odd odd = new Odd(listener);
+        long[] end = {0};
+        Listener tracking = new Listener() {
+            @Override
+            public void odd(String line) {
+                odd.add(line);
+            }
+
+            @Override
+            public void moved(Path file, long bytes) {
+                end[0] = bytes;
+                listener.moved(file, bytes);
+            }
+        };
+        try {
+            Snapshot view = new PassingView(dump, new NamedKeys(), changes(), empty, tracking);
+            odd.end();
+            return end[0] == Files.size(dump) ? view : null;
+        } catch (IOException e) {
+            throw new IOException(dump + ": " + e.getMessage(), e);
+        }
     }
 
     /** Returns the files after {@link #base}. */

@@ -43,6 +43,20 @@ public final class Staging implements AutoCloseable {
         return at(data, listener, System.currentTimeMillis());
     }
 
+    /** Like {@link #load}, but a large dump is only verified, and read again later, with its expired keys. */
+    public static Staging streaming(RedisData data, RedisData.Listener listener) throws IOException {
+        Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
+        Snapshot view = null;
+        try {
+            view = data.viewOfLargeDump(keyspace, listener);
+            return view == null ? load(data, listener) : new Staging(data, keyspace, view);
+        } finally {
+            if (view == null) {
+                keyspace.close();
+            }
+        }
+    }
+
     /** Like {@link #load}, but expiry is evaluated at the given time. */
     public static Staging at(RedisData data, RedisData.Listener listener, long now) throws IOException {
         Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);

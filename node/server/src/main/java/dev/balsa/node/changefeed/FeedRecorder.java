@@ -11,6 +11,7 @@ import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.HeapLimits;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
     private final Runnable onChanges;
     private final Effects effects = new Effects(this);
     private final RespWriter arrivals = new RespWriter(256);
-    private final RespWriter text = new RespWriter(16 << 10);
+    private final RespWriter text = new RespWriter(16 << 10).limit(HeapLimits.REPLY_BYTES);
     private boolean entryEnded;
     /** True if a change of the current entry is lost. */
     private boolean incomplete;
@@ -101,6 +102,13 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
     @Override
     protected RespWriter next() {
         return text;
+    }
+
+    @Override
+    protected void payload(long bytes) {
+        if (bytes > HeapLimits.WORKING_BYTES) {
+            throw new IllegalStateException("a value of " + bytes + " bytes is too large for the change feed");
+        }
     }
 
     @Override
@@ -217,7 +225,7 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
     }
 
     private void publish(long index) {
-        if (effects.takeTorn() || incomplete) {
+        if (effects.takeTorn() || text.isLost() || incomplete) {
             // A lost change is a gap. Dropping the history makes consumers get an error.
             log.restart(index);
         } else if (arrivals.length() + text.length() > 0) {

@@ -224,6 +224,9 @@ public final class Directives {
                     "Shared secret that authenticates the nodes and proxies of a cluster; must be the same on all. If"
                             + " empty, requirepass is used."),
             start("raft-port", PORT, "0", "Port for Raft replication; 0 means port + 10000."),
+            start("skip-commands", new Text(), "",
+                    "Positions of logged commands that are not executed, to end a crash loop. All nodes must have"
+                            + " the same value; see the runbook."),
             start("raft-bind", new Text(), "",
                     "Address on which raft-port listens; if empty, the host in this node's cluster-node line. With"
                             + " cluster-members, the default follows bind."),

@@ -15,6 +15,7 @@ import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ public final class Effects implements ChangeRecorder {
     private static final int SLICE = 1024;
 
     private final EffectOutput out;
-    private final Rewrite rewrite = new Rewrite();
+    private final Rewrite rewrite = new Rewrite(HeapLimits.REPLY_BYTES);
     private long timeMillis;
     private boolean runs;
     private boolean whole;
@@ -194,15 +195,18 @@ public final class Effects implements ChangeRecorder {
         }
         RespWriter reply = call.reply();
         try {
-            boolean refused = !reply.isLost() && reply.length() > from && reply.array()[from] == '-';
+            boolean refused = reply.isInArray() && reply.length() > from && reply.array()[from] == '-';
             if (refused) {
                 return;
             }
-            if (rewrite.isUsed()) {
+            if (rewrite.isTooLarge()) {
+                rewrite.clear();
+                writeWithoutReply(command, call);
+            } else if (rewrite.isUsed()) {
                 writeRewritten(call);
             } else if (plain) {
                 writeAsSent(call);
-            } else if (reply.isLost()) {
+            } else if (!reply.isInArray() || reply.length() > HeapLimits.STREAMED_FROM_BYTES) {
                 writeWithoutReply(command, call);
             } else {
                 write(command, call, Arrays.copyOfRange(reply.array(), from, reply.length()), existed,
@@ -228,7 +232,7 @@ public final class Effects implements ChangeRecorder {
         });
     }
 
-    /** Writes the current values of the keys, because the reply was too long to keep. */
+    /** Writes the current values of the keys, because the reply or the effect was too long to keep. */
     private void writeWithoutReply(Command command, Call call) throws IOException {
         SpecTable.keys(command.spec(), call.args(), i -> {
             try {

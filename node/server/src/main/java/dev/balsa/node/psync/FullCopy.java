@@ -72,7 +72,7 @@ final class FullCopy {
                             .plain(System.currentTimeMillis() / 1000, view.usedBytes())
                             .withFields(AuxFields.of(sources))
                             .withDialect(readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost)))
-                            .withProgress(new Pace(file, place.bytesPerSecondMax())));
+                            .withProgress(new Pace(file, place.bytesPerSecondMax(), view.urgent())));
                     file.position(0);
                 }
             }

@@ -18,6 +18,7 @@ import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.HeapLimits;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
     private final ReplicationBacklog stream;
     private final BooleanSupplier onlyGroup;
     private final boolean first;
-    private final RespWriter text = new RespWriter(16 << 10);
+    private final RespWriter text = new RespWriter(16 << 10).limit(HeapLimits.REPLY_BYTES);
     private final Effects effects = new Effects(this);
     private boolean untold;
     /** The reason why the current entry disconnects the Redis replicas; null if it does not. */
@@ -187,7 +188,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         }
         int from = call.reply().length();
         command.body().run(call);
-        if (call.reply().isLost() || call.reply().array()[from] != '-') {
+        if (!call.reply().isInArray() || call.reply().array()[from] != '-') {
             redisCut = "one of several groups was flushed";
             marker(SlotsEmptied.text(name.equals("flushall") ? SlotsEmptied.ALL : call.databaseIndex(), slots()));
         }
@@ -259,7 +260,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
     }
 
     private void send(@Nullable OwnershipTransfer part) {
-        if (effects.takeTorn() || untold) {
+        if (effects.takeTorn() || text.isLost() || untold) {
             untold = false;
             text.reset();
             stream.restart("a command could not be encoded for the replication stream");

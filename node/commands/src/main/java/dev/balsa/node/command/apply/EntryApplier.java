@@ -10,6 +10,7 @@ import dev.balsa.node.command.call.ReadyKeys;
 import dev.balsa.node.command.call.SessionTracker;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.ScriptLimits;
@@ -40,6 +41,8 @@ public final class EntryApplier {
     private final Keyspace keyspace;
     private final Scripting scripting;
     private final EntryReader entry = new EntryReader();
+    private final MemoryAccount account =
+            new MemoryAccount(() -> entry.budget().dataBytes(), () -> entry.budget().heapBytes());
     private final Args args;
     private final RespWriter reply;
     private final Call call;
@@ -78,6 +81,7 @@ public final class EntryApplier {
     /** Advances the state to the time and the term of a committed entry. Reads may run before {@link #apply}. */
     public void begin(long term, ByteBuffer data) {
         entry.wrap(data);
+        keyspace.account(account.reset());
         logMillis = Math.max(logMillis, entry.leaderMillis());
         state.branches().postponeExpiry(keyspace, logMillis);
         keyspace.time(logMillis, logMillis);
@@ -96,6 +100,7 @@ public final class EntryApplier {
             if (!entry.next(args)) {
                 break;
             }
+            keyspace.account(account); // A read has its own.
             if (admit(sink)) {
                 applyCommand(seed, sink);
                 serveWaiters(seed);
@@ -128,7 +133,11 @@ public final class EntryApplier {
         reply.protocol(sessions.protocol()).reset();
         sink.executing(call, entry.database());
         call.next(entry.database(), seed);
-        execute(entry.waits() ? call.mayWait() : call);
+        if (sink.isQuarantined(args)) {
+            reply.error("ERR an operator has skipped this command, because it stopped the nodes");
+        } else {
+            execute(entry.waits() ? call.mayWait() : call);
+        }
         Waiters.BlockRequest request = call.blockRequest();
         if (request == null) {
             sessions.ran(reply);

@@ -28,6 +28,11 @@ public interface OutcomeSink {
     /** The command is about to run. The sink may choose the protocol of the reply and how keys are touched. */
     default void executing(Call call, int database) {}
 
+    /** Returns whether an operator has excluded the command that is about to run, on every replica. */
+    default boolean isQuarantined(Args args) {
+        return false;
+    }
+
     /** The command has written its reply. */
     default void executed(Call call) {}
 

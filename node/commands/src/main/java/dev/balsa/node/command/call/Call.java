@@ -4,8 +4,10 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Lists;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.state.ReplicaState;
@@ -16,7 +18,9 @@ import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,6 +218,38 @@ public final class Call {
         } else if (elements.next(reply, SLICE_BYTES)) {
             rest = new SlicedReply(elements, db().hold(ref));
         }
+    }
+
+    /** Runs a part of a command that charges its memory before any change. Returns false after an OOM reply. */
+    public boolean withinBudget(Runnable part) {
+        MemoryAccount account = keyspace.account();
+        long charged = account.charged();
+        int from = reply.length();
+        try {
+            part.run();
+            return true;
+        } catch (MemoryAccount.ExceededException refusal) {
+            account.refund(account.charged() - charged);
+            rewrite.clear();
+            rewrite.replaceCommand();
+            reply.truncate(from);
+            reply.error(Objects.requireNonNull(refusal.getMessage()));
+            return false;
+        }
+    }
+
+    /** As {@link #withinBudget}, for the rest of a command that needs temporary memory. */
+    public void withWorkingMemory(Consumer<WorkingMemory> part) {
+        withinBudget(() -> {
+            try (WorkingMemory memory = new WorkingMemory(keyspace)) {
+                part.accept(memory);
+            }
+        });
+    }
+
+    /** Charges the memory that a result needs beyond the arguments. Returns false after an OOM reply. */
+    public boolean reserve(long bytes) {
+        return bytes <= 0 || withinBudget(() -> keyspace.account().charge(bytes));
     }
 
     public RespWriter reply() {

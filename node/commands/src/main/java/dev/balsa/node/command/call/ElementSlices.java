@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The members of a large set, or the live fields and values of a large hash, in the order of SCAN. */
 public final class ElementSlices implements SlicedReply.Slices {
-    /** The number of elements visited per step. A slice may exceed the requested size by this many elements. */
+    /** The most elements visited per step. A slice may exceed the requested size by this many elements. */
     private static final int STEP = 64;
 
     private final HashTable table;
@@ -20,6 +20,8 @@ public final class ElementSlices implements SlicedReply.Slices {
     private final boolean names;
     private final boolean values;
     private final StringView view;
+    /** Grows while the elements are short. */
+    private int step = 1;
     private long cursor;
 
     /**
@@ -41,7 +43,9 @@ public final class ElementSlices implements SlicedReply.Slices {
         int end = reply.length() + bytes;
         LongConsumer visitor = element -> reply(reply, element);
         do {
-            cursor = table.scan(cursor, STEP, visitor);
+            int before = reply.length();
+            cursor = table.scan(cursor, step, visitor);
+            step = reply.length() - before > bytes ? 1 : Math.min(STEP, 2 * step);
         } while (cursor != 0 && reply.length() < end);
         return cursor != 0;
     }

@@ -30,7 +30,7 @@ public final class ModuleRows {
         return call -> {
             int from = call.reply().length();
             try {
-                body.run(call);
+                call.withinBudget(() -> body.run(call));
             } catch (ModuleException refusal) {
                 call.reply().truncate(from);
                 call.reply().error(refusal.line());

@@ -1,6 +1,9 @@
 package dev.balsa.node.command.call;
 
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.value.SplitMix64;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 
 /**
  * The common part of HRANDFIELD, SRANDMEMBER and ZRANDMEMBER: parsing the count, and sampling without replacement.
@@ -18,7 +21,7 @@ public final class RandomPick {
     private final SplitMix64 random;
     private long left;
     private long wanted;
-    private long[] picked = new long[0];
+    private MemorySegment picked = MemorySegment.NULL;
 
     /** @param wanted the sample size, at most {@code size} */
     public RandomPick(long seed, long size, long wanted) {
@@ -57,20 +60,18 @@ public final class RandomPick {
     }
 
     /** Returns whether an element, identified by a nonzero number, is drawn for the first time. */
-    public boolean isNew(long pick) {
-        if (picked.length == 0) {
-            // A power of two of at least twice the sample size, so that open addressing has few collisions.
-            picked = new long[Integer.highestOneBit((int) Math.min(wanted, 1 << 28)) << 2];
+    public boolean isNew(long pick, WorkingMemory memory) {
+        // A power of two of at least twice the sample size, so that open addressing has few collisions.
+        long places = Long.highestOneBit(wanted) << 2;
+        if (picked.byteSize() == 0) {
+            picked = memory.zeros(places * Long.BYTES);
         }
-        int mask = picked.length - 1;
-        int at = (Long.hashCode(pick) * 0x9e37_79b9) >>> 7 & mask;
-        while (picked[at] != 0) {
-            if (picked[at] == pick) {
-                return false;
+        for (long at = Math.unsignedMultiplyHigh(pick * 0x9e37_79b9_7f4a_7c15L, places); ; at = at + 1 & places - 1) {
+            long found = picked.getAtIndex(ValueLayout.JAVA_LONG, at);
+            if (found == 0 || found == pick) {
+                picked.setAtIndex(ValueLayout.JAVA_LONG, at, pick);
+                return found == 0;
             }
-            at = at + 1 & mask;
         }
-        picked[at] = pick;
-        return true;
     }
 }

@@ -10,19 +10,21 @@ import java.util.List;
  */
 public final class Rewrite {
     /** Discards everything: no consumer reads the change stream. */
-    public static final Rewrite DISCARD = new Rewrite(false);
+    public static final Rewrite DISCARD = new Rewrite(0);
 
+    private static final int WORD_BYTES = 24;
+
+    private final long maxBytes;
     private final boolean wanted;
     private final List<List<byte[]>> commands = new ArrayList<>();
+    private long heapBytes;
     private int resultAt;
     private boolean used;
 
-    public Rewrite() {
-        this(true);
-    }
-
-    private Rewrite(boolean wanted) {
-        this.wanted = wanted;
+    /** @param maxBytes the heap for the commands of one effect */
+    public Rewrite(long maxBytes) {
+        this.maxBytes = maxBytes;
+        wanted = maxBytes > 0;
     }
 
     /** Returns whether a consumer reads the change stream. If not, a command need not work out its effect. */
@@ -39,7 +41,7 @@ public final class Rewrite {
 
     /** Adds a command. A word is a byte array, a list of words, or an object that is converted to a string. */
     public void add(Object... words) {
-        if (wanted) {
+        if (wanted && !isTooLarge()) {
             used = true;
             List<byte[]> command = new ArrayList<>();
             flatten(List.of(words), command);
@@ -47,14 +49,20 @@ public final class Rewrite {
         }
     }
 
-    private static void flatten(List<?> words, List<byte[]> into) {
+    private void flatten(List<?> words, List<byte[]> into) {
         for (Object word : words) {
-            switch (word) {
-                case byte[] bytes -> into.add(bytes);
-                case List<?> several -> flatten(several, into);
-                default -> into.add(word.toString().getBytes(StandardCharsets.ISO_8859_1));
+            if (word instanceof List<?> several) {
+                flatten(several, into);
+            } else if (!isTooLarge()) {
+                into.add(word instanceof byte[] bytes ? bytes : word.toString().getBytes(StandardCharsets.ISO_8859_1));
+                heapBytes += WORD_BYTES + into.getLast().length;
             }
         }
+    }
+
+    /** Returns whether {@link #commands} is incomplete. */
+    public boolean isTooLarge() {
+        return heapBytes > maxBytes;
     }
 
     /** The effect is the value that the command leaves under the key in this argument. */
@@ -79,8 +87,11 @@ public final class Rewrite {
     }
 
     public void clear() {
-        commands.clear();
-        resultAt = 0;
-        used = false;
+        if (used) {
+            commands.clear();
+            heapBytes = 0;
+            resultAt = 0;
+            used = false;
+        }
     }
 }

@@ -9,7 +9,6 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.Arrays;
 import java.util.Locale;
 
 /** Implements KEYS and SCAN: replies with the matching keys of a database iteration. One instance serves one call. */
@@ -64,15 +63,11 @@ public final class Scan implements Database.KeyVisitor {
      * the new cursor precedes them.
      */
     static void end(RespWriter reply, int start, long next, int count) {
-        if (reply.isLost()) {
-            return;
-        }
-        byte[] strings = Arrays.copyOfRange(reply.array(), start, reply.length());
-        reply.truncate(start);
-        reply.array(2);
-        reply.bulk(Long.toUnsignedString(next));
-        reply.array(count);
-        reply.raw(strings, 0, strings.length);
+        RespWriter head = new RespWriter(64);
+        head.array(2);
+        head.bulk(Long.toUnsignedString(next));
+        head.array(count);
+        reply.insert(start, head.copy());
     }
 
     @Override

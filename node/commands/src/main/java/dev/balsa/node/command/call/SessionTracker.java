@@ -54,7 +54,7 @@ public final class SessionTracker implements ReadyKeys.Listener {
     }
 
     private void keep(Session of, long under, RespWriter reply) {
-        of.ran(under, reply.array(), reply.isLost() ? -1 : reply.length(), state.keyspace().logMillis());
+        of.ran(under, reply.array(), reply.isInArray() ? reply.length() : -1, state.keyspace().logMillis());
     }
 
     /** Records that the command has blocked. */

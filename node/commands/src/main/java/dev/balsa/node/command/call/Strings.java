@@ -1,6 +1,7 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.resp.RespWriter;
@@ -83,11 +84,26 @@ public final class Strings {
         return db.isInteger(ref) ? Decimal.length(db.integer(ref)) : db.valueLength(ref);
     }
 
+    /** Charges the zeros that extend a string, which may be missing. Returns false after an OOM reply. */
+    public static boolean reserve(Call call, long ref, long length) {
+        return call.reserve(length - (ref == Keyspace.MISSING ? 0 : length(call.db(), ref)));
+    }
+
+    /** Points a view at a string. */
+    public static StringView view(Database db, long ref, StringView into) {
+        return db.isInteger(ref) ? into.number(db.integer(ref)) : into.bytes(db.valueOffset(ref), db.valueLength(ref));
+    }
+
     public static byte[] bytes(Database db, long ref) {
         if (db.isInteger(ref)) {
             return Long.toString(db.integer(ref)).getBytes(StandardCharsets.US_ASCII);
         }
         return slice(db, ref, 0, db.valueLength(ref));
+    }
+
+    /** Returns a string that is to be parsed as a number. One that is far too long for that is not copied. */
+    public static byte[] numberText(Database db, long ref) {
+        return length(db, ref) > SLICE_BYTES ? new byte[0] : bytes(db, ref);
     }
 
     /** Returns a copy of {@code length} bytes starting at {@code from}. The string must not be integer-encoded. */

@@ -24,6 +24,7 @@ import dev.balsa.node.command.call.RandomPick;
 import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Hashes;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.resp.Args;
@@ -402,11 +403,13 @@ public final class HashCommands {
             });
             return;
         }
-        for (long left = wanted; left > 0; ) {
-            long picked = hashes.random(ref, pick.nextSeed());
-            if (count < 0 || pick.isNew(picked)) {
-                visitor.visit(hashes.field(), hashes.value());
-                left--;
+        try (WorkingMemory memory = WorkingMemory.uncharged(call.keyspace())) {
+            for (long left = wanted; left > 0; ) {
+                long picked = hashes.random(ref, pick.nextSeed());
+                if (count < 0 || pick.isNew(picked, memory)) {
+                    visitor.visit(hashes.field(), hashes.value());
+                    left--;
+                }
             }
         }
     }

@@ -76,6 +76,10 @@ final class JsonCall {
         return JsonParser.parse(call.args().array(), call.args().offset(i), call.args().length(i));
     }
 
+    static Budget budget(Call call) {
+        return new Budget(call.keyspace().account()::requireHeap);
+    }
+
     /** Returns the matches of a path, each location once. */
     static List<Node> distinct(JsonPath path, JsonDocument document, Budget budget) {
         List<Node> nodes = new ArrayList<>(path.select(document.root(), budget));
@@ -106,7 +110,7 @@ final class JsonCall {
             Function<JsonValue, Result> reader) {
         JsonDocument document = document(call, 1);
         require(document.exists() || path.isLegacy(), NO_KEY);
-        List<Node> nodes = document.exists() ? path.select(document.root(), new Budget()) : List.of();
+        List<Node> nodes = document.exists() ? path.select(document.root(), budget(call)) : List.of();
         if (!path.isLegacy()) {
             call.reply().array(nodes.size());
             for (int i = 0; i < nodes.size() && !call.reply().isLost(); i++) {
@@ -128,7 +132,7 @@ final class JsonCall {
     static <T> List<@Nullable T> change(Call call, JsonPath path, JsonValue.Type type, Function<Node, T> editor) {
         try (JsonDocument document = document(call, 1)) {
             require(document.exists(), NO_KEY);
-            List<Node> nodes = distinct(path, document, new Budget());
+            List<Node> nodes = distinct(path, document, budget(call));
             List<@Nullable T> results = new ArrayList<>();
             for (Node node : nodes) {
                 if (has(type, node) || !path.isLegacy()) {

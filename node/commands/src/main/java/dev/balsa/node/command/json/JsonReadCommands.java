@@ -58,7 +58,7 @@ public final class JsonReadCommands {
 
     /** Replies for the first match of a legacy path, or with an array for all matches of a JSONPath. */
     private static void replyEach(Call call, JsonPath path, JsonDocument document, Consumer<JsonValue> reply) {
-        List<Node> nodes = select(path, document, path.isLegacy(), new Budget());
+        List<Node> nodes = select(path, document, path.isLegacy(), JsonCall.budget(call));
         if (!path.isLegacy()) {
             call.reply().array(nodes.size());
         }
@@ -115,18 +115,18 @@ public final class JsonReadCommands {
         JsonCall.replyText(call, printer -> {
             printer.layout(layout[0], layout[1], layout[2]);
             if (several) {
-                printEach(paths, document, printer);
+                printEach(paths, document, JsonCall.budget(call), printer);
             } else {
                 JsonPath path = paths.isEmpty() ? JsonPath.LEGACY_ROOT : paths.values().iterator().next();
-                print(select(path, document, path.isLegacy(), new Budget()), path.isLegacy(), printer);
+                print(select(path, document, path.isLegacy(), JsonCall.budget(call)), path.isLegacy(), printer);
             }
         });
     }
 
     /** Prints an object with a member for each path. One JSONPath among them makes all values arrays. */
-    private static void printEach(Map<String, JsonPath> paths, JsonDocument document, JsonPrinter printer) {
+    private static void printEach(Map<String, JsonPath> paths, JsonDocument document, Budget budget,
+            JsonPrinter printer) {
         boolean legacy = paths.values().stream().allMatch(JsonPath::isLegacy);
-        Budget budget = new Budget();
         // All paths are evaluated first, so that their errors do not depend on the limit of the reply.
         List<List<Node>> matches = paths.values().stream().map(path -> select(path, document, legacy, budget)).toList();
         printer.open('{');
@@ -151,7 +151,7 @@ public final class JsonReadCommands {
         int last = call.args().count() - 1;
         JsonPath path = JsonCall.path(call, last);
         call.reply().array(last - 1);
-        Budget budget = new Budget();
+        Budget budget = JsonCall.budget(call);
         for (int i = 1; i < last; i++) {
             ModuleKey key = ModuleRows.keyIfPresent(call, i, JsonCall.TYPE);
             List<Node> nodes = key == null ? List.of() : path.select(new JsonDocument(key).root(), budget);
@@ -220,7 +220,7 @@ public final class JsonReadCommands {
     private static void type(Call call) {
         JsonPath path = JsonCall.lastPath(call, 2);
         JsonDocument document = JsonCall.document(call, 1);
-        List<Node> nodes = document.exists() ? path.select(document.root(), new Budget()) : List.of();
+        List<Node> nodes = document.exists() ? path.select(document.root(), JsonCall.budget(call)) : List.of();
         if (call.reply().protocol() == 3) {
             call.reply().array(1);
         }

@@ -50,7 +50,7 @@ public final class JsonWriteCommands {
         JsonPath path = JsonCall.lastPath(call, 2);
         try (JsonDocument document = JsonCall.document(call, 1)) {
             require(document.exists(), JsonCall.NO_KEY);
-            List<Node> nodes = JsonCall.distinct(path, document, new Budget());
+            List<Node> nodes = JsonCall.distinct(path, document, JsonCall.budget(call));
             nodes.removeIf(node -> node.value().isContainer() ? node.value().size() == 0
                     : !node.value().isNumeric() || node.value().doubleValue() == 0);
             for (Node node : nodes) {
@@ -72,7 +72,7 @@ public final class JsonWriteCommands {
                 call.reply().integer(call.remove(1) ? 1 : 0);
                 return;
             }
-            List<Node> nodes = JsonCall.distinct(path, document, new Budget());
+            List<Node> nodes = JsonCall.distinct(path, document, JsonCall.budget(call));
             nodes.forEach(node -> node.change().remove());
             commitAndCount(call, document, nodes);
         }
@@ -91,7 +91,7 @@ public final class JsonWriteCommands {
         JsonValue patch = JsonCall.value(call, 3);
         boolean removes = patch.type() == JsonValue.Type.NULL && !path.isRoot();
         try (JsonDocument document = JsonCall.document(call, 1)) {
-            Budget budget = new Budget();
+            Budget budget = JsonCall.budget(call);
             List<Node> nodes = document.exists() ? JsonCall.distinct(path, document, budget) : List.of();
             for (Node node : nodes) {
                 if (removes) {
@@ -112,7 +112,7 @@ public final class JsonWriteCommands {
         requireArity(call, args.count() % 3 == 1);
         Map<String, JsonDocument> documents = new LinkedHashMap<>();
         try {
-            Budget budget = new Budget();
+            Budget budget = JsonCall.budget(call);
             for (int i = 1; i < args.count(); i += 3) {
                 int keyAt = i;
                 JsonDocument document = documents.computeIfAbsent(args.text(i), _ -> JsonCall.document(call, keyAt));
@@ -149,7 +149,7 @@ public final class JsonWriteCommands {
         try (JsonDocument document = JsonCall.document(call, 1)) {
             commitAndReply(call, document,
                     set(document, path, precision == null ? value : precision.round(value), replaces, adds,
-                            new Budget()));
+                            JsonCall.budget(call)));
         }
     }
 

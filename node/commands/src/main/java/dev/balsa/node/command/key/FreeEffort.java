@@ -35,7 +35,7 @@ final class FreeEffort {
     }
 
     private static long parts(Stream stream) {
-        long parts = stream.radixNodes();
+        long parts = stream.nodeIds().size() > SMALL ? stream.nodeIds().size() : stream.radixNodes();
         if (stream.groups() > 0) {
             StreamGroup first = stream.group(0);
             parts += stream.groups() * (1 + first.pending().size());

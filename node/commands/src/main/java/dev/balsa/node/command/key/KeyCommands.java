@@ -29,6 +29,7 @@ import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Scan;
 import dev.balsa.node.command.call.ValueCopies;
+import dev.balsa.node.engine.ContentSize;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.HintedPayload;
@@ -271,6 +272,9 @@ public final class KeyCommands {
         boolean copies = ref != MISSING
                 && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
         if (copies) {
+            if (!call.reserve(ContentSize.of(call.db(), ref))) {
+                return;
+            }
             call.db().copy(ref, target, args.array(), args.offset(2), args.length(2));
         }
         call.reply().integer(copies ? 1 : 0);

@@ -6,48 +6,55 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.RemoteKeyRules;
+import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Lists;
-import dev.balsa.node.engine.ScoredMembers;
+import dev.balsa.node.engine.LongRows;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.engine.SortedSets;
-import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.Score;
+import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- * SORT copies the elements into one contiguous buffer, looks up their weights, and sorts their indexes. Redis leaves
+ * SORT lists the addresses of the elements and their weights outside the heap, and sorts that table. Redis leaves
  * the order of equal elements unspecified. Here the sort is stable, so that all replicas store the same result, and
  * strings are compared bytewise regardless of the locale.
  */
 
 /** One execution of SORT: parses the options, then sorts. Used once. */
 final class Sort {
+    // The columns of the table: a string, and a score or a second string.
+    private static final int ELEMENT = 0;
+    private static final int WEIGHT = 2;
+
     private final Call call;
+    private final StringView view;
     private boolean descending;
     private boolean alpha;
     private boolean unsorted;
     private long offset;
     private long count = -1;
     private @Nullable SortPattern by;
-    private final ScoredMembers elements = new ScoredMembers();
     private final List<SortPattern> gets = new ArrayList<>();
     private int storeAt;
 
     private Sort(Call call) {
         this.call = call;
+        view = new StringView(call.db().segment());
     }
 
     static void run(Call call, boolean stores) {
         Sort sort = new Sort(call);
         if (sort.parses(stores)) {
-            sort.run();
+            call.withWorkingMemory(sort::run);
         }
     }
 
@@ -84,32 +91,29 @@ final class Sort {
         return true;
     }
 
-    private void run() {
+    private void run(WorkingMemory memory) {
         long ref = call.find(1);
-        if (ref != MISSING) {
-            ValueType type = call.db().type(ref);
-            switch (type) {
-                case LIST -> addList(call.list(1, ref));
-                case SET -> addSet(ref);
-                case ZSET -> addSortedSet(ref);
-                default -> {
-                    call.reply().error(CommandError.WRONG_TYPE);
-                    return;
-                }
-            }
+        LongRows rows = ref == MISSING ? table(memory, 0) : switch (call.db().type(ref)) {
+            case LIST -> ofList(memory, call.list(1, ref));
+            case SET -> ofSet(memory, ref);
+            case ZSET -> ofSortedSet(memory, ref);
+            default -> null;
+        };
+        if (rows == null) {
+            call.reply().error(CommandError.WRONG_TYPE);
+            return;
         }
         if (call.state().transactions().remoteKeys().areHere()
-                && (leadsAway(by) || gets.stream().anyMatch(this::leadsAway))) {
+                && (leadsAway(rows, by) || gets.stream().anyMatch(get -> leadsAway(rows, get)))) {
             call.reply().error("TRYAGAIN a pattern of SORT leads to a key of another group that was not known before:"
                     + " give the pattern the hash tag of the sorted key");
             return;
         }
-        int[] order = order();
-        if (order.length == 0 && elements.count() > 0) {
+        if (!unsorted && !sort(rows)) {
             call.reply().error(CommandError.SORT_SCORES);
             return;
         }
-        int size = elements.count();
+        int size = rows.size();
         int from = (int) Math.min(Math.max(offset, 0), size);
         int to = count < 0 ? size : (int) Math.min(size, from + Math.min(count, size));
         if (storeAt > 0) {
@@ -117,16 +121,16 @@ final class Sort {
                 // Redis orders elements of equal weight differently.
                 call.rewrite().result(storeAt);
             }
-            store(order, from, Math.max(from, to));
+            store(memory, rows, from, to);
         } else {
-            reply(order, from, Math.max(from, to));
+            reply(rows, from, to);
         }
     }
 
     /** Returns whether a pattern refers to a key that is not part of the cross-group transaction. */
-    private boolean leadsAway(@Nullable SortPattern pattern) {
-        for (int i = 0; pattern != null && pattern.hasStar() && i < elements.count(); i++) {
-            byte[] key = pattern.key(element(i));
+    private boolean leadsAway(LongRows rows, @Nullable SortPattern pattern) {
+        for (int i = 0; pattern != null && pattern.hasStar() && i < rows.size(); i++) {
+            byte[] key = pattern.key(rows.getString(i, ELEMENT, view).copy());
             if (!RemoteKeyRules.isHere(call.state(), call.context(), key, 0, key.length)) {
                 return true;
             }
@@ -136,124 +140,108 @@ final class Sort {
 
     // -- elements -------------------------------------------------------------------------------------------------
 
-    private void addList(Lists list) {
+    private LongRows table(WorkingMemory memory, long size) {
+        return new LongRows(memory, WEIGHT + (!alpha ? 1 : by == null ? 0 : 2), size);
+    }
+
+    private LongRows ofList(WorkingMemory memory, Lists list) {
         long size = list.size();
+        LongRows rows = table(memory, size);
         boolean backward = unsorted && descending;
         long p = list.seek(backward ? size - 1 : 0);
         for (long i = 0; i < size && p != Listpack.NONE; i++) {
-            int length = list.copy(p);
-            elements.add(list.text(), 0, length, 0);
+            rows.setString(rows.add(), ELEMENT, view.entry(p));
             p = backward ? list.previous(p) : list.next(p);
         }
+        return rows;
     }
 
     /**
      * A set has no defined order. As in Redis, it is sorted bytewise if no order is requested and the result is stored
      * or returned to a script.
      */
-    private void addSet(long ref) {
+    private LongRows ofSet(WorkingMemory memory, long ref) {
         boolean inScript = call.context().inScript() && call.supports(Feature.REDIS_7_2);
         if (unsorted && (storeAt > 0 || inScript)) {
             unsorted = false;
             alpha = true;
             by = null;
         }
-        call.db().sets().forEach(ref, member -> {
-            if (member.isNumber()) {
-                elements.add(member.number(), 0);
-            } else {
-                elements.add(member.memory(), member.offset(), member.byteLength(), 0);
-            }
-        });
+        LongRows rows = table(memory, call.db().sets().size(ref));
+        call.db().sets().forEach(ref, member -> rows.setString(rows.add(), ELEMENT, member));
+        return rows;
     }
 
-    private void addSortedSet(long ref) {
+    private LongRows ofSortedSet(WorkingMemory memory, long ref) {
         SortedSets set = call.sortedSets();
         set.open(call.db(), ref);
         int size = set.size();
+        LongRows rows = table(memory, size);
         boolean reverse = unsorted && descending;
         set.seek(reverse ? size - 1 : 0);
         for (int i = 0; i < size; i++) {
-            set.copyTo(elements, 0);
+            rows.setString(rows.add(), ELEMENT, set.member());
             set.step(reverse);
         }
+        return rows;
     }
 
-    private byte[] element(int i) {
-        int at = elements.offset(i);
-        return Arrays.copyOfRange(elements.bytes(), at, at + elements.length(i));
+    /** Returns the value of a pattern for a row, or the element itself without a pattern. */
+    private @Nullable StringView value(LongRows rows, int row, @Nullable SortPattern pattern) {
+        StringView element = rows.getString(row, ELEMENT, view);
+        return pattern == null ? element : pattern.value(call.db(), element);
     }
 
     // -- order ----------------------------------------------------------------------------------------------------
 
-    /** Returns the element indexes in order, or an empty array if a numeric sort finds an invalid number. */
-    private int[] order() {
-        SortPattern pattern = by;
-        if (unsorted) {
-            int[] order = new int[elements.count()];
-            Arrays.setAll(order, i -> i);
-            return order;
+    /** Returns false if a numeric sort finds an invalid number. */
+    private boolean sort(LongRows rows) {
+        if (alpha && by != null) {
+            readTexts(rows);
+        } else if (!alpha && !readScores(rows)) {
+            return false;
         }
-        if (alpha && pattern != null) {
-            return byTexts(pattern);
-        }
-        if (!alpha && !readScores()) {
-            return new int[0];
-        }
-        int[] order = alpha ? elements.byName() : elements.byScore();
-        if (descending) {
-            for (int i = 0, k = elements.count() - 1; i < k; i++, k--) {
-                int first = order[i];
-                order[i] = order[k];
-                order[k] = first;
-            }
-        }
-        return order;
+        int text = alpha && by != null ? WEIGHT : ELEMENT;
+        int sign = descending ? -1 : 1;
+        rows.sort((a, b) -> {
+            int byScore = alpha ? 0 : rows.compareDoubles(a, b, WEIGHT);
+            return sign * (byScore != 0 ? byScore : rows.compareStrings(a, b, text));
+        });
+        return true;
     }
 
-    private int[] byTexts(SortPattern pattern) {
-        byte[] @Nullable [] texts = new byte[elements.count()][];
-        Integer[] order = new Integer[texts.length];
-        for (int i = 0; i < texts.length; i++) {
-            texts[i] = pattern.value(call.db(), element(i));
-            order[i] = i;
+    private void readTexts(LongRows rows) {
+        for (int i = 0; i < rows.size(); i++) {
+            StringView weight = value(rows, i, by);
+            rows.setString(i, WEIGHT, weight == null ? view.bytes(0, -1) : weight);
         }
-        Comparator<Integer> comparator = (a, b) -> Arrays.compareUnsigned(texts[a], texts[b]);
-        Arrays.sort(order, descending ? comparator.reversed() : comparator);
-        int[] sorted = new int[order.length];
-        Arrays.setAll(sorted, i -> order[i]);
-        return sorted;
     }
 
     /** Sets the score of each element from the element or its weight; returns false if one is not a number. */
-    private boolean readScores() {
-        for (int i = 0; i < elements.count(); i++) {
-            double score;
-            if (by == null) {
-                score = number(elements.bytes(), elements.offset(i), elements.length(i));
-            } else {
-                byte[] weight = by.value(call.db(), element(i));
-                score = weight == null ? 0 : number(weight, 0, weight.length);
-            }
+    private boolean readScores(LongRows rows) {
+        for (int i = 0; i < rows.size(); i++) {
+            StringView weight = value(rows, i, by);
+            double score = weight == null ? 0 : score(weight);
             if (Double.isNaN(score)) {
                 return false;
             }
-            if (score == 0 && isEmptyWeight(i)) {
-                // Redis 8 refuses to sort an empty string as a number.
-                if (storeAt > 0) {
-                    call.rewrite().result(storeAt);
-                } else if (call.supports(Feature.EXACT_EFFECTS)) {
-                    call.rewrite().replaceCommand();
-                }
-            }
-            elements.score(i, score);
+            rows.setDouble(i, WEIGHT, score);
         }
         return true;
     }
 
-    private boolean isEmptyWeight(int i) {
-        byte[] weight = by == null ? element(i) : by.value(call.db(), element(i));
-        return weight != null && (weight.length == 0 || weight[0] == 0);
+    private double score(StringView weight) {
+        call.keyspace().account().requireHeap(weight.length());
+        byte[] text = weight.copy();
+        if (text.length == 0 || text[0] == 0) {
+            // Redis 8 refuses to sort an empty string as a number.
+            if (storeAt > 0) {
+                call.rewrite().result(storeAt);
+            } else if (call.supports(Feature.EXACT_EFFECTS)) {
+                call.rewrite().replaceCommand();
+            }
+        }
+        return number(text, 0, text.length);
     }
 
     /** Parses the text up to a zero byte as C's strtod does. Returns NaN if characters remain, 0 if it is empty. */
@@ -271,42 +259,50 @@ final class Sort {
 
     // -- output ---------------------------------------------------------------------------------------------------
 
-    private void reply(int[] order, int from, int to) {
-        RespWriter reply = call.reply();
-        reply.array((long) (to - from) * Math.max(1, gets.size()));
+    private long outputs(int from, int to) {
+        return (long) (to - from) * Math.max(1, gets.size());
+    }
+
+    private void forEachOutput(LongRows rows, int from, int to, Consumer<@Nullable StringView> visitor) {
         for (int i = from; i < to; i++) {
             if (gets.isEmpty()) {
-                reply.bulk(elements.bytes(), elements.offset(order[i]), elements.length(order[i]));
+                visitor.accept(value(rows, i, null));
             }
             for (SortPattern get : gets) {
-                byte[] value = get.value(call.db(), element(order[i]));
-                if (value == null) {
-                    reply.nil();
-                } else {
-                    reply.bulk(value);
-                }
+                visitor.accept(value(rows, i, get));
             }
         }
     }
 
-    private void store(int[] order, int from, int to) {
-        List<byte[]> values = new ArrayList<>();
-        for (int i = from; i < to; i++) {
-            byte[] element = element(order[i]);
-            if (gets.isEmpty()) {
-                values.add(element);
+    private void reply(LongRows rows, int from, int to) {
+        RespWriter reply = call.reply();
+        reply.array(outputs(from, to));
+        forEachOutput(rows, from, to, value -> {
+            if (value == null) {
+                reply.nil();
+            } else {
+                Strings.reply(reply, value);
             }
-            for (SortPattern get : gets) {
-                byte[] value = get.value(call.db(), element);
-                values.add(value == null ? new byte[0] : value);
-            }
-        }
+        });
+    }
+
+    /** Copies the values first, because the destination may hold some of them. */
+    private void store(WorkingMemory memory, LongRows rows, int from, int to) {
+        LongRows copies = new LongRows(memory, 2, outputs(from, to));
+        MemoryAccount account = call.keyspace().account();
+        forEachOutput(rows, from, to, value -> {
+            int length = value == null ? 0 : value.length();
+            account.requireHeap(length);
+            account.charge((long) Integer.BYTES + length);
+            copies.setString(copies.add(), ELEMENT, view.bytes(value == null ? 0 : memory.copy(value), length));
+        });
         call.remove(storeAt);
         Lists list = call.list(storeAt, MISSING);
-        for (byte[] value : values) {
+        for (int i = 0; i < copies.size(); i++) {
+            byte[] value = copies.getString(i, ELEMENT, view).copy();
             list.willAdd(value.length, 1);
             list.push(false, value, 0, value.length);
         }
-        call.reply().integer(values.size());
+        call.reply().integer(copies.size());
     }
 }

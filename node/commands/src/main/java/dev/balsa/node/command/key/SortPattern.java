@@ -4,6 +4,7 @@ import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.value.StringView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +30,15 @@ final class SortPattern {
         return star >= 0;
     }
 
-    /** The value for an element, or null if there is none. */
-    byte @Nullable [] value(Database db, byte[] element) {
+    /** The value for an element, or null if there is none. The element's view may be reused for it. */
+    @Nullable StringView value(Database db, StringView element) {
         if (self) {
             return element;
         }
         if (star < 0) {
             return null;
         }
-        byte[] key = key(element);
+        byte[] key = key(element.copy());
         long ref = db.find(key, 0, key.length);
         if (ref == Keyspace.MISSING) {
             return null;
@@ -46,9 +47,9 @@ final class SortPattern {
         if (keyEnd < text.length) {
             boolean found = db.type(ref) == ValueType.HASH
                     && db.hashes().find(ref, text, keyEnd + 2, text.length - keyEnd - 2);
-            return found ? db.hashes().value().copy() : null;
+            return found ? db.hashes().value() : null;
         }
-        return db.type(ref) == ValueType.STRING ? Strings.bytes(db, ref) : null;
+        return db.type(ref) == ValueType.STRING ? Strings.view(db, ref, element) : null;
     }
 
     /** Returns the key for an element. Requires {@link #hasStar}. */

@@ -4,6 +4,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.RemoteKeyRules;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
@@ -141,6 +142,15 @@ final class ScriptCall {
             }
         });
         return keys > 0 && first[0] > 0 ? args.copy(first[0]) : null;
+    }
+
+    /** Estimates the memory that a command adds if it stores all its arguments. */
+    static long storedBytes(Args args) {
+        long bytes = 0;
+        for (int i = 1; i < args.count(); i++) {
+            bytes += MemoryAccount.ELEMENT_BYTES / 2 + args.length(i);
+        }
+        return bytes;
     }
 
     /** Returns the cost of a command in instructions, excluding its reply. Commands on a whole database cost more. */

@@ -17,6 +17,7 @@ import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.ScriptLimits;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -140,12 +141,15 @@ final class ScriptRun implements RunningScript {
         ScriptLimits most = call.state().scripts().limits();
         DryRun dryRun = scripting().dryRun();
         long instructions = Math.min(most.instructions(), dryRun == null ? Long.MAX_VALUE : DryRun.INSTRUCTIONS_MAX);
-        Limits limits = new Limits(instructions, most.memoryBytes(), CALL_DEPTH_MAX, STRING_BYTES_MAX);
+        // The limit counts garbage too, so it may be twice that of other structures.
+        long heapBytes = call.keyspace().account().heapBytes();
+        long memoryBytes = most.memoryBytes() / 2 < heapBytes ? most.memoryBytes() : 2 * heapBytes;
+        Limits limits = new Limits(instructions, memoryBytes, CALL_DEPTH_MAX, STRING_BYTES_MAX);
         double seconds = call.nowMillis() / MILLIS_A_SECOND;
         long seed = call.seed();
         LuaState x = new LuaState(globals.environment(), limits, seed ^ seed >>> 32, () -> seconds);
         int from = call.reply().length();
-        reply.limit(most.memoryBytes() + REPLY_ROOM_BYTES);
+        reply.limit(memoryBytes + REPLY_ROOM_BYTES);
         Scripting.Surroundings around = scripting().surroundings();
         budget = x.budget();
         x.budget().pause(PAUSE_INSTRUCTIONS, () -> around.goesOn(this));
@@ -159,7 +163,7 @@ final class ScriptRun implements RunningScript {
         try {
             Object[] results = work.run(x);
             Object result = Arguments.value(results, 1);
-            new LuaReply(call.reply(), reply.protocol(), most.memoryBytes(), x).write(result);
+            new LuaReply(call.reply(), reply.protocol(), memoryBytes, x).write(result);
             replyKnownError(result, from);
         } catch (LuaError e) {
             call.reply().error(line(e));
@@ -172,8 +176,7 @@ final class ScriptRun implements RunningScript {
             call.reply().error("ERR " + e.getMessage() + " script: " + name);
         } catch (LuaReply.TooLong e) {
             call.reply().truncate(from);
-            call.reply().error("ERR script exceeded its memory limit of " + most.memoryBytes() + " bytes script: "
-                    + name);
+            call.reply().error("ERR script exceeded its memory limit of " + memoryBytes + " bytes script: " + name);
         } finally {
             around.ended();
             scripting().inScript(false);
@@ -280,7 +283,7 @@ final class ScriptRun implements RunningScript {
         }
         if (command.isServedElsewhere()) {
             ScriptCall.elsewhere(this, command, on, calls);
-        } else {
+        } else if (!command.spec().has(CommandFlag.DENYOOM) || on.reserve(ScriptCall.storedBytes(args))) {
             Execution.runForScript(command, on);
             call.state().markReadyKeys();
         }

@@ -22,6 +22,7 @@ import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.search.Catalog;
+import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Partial;
@@ -29,12 +30,14 @@ import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
 import dev.balsa.proto.search.Words;
+import dev.balsa.proto.slot.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * BALSA SEARCH. A query runs as itself only in a transaction or a script.
  */
 public final class SearchCommands {
+    private static final int SAMPLED_SLOTS = 64;
     private static final String COMMON = " [VERBATIM] [PARAMS params=(count:integer name value...)] [SCORER scorer]"
             + " [LANGUAGE language] [TIMEOUT milliseconds:integer] [DIALECT dialect:integer]";
 
@@ -190,15 +194,17 @@ public final class SearchCommands {
         Indexes indexes = call.state().indexes();
         Index index = index(indexes, words);
         boolean _ = indexes.complete(index, true);
+        HeapBudget limit = new HeapBudget(call.keyspace().account().heapBytes());
         if (call.args().is(0, "FT.TAGVALS")) {
-            IndexInfo.replyTags(List.of((Partial.Counts) Search.ofTags(index, words.get(2)).finish()), call.reply());
+            IndexInfo.replyTags(List.of((Partial.Counts) Search.ofTags(index, words.get(2), limit).finish()),
+                    call.reply());
             return;
         }
         SearchRequest request = new SearchRequest(words);
         SearchException.require(!request.has(SearchRequest.Flag.WITHCURSOR),
                 "ERR a transaction or a script cannot open a cursor");
-        Partial.Rows rows = (Partial.Rows) Search.reproducible(index, request).finish();
-        SearchResult.merge(request, List.of(rows)).reply(call.reply());
+        Partial.Rows rows = (Partial.Rows) Search.reproducible(index, request, limit).finish();
+        SearchResult.merge(request, List.of(rows), limit).reply(call.reply());
     }
 
     /** Returns the index of a query. Clients expect one error from searches, and another from FT.INFO. */
@@ -228,12 +234,20 @@ public final class SearchCommands {
         if (call.args().is(4, "FT.INFO")) {
             return index.counts();
         }
-        Search search = call.args().is(4, "FT.TAGVALS") ? Search.ofTags(index, words.getLast())
-                : Search.of(index, new SearchRequest(words), statistics(call), call.context().ownsAll());
+        Search search = call.args().is(4, "FT.TAGVALS") ? Search.ofTags(index, words.getLast(), share(call))
+                : Search.of(index, new SearchRequest(words), statistics(call), call.context().ownsAll(), share(call));
         // A read that has met an expired document is repeated at a later log time.
         boolean isRepeated = call.state().keyspace().sawDue() && !call.state().source().isFollowed();
         return complete && !isRepeated ? indexes.searches().start(call.args().text(2), search, answer)
                 : new Partial.Building();
+    }
+
+    /** The groups of a node search at the same time, so each gets a little more of the heap than of the slots. */
+    private static HeapBudget share(Call call) {
+        long owned = call.context().ownsAll() ? SAMPLED_SLOTS : IntStream.range(0, SAMPLED_SLOTS)
+                .filter(i -> call.context().owns(i * (Slots.COUNT / SAMPLED_SLOTS))).count();
+        return new HeapBudget(call.keyspace().account().heapBytes() / SAMPLED_SLOTS
+                * Math.clamp(owned + owned / 4, SAMPLED_SLOTS / 8, SAMPLED_SLOTS));
     }
 
     /** Describes the current definitions and slots, which may have changed when a long search ends. */
@@ -248,7 +262,7 @@ public final class SearchCommands {
 
     /** Returns null in the first round. */
     private static Partial.@Nullable Counts statistics(Call call) {
-        return call.args().length(3) > 0 && Partial.of(call.args().copy(3)).outcome() instanceof Partial.Counts sums
+        return call.args().length(3) > 0 && Partial.of(call.args().copy(3), 0).outcome() instanceof Partial.Counts sums
                 ? sums : null;
     }
 }

@@ -28,7 +28,7 @@ final class DebugRows {
                     elsewhere("aof-flush-sleep", 3, ADMIN, NOSCRIPT).of("server").doc("7.0.0", "O(1)", SWITCH),
                     elsewhere("change-repl-id", 2, ADMIN, NOSCRIPT).of("server").doc("4.0.0", "O(1)", SWITCH),
                     elsewhere("digest", 2, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(1)", "Returns a digest of all data on this node."),
+                            .doc("1.0.0", "O(N), N = size of the data", "Returns a digest of all data on this node."),
                     read("digest-value", -2, DebugRows::digestValue, ADMIN, NOSCRIPT).of("server")
                             .keys("RO", 2, -1, 1)
                             .doc("5.0.0", "O(N), N = elements", "Returns the digest of the value of each key."),
@@ -43,7 +43,8 @@ final class DebugRows {
                     elsewhere("log", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("5.0.0", "O(1)", "Writes a line to the server's log."),
                     read("object", 3, DebugRows::object, ADMIN, NOSCRIPT).of("server").key("RO", 2)
-                            .doc("1.0.0", "O(1)", "Returns low-level information about how a value is stored."),
+                            .doc("1.0.0", "O(N), N = size of the value",
+                                    "Returns low-level information about how a value is stored."),
                     elsewhere("pause-cron", 3, ADMIN, NOSCRIPT).of("server").doc("7.2.0", "O(1)", SWITCH),
                     elsewhere("protocol", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("6.0.0", "O(1)", "Returns a sample reply of the given protocol type."),
@@ -65,8 +66,6 @@ final class DebugRows {
                     elsewhere("stringmatch-len", 4, ADMIN, NOSCRIPT).of("server")
                             .doc("1.0.0", "O(N*M), N and M = lengths", "Matches a string against a glob pattern."));
 
-    /** Type, version and checksum of a payload. */
-    private static final int DUMP_EXTRA_BYTES = 1 + 2 + 8;
 
     private DebugRows() {}
 
@@ -79,7 +78,7 @@ final class DebugRows {
             return;
         }
         call.reply().simple("Value at:0x" + Long.toHexString(ref) + " refcount:1 encoding:" + db.encoding(ref)
-                + " serializedlength:" + (DumpPayload.dump(db, ref).length - DUMP_EXTRA_BYTES)
+                + " serializedlength:" + DumpPayload.valueLength(db.entry(ref))
                 + " lru:" + db.accessClock(ref) + " lru_seconds_idle:" + db.idleSeconds(ref));
     }
 

@@ -109,7 +109,7 @@ public final class SlotRunCommand {
         }
         call.reply().reset();
         call.reply().limit(REPLY_MAX_BYTES);
-        command.body().run(call);
+        call.keyspace().withoutBudget(() -> command.body().run(call));
         if (size < 0) {
             return true;
         }

@@ -236,7 +236,7 @@ public final class SourceCommands {
         }
         RespWriter reply = inner.reply();
         reply.reset();
-        Execution.run(command, inner);
+        inner.keyspace().withoutBudget(() -> Execution.run(command, inner));
         inner.state().markReadyKeys();
         boolean failed = !reply.isLost() && reply.length() > 0 && reply.array()[0] == '-';
         return failed ? "'" + inner.cText(0) + "' failed: "

@@ -50,7 +50,10 @@ final class ValueDigest {
         switch (db.type(ref)) {
             case STRING -> {
                 type(0);
-                mix(digest, Strings.bytes(db, ref));
+                if (!db.isInteger(ref)) {
+                    sha1.update(db.segment().asSlice(db.valueOffset(ref), db.valueLength(ref)).asByteBuffer());
+                }
+                mix(digest, db.isInteger(ref) ? Strings.bytes(db, ref) : new byte[0]);
             }
             case LIST -> {
                 type(1);

@@ -126,7 +126,10 @@ public final class SetAlgebra {
             return;
         }
         SetBuilder result = new SetBuilder(call.db());
-        operation.run(call.db().sets(), refs, result::add);
+        if (!call.withinBudget(() -> operation.run(call.db().sets(), refs, result::add))) {
+            result.discard();
+            return;
+        }
         result.store(args.array(), args.offset(1), args.length(1), 0);
         call.reply().integer(result.size());
     }

@@ -20,6 +20,7 @@ import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Sets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -224,11 +225,13 @@ public final class SetCommands {
             });
             return;
         }
-        for (long left = wanted; left > 0; ) {
-            long picked = sets.random(ref, pick.nextSeed());
-            if (count < 0 || pick.isNew(picked)) {
-                Strings.reply(reply, sets.member());
-                left--;
+        try (WorkingMemory memory = WorkingMemory.uncharged(call.keyspace())) {
+            for (long left = wanted; left > 0; ) {
+                long picked = sets.random(ref, pick.nextSeed());
+                if (count < 0 || pick.isNew(picked, memory)) {
+                    Strings.reply(reply, sets.member());
+                    left--;
+                }
             }
         }
     }

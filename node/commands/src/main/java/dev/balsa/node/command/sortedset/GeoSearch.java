@@ -4,9 +4,12 @@ import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.command.call.Call;
-import dev.balsa.node.engine.ScoredMembers;
+import dev.balsa.node.command.call.Strings;
+import dev.balsa.node.engine.LongRows;
+import dev.balsa.node.engine.SortedSetResult;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.value.StringView;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -14,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses, runs and answers GEOSEARCH and related commands. One instance serves one call. */
 final class GeoSearch {
+    // The columns of the table of matches.
+    private static final int NAME = 0;
+    private static final int SCORE = 2;
+    private static final int DISTANCE = 3;
+
     private static final String NO_RADIUS = "ERR need numeric radius";
     private static final String NEGATIVE_RADIUS = "ERR radius cannot be negative";
     private static final String NO_WIDTH = "ERR need numeric width";
@@ -291,30 +299,32 @@ final class GeoSearch {
     // -- search ---------------------------------------------------------------------------------------------------
 
     private void run(SortedSets sets) {
-        ScoredMembers found = new ScoredMembers();
-        ScoredMembers distances = new ScoredMembers();
-        if (exists) {
-            find(sets, found, distances);
-        }
-        boolean nearest = count > 0 && sort == ANY_ORDER && !any;
-        int[] order = order(distances, nearest ? ASCENDING : sort);
-        int replied = (int) (count > 0 ? Math.min(count, found.count()) : found.count());
-        if (storeAt != 0) {
-            store(sets, found, distances, order, replied);
-        } else {
-            reply(found, distances, order, replied);
-        }
+        call.withWorkingMemory(memory -> {
+            LongRows found = new LongRows(memory, DISTANCE + 1, 0);
+            if (exists) {
+                find(sets, found);
+            }
+            // Ties, and all members if no order is needed, stay in the order found.
+            if (sort != ANY_ORDER || count > 0 && !any) {
+                found.sort((a, b) -> found.compareDoubles(a, b, DISTANCE));
+            }
+            int replied = (int) (count > 0 ? Math.min(count, found.size()) : found.size());
+            if (storeAt != 0) {
+                store(sets, found, replied);
+            } else {
+                reply(found, replied);
+            }
+        });
     }
 
-    /** Collects the members inside the area with their scores, and their distances in a parallel list. */
-    private void find(SortedSets sets, ScoredMembers found, ScoredMembers distances) {
+    /** Collects the members inside the area. The distances are negative for a descending order. */
+    private void find(SortedSets sets, LongRows found) {
         Geohash.Area area = polygon != null ? polygon.bounds()
                 : new Geohash.Area(longitude, latitude, isBox, width, height, unit);
-        byte[] none = new byte[0];
         for (Geohash.Cell cell : area.cells()) {
             int inCell = sets.selectScores(cell.firstScore(), false, cell.endScore(), true);
             for (int i = 0; i < inCell; i++) {
-                if (any && found.count() >= count) {
+                if (any && found.size() >= count) {
                     return;
                 }
                 if (i == 0) {
@@ -326,55 +336,47 @@ final class GeoSearch {
                 double meters = area.distanceInside(Geohash.longitude(hash), Geohash.latitude(hash));
                 if (!Double.isNaN(meters)
                         && (polygon == null || polygon.contains(Geohash.longitude(hash), Geohash.latitude(hash)))) {
-                    sets.copyTo(found, sets.score());
-                    distances.add(none, 0, 0, (sort == DESCENDING ? -meters : meters) / unit);
+                    int row = found.add();
+                    found.setString(row, NAME, sets.member());
+                    found.setDouble(row, SCORE, sets.score());
+                    found.setDouble(row, DISTANCE, (sort == DESCENDING ? -meters : meters) / unit);
                 }
             }
         }
     }
 
-    /** Orders the members by distance. Ties, and all members if no order is requested, stay in the order found. */
-    private static int[] order(ScoredMembers distances, int sort) {
-        if (sort != ANY_ORDER) {
-            return distances.byScore();
-        }
-        int[] order = new int[distances.count()];
-        for (int i = 0; i < order.length; i++) {
-            order[i] = i;
-        }
-        return order;
-    }
-
-    private void reply(ScoredMembers found, ScoredMembers distances, int[] order, int replied) {
+    private void reply(LongRows found, int replied) {
+        StringView view = new StringView(call.db().segment());
         RespWriter reply = call.reply();
         int parts = (withDistance ? 1 : 0) + (withHash ? 1 : 0) + (withPlace ? 1 : 0);
         reply.array(replied);
         for (int i = 0; i < replied; i++) {
-            int member = order[i];
             if (parts > 0) {
                 reply.array(1L + parts);
             }
-            reply.bulk(found.bytes(), found.offset(member), found.length(member));
+            Strings.reply(reply, found.getString(i, NAME, view));
             if (withDistance) {
-                GeoCommands.replyDistance(reply, Math.abs(distances.score(member)));
+                GeoCommands.replyDistance(reply, Math.abs(found.getDouble(i, DISTANCE)));
             }
             if (withHash) {
-                reply.integer((long) found.score(member));
+                reply.integer((long) found.getDouble(i, SCORE));
             }
             if (withPlace) {
-                GeoCommands.replyPlace(reply, (long) found.score(member));
+                GeoCommands.replyPlace(reply, (long) found.getDouble(i, SCORE));
             }
         }
     }
 
-    private void store(SortedSets sets, ScoredMembers found, ScoredMembers distances, int[] order, int stored) {
-        ScoredMembers members = new ScoredMembers();
-        for (int i = 0; i < stored; i++) {
-            int member = order[i];
-            double score = storesDistance ? Math.abs(distances.score(member)) : found.score(member);
-            members.add(found.bytes(), found.offset(member), found.length(member), score);
+    private void store(SortedSets sets, LongRows found, int stored) {
+        StringView view = new StringView(call.db().segment());
+        try (SortedSetResult result = new SortedSetResult(call.db(), null)) {
+            for (int i = 0; i < stored; i++) {
+                byte[] name = found.getString(i, NAME, view).copy();
+                result.add(name, name.length,
+                        storesDistance ? Math.abs(found.getDouble(i, DISTANCE)) : found.getDouble(i, SCORE));
+            }
+            result.store(sets, args.array(), args.offset(storeAt), args.length(storeAt));
         }
-        sets.store(call.db(), args.array(), args.offset(storeAt), args.length(storeAt), members, members.byScore());
         call.reply().integer(stored);
     }
 }

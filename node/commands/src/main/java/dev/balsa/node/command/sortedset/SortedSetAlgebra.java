@@ -12,6 +12,7 @@ import dev.balsa.proto.log.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleConsumer;
 
 /**
@@ -126,10 +127,13 @@ final class SortedSetAlgebra {
 
     /** Computes the result, which is valid during {@code use}. The inputs are read in place. */
     void run(Consumer<SortedSetResult> use) {
-        try (SortedSetResult result = new SortedSetResult(db, operation == Operation.UNION ? aggregate::of : null)) {
-            select(score -> result.add(name, nameLength, score));
-            use.accept(result);
-        }
+        DoubleBinaryOperator ofRepeated = operation == Operation.UNION ? aggregate::of : null;
+        call.withinBudget(() -> {
+            try (SortedSetResult result = new SortedSetResult(db, ofRepeated)) {
+                select(score -> result.add(name, nameLength, score));
+                use.accept(result);
+            }
+        });
     }
 
     /** Returns the size of an intersection without building it. */

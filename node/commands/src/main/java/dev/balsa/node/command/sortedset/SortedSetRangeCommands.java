@@ -120,6 +120,11 @@ public final class SortedSetRangeCommands {
         if (mayRewrite(call) && (range.hasLenientBound(3) || range.isUndefinedIn(sets))) {
             call.rewrite().add("ZRANGESTORE", args.copy(1), args.copy(2), range.ranks());
         }
+        call.withinBudget(() -> storeSelected(call, sets, range));
+    }
+
+    private static void storeSelected(Call call, SortedSets sets, SortedSetRange range) {
+        Args args = call.args();
         try (SortedSetResult result = new SortedSetResult(call.db(), null)) {
             // Ascending order fills the nodes of the new tree.
             for (int i = 0; i < range.count(); i++) {

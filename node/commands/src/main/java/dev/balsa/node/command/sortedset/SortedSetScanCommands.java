@@ -11,6 +11,7 @@ import dev.balsa.node.command.call.ElementScan;
 import dev.balsa.node.command.call.RandomPick;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.resp.RespWriter;
@@ -71,19 +72,21 @@ public final class SortedSetScanCommands {
         reply.array(withScores && !nested ? 2 * wanted : wanted);
         RandomPick pick = new RandomPick(call.seed(), size, wanted);
         boolean walks = count >= 0 && pick.walks();
-        int rank = -1;
-        for (long left = wanted; left > 0; ) {
-            boolean taken;
-            if (walks) {
-                rank++;
-                taken = pick.selectsNext();
-            } else {
-                rank = (int) Math.unsignedMultiplyHigh(pick.nextSeed(), size);
-                taken = count < 0 || pick.isNew(rank + 1);
-            }
-            if (taken) {
-                SortedSetCommands.replyItems(call, sets, rank, 1, false, withScores, nested);
-                left--;
+        try (WorkingMemory memory = WorkingMemory.uncharged(call.keyspace())) {
+            int rank = -1;
+            for (long left = wanted; left > 0; ) {
+                boolean taken;
+                if (walks) {
+                    rank++;
+                    taken = pick.selectsNext();
+                } else {
+                    rank = (int) Math.unsignedMultiplyHigh(pick.nextSeed(), size);
+                    taken = count < 0 || pick.isNew(rank + 1, memory);
+                }
+                if (taken) {
+                    SortedSetCommands.replyItems(call, sets, rank, 1, false, withScores, nested);
+                    left--;
+                }
             }
         }
     }

@@ -204,17 +204,18 @@ public final class StreamClaimCommands {
         int found = findGroup(call, ref);
         if (found >= 0) {
             Stream stream = Streams.forWrite(call.db(), ref);
-            autoclaim(call, stream, stream.groupForWrite(found), minIdleMillis, start, count, justId);
+            try (StreamIdList claimed = new StreamIdList(call); StreamIdList gone = new StreamIdList(call)) {
+                autoclaim(call, stream, stream.groupForWrite(found), minIdleMillis, start, count, justId, claimed,
+                        gone);
+            }
         }
     }
 
     private static void autoclaim(
             Call call, Stream stream, StreamGroup group, long minIdleMillis, StreamId start, long count,
-            boolean justId) {
+            boolean justId, List<StreamId> claimed, List<StreamId> gone) {
         StreamConsumer consumer = consumer(call, group);
         IdMap pending = group.pending();
-        List<StreamId> claimed = new ArrayList<>();
-        List<StreamId> gone = new ArrayList<>();
         long now = call.nowMillis();
         long place = pending.ceiling(start.ms(), start.seq());
         long looks = count * LOOKS_PER_CLAIM;

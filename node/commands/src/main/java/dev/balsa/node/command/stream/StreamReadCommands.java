@@ -97,7 +97,7 @@ public final class StreamReadCommands {
 
         void run() {
             StreamId @Nullable [] after = readsOptions() ? ids() : null;
-            if (after == null) {
+            if (after == null || minIdleMillis >= 0 && !call.withinBudget(this::requireHeapToClaim)) {
                 return;
             }
             RespWriter reply = call.reply();
@@ -120,6 +120,15 @@ public final class StreamReadCommands {
             reply.truncate(mark);
             if (timeoutMillis == NEVER_WAITS || !waits(after)) {
                 reply.nilArray();
+            }
+        }
+
+        private void requireHeapToClaim() {
+            for (int i = 0; i < streams; i++) {
+                Stream stream = Streams.at(call.db(), call.peek(streamsAt + i));
+                long pending = stream.group(findGroup(stream)).pending().size();
+                call.keyspace().account()
+                        .requireHeap((count == 0 ? pending : Math.min(count, pending)) * StreamGroup.SORTED_BYTES);
             }
         }
 

@@ -27,7 +27,11 @@ final class StreamTrim {
         }
         StreamCommands.References references = options.references();
         if (references == StreamCommands.References.DELREF || references == StreamCommands.References.ACKED) {
-            return trimReferenced(call, stream, trim, references == StreamCommands.References.ACKED);
+            boolean keepsAwaited = references == StreamCommands.References.ACKED;
+            try (StreamIdList ids = new StreamIdList(call)) {
+                stream.trimmable(trim, id -> keepsAwaited && Streams.isAwaited(stream, id), ids);
+                return trimReferenced(call, stream, ids, keepsAwaited);
+            }
         }
         long removed = stream.trim(trim);
         if (removed > 0 && (references != null || options.idempotentAt() > 0)) {
@@ -36,17 +40,18 @@ final class StreamTrim {
         return removed;
     }
 
-    private static long trimReferenced(Call call, Stream stream, Stream.Trim trim, boolean keepsAwaited) {
-        List<StreamId> ids = stream.trimmable(trim, id -> keepsAwaited && Streams.isAwaited(stream, id));
+    private static long trimReferenced(Call call, Stream stream, List<StreamId> ids, boolean keepsAwaited) {
         if (ids.isEmpty()) {
             return 0;
         }
         byte[] key = call.args().copy(1);
         for (int i = 0; i < stream.groups() && !keepsAwaited; i++) {
             StreamGroup group = stream.groupForWrite(i);
-            List<StreamId> pending = ids.stream().filter(id -> group.acknowledge(id.ms(), id.seq())).toList();
-            if (!pending.isEmpty()) {
-                call.rewrite().add("XACK", key, group.name(), pending);
+            try (StreamIdList pending = new StreamIdList(call)) {
+                ids.stream().filter(id -> group.acknowledge(id.ms(), id.seq())).forEachOrdered(pending::add);
+                if (!pending.isEmpty()) {
+                    call.rewrite().add("XACK", key, group.name(), pending);
+                }
             }
         }
         // A trim does not count as a deletion.

@@ -78,7 +78,7 @@ public final class BitCommands {
         }
         int value = (int) call.number();
         long ref = call.find(1);
-        if (ref != MISSING && call.replyIfWrongType(ref)) {
+        if (ref != MISSING && call.replyIfWrongType(ref) || !Strings.reserve(call, ref, bit >>> 3)) {
             return;
         }
         byte[] old = new byte[1];
@@ -256,6 +256,9 @@ public final class BitCommands {
                 length = Math.max(length, Strings.length(db, ref));
                 intoSource |= args.same(2, i);
             }
+        }
+        if (!call.reserve(length)) {
+            return;
         }
         if (!intoSource || length == 0) {
             call.remove(2);

@@ -88,7 +88,7 @@ final class BitFields {
             return;
         }
         long ref = call.find(1);
-        if (ref != MISSING && call.replyIfWrongType(ref)) {
+        if (ref != MISSING && call.replyIfWrongType(ref) || !Strings.reserve(call, ref, highest >> 3)) {
             return;
         }
         if (highest < 0) {

@@ -111,7 +111,8 @@ final class BoundedIncrement {
         if (ref != Keyspace.MISSING && call.replyIfWrongType(ref)) {
             return;
         }
-        LongDouble value = ref == Keyspace.MISSING ? LongDouble.ZERO : number(Strings.bytes(call.db(), ref), "value");
+        LongDouble value = ref == Keyspace.MISSING ? LongDouble.ZERO
+                : number(Strings.numberText(call.db(), ref), "value");
         if (value == null || value.isInfinite()) {
             var _ = value != null && refuses("ERR value cannot be Infinity");
             return;

@@ -101,7 +101,7 @@ public final class CounterCommands {
             if (call.replyIfWrongType(ref)) {
                 return;
             }
-            byte[] text = db.isInteger(ref) ? NOTHING : Strings.bytes(db, ref);
+            byte[] text = db.isInteger(ref) ? NOTHING : Strings.numberText(db, ref);
             value = db.isInteger(ref) ? LongDouble.of(db.integer(ref)) : LongDouble.parse(text, 0, text.length);
             deadline = db.expireAtMillis(ref);
         }

@@ -7,8 +7,11 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 
 /*
  * LCS uses the textbook dynamic programming table: cell (i, j) is the length of the longest common subsequence of the
@@ -27,12 +30,12 @@ final class Lcs {
     private final byte[] b;
     private final int length;
     /** Bit (i - 1) * b.length + j - 1: go up from cell (i, j), else left. */
-    private final long[] up;
+    private final MemorySegment up;
 
-    private Lcs(byte[] a, byte[] b, boolean wayBack) {
+    private Lcs(byte[] a, byte[] b, boolean wayBack, WorkingMemory memory) {
         this.a = a;
         this.b = b;
-        this.up = wayBack ? new long[(int) (((long) a.length * b.length + 63) / 64)] : new long[0];
+        this.up = memory.zeros(wayBack ? Math.ceilDiv((long) a.length * b.length, Long.SIZE) * Long.BYTES : 0);
         this.length = fill(wayBack);
     }
 
@@ -85,9 +88,13 @@ final class Lcs {
             call.reply().error(CommandError.LCS_MEMORY);
             return;
         }
-        byte[] a = refA == MISSING ? NOTHING : Strings.bytes(db, refA);
-        byte[] b = refB == MISSING ? NOTHING : Strings.bytes(db, refB);
-        new Lcs(a, b, !len).reply(call.reply(), new Options(len, idx, withMatchLen, matchMin));
+        Options options = new Options(len, idx, withMatchLen, matchMin);
+        call.withWorkingMemory(memory -> {
+            call.keyspace().account().requireHeap(lengthA + lengthB * (1 + 2 * Integer.BYTES));
+            byte[] a = refA == MISSING ? NOTHING : Strings.bytes(db, refA);
+            byte[] b = refB == MISSING ? NOTHING : Strings.bytes(db, refB);
+            new Lcs(a, b, !options.len, memory).reply(call.reply(), options);
+        });
     }
 
     private int fill(boolean wayBack) {
@@ -102,7 +109,7 @@ final class Lcs {
                 } else if (above[j] > row[j - 1]) {
                     row[j] = above[j];
                     if (wayBack) {
-                        up[(int) (bit >>> 6)] |= 1L << bit;
+                        up.setAtIndex(ValueLayout.JAVA_LONG, bit >>> 6, wordOf(bit) | 1L << bit);
                     }
                 } else {
                     row[j] = row[j - 1];
@@ -189,6 +196,10 @@ final class Lcs {
 
     private boolean goesUp(int i, int j) {
         long bit = (long) (i - 1) * b.length + j - 1;
-        return (up[(int) (bit >>> 6)] >>> bit & 1) != 0;
+        return (wordOf(bit) >>> bit & 1) != 0;
+    }
+
+    private long wordOf(long bit) {
+        return up.getAtIndex(ValueLayout.JAVA_LONG, bit >>> 6);
     }
 }

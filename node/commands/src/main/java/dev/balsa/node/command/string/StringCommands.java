@@ -298,7 +298,7 @@ public final class StringCommands {
             put(call, 2, 0);
             call.reply().integer(size);
         } else if (!call.replyIfWrongType(ref)) {
-            overwrite(call, Strings.length(call.db(), ref), 2);
+            overwrite(call, ref, Strings.length(call.db(), ref), 2);
         }
     }
 
@@ -325,7 +325,7 @@ public final class StringCommands {
         if (call.args().length(3) == 0) {
             call.reply().integer(ref == MISSING ? 0 : Strings.length(call.db(), ref));
         } else {
-            overwrite(call, at, 3);
+            overwrite(call, ref, at, 3);
         }
     }
 
@@ -492,11 +492,14 @@ public final class StringCommands {
      * Writes argument {@code valueAt} at byte {@code at} of the key in argument 1, and replies with the new length or
      * Redis' error.
      */
-    private static void overwrite(Call call, long at, int valueAt) {
+    private static void overwrite(Call call, long ref, long at, int valueAt) {
         Args args = call.args();
         int size = args.length(valueAt);
         if (at > Strings.LENGTH_MAX_BYTES - size) {
             call.reply().error(STRING_TOO_LONG);
+            return;
+        }
+        if (!Strings.reserve(call, ref, at)) {
             return;
         }
         call.reply().integer(call.db().setRange(

@@ -4,7 +4,9 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.value.Stream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,17 @@ public final class DumpPayload {
     public static byte[] dump(EntryView entry, RdbDialect dialect) {
         int code = ValueFormat.code(entry, dialect);
         return payload(code, out -> ValueFormat.write(entry, code, out));
+    }
+
+    /** The length of a payload without its type, version and checksum. */
+    public static long valueLength(EntryView entry) {
+        try {
+            var out = new RdbOutput(Channels.newChannel(OutputStream.nullOutputStream()), RdbProgress.NONE, false);
+            ValueFormat.write(entry, ValueFormat.code(entry, RdbDialect.REDIS_8_8), out);
+            return out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The payload of a string without bytes. */

@@ -1,6 +1,10 @@
 package dev.balsa.node.engine.rdb;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /*
  * The compression of strings in RDB files: LZF (Marc Lehmann), a byte-wise LZ77 without entropy coding.
@@ -129,5 +133,44 @@ final class Lzf {
     private static int hash(byte[] bytes, int at) {
         int three = ((bytes[at] & 0xff) << 16) | ((bytes[at + 1] & 0xff) << 8) | (bytes[at + 2] & 0xff);
         return (three * 0x9e37_79b1) >>> (32 - HASH_BITS);
+    }
+
+    /** Returns the length to which data outside the heap expands, or -1 if it is malformed. */
+    static long expandedLength(MemorySegment in) {
+        try {
+            return decode(in, null);
+        } catch (IndexOutOfBoundsException _) {
+            return -1;
+        }
+    }
+
+    /** Expands valid data into memory of its {@link #expandedLength}. */
+    static void expand(MemorySegment in, MemorySegment out) {
+        long _ = decode(in, out);
+    }
+
+    private static long decode(MemorySegment in, @Nullable MemorySegment out) {
+        long to = 0;
+        for (long at = 0; at < in.byteSize(); ) {
+            int control = in.get(ValueLayout.JAVA_BYTE, at++) & 0xff;
+            int length = control >> 5;
+            boolean literal = length == 0;
+            long from;
+            if (literal) {
+                length = control + 1;
+                from = Objects.checkFromIndexSize(at, length, in.byteSize());
+                at += length;
+            } else {
+                length += 2 + (length == 7 ? in.get(ValueLayout.JAVA_BYTE, at++) & 0xff : 0);
+                int distance = (control & 0x1f) << 8 | (in.get(ValueLayout.JAVA_BYTE, at++) & 0xff);
+                from = Objects.checkIndex(to - 1 - distance, to);
+            }
+            // Byte by byte, because a match may overlap its own output.
+            for (int i = 0; out != null && i < length; i++) {
+                out.set(ValueLayout.JAVA_BYTE, to + i, (literal ? in : out).get(ValueLayout.JAVA_BYTE, from + i));
+            }
+            to += length;
+        }
+        return to;
     }
 }

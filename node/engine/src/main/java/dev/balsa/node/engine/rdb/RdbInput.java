@@ -1,8 +1,12 @@
 package dev.balsa.node.engine.rdb;
 
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.module.ModuleInput;
 import dev.balsa.node.engine.value.Decimal;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -11,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RdbInput {
     private static final int BUFFER_BYTES = 1 << 20;
+    private static final int LONG_STRING_BYTES = 16 << 10;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -43,6 +49,7 @@ final class RdbInput {
 
     private int stringOffset;
     private int stringLength;
+    private long expansionMaxBytes = Long.MAX_VALUE;
     private final byte[] digits = new byte[Decimal.LENGTH_MAX];
     private @Nullable Consumer<String> repaired;
     private @Nullable HashTemplates hashTemplates;
@@ -222,6 +229,51 @@ final class RdbInput {
         }
     }
 
+    /** Sets the longest compressed string that may be expanded on the heap. */
+    void limitExpansion(long bytes) {
+        expansionMaxBytes = bytes;
+    }
+
+    /** True if the next string has more than a few kilobytes in its stored form. */
+    boolean isLongStringNext() throws IOException {
+        if (left() < LONG_STRING_BYTES) {
+            return false;
+        }
+        need(2 + Integer.BYTES);
+        int from = (buffer[at] & 0xff) == (RdbFormat.ENCODED | RdbFormat.ENCODED_LZF) ? at + 1 : at;
+        return (buffer[from] & 0xff) == RdbFormat.LENGTH_32_BITS
+                && (int) INT_BIG_ENDIAN.get(buffer, from + 1) >= LONG_STRING_BYTES;
+    }
+
+    /** Reads such a string outside the heap. Its destination is requested only if the string is valid. */
+    void readLongString(Keyspace keyspace, IntFunction<MemorySegment> destination) throws IOException {
+        int first = readByte();
+        if (first == RdbFormat.LENGTH_32_BITS) {
+            readInto(destination.apply(stringLength(readLength(first))));
+            return;
+        }
+        long compressedLength = readLength();
+        int length = stringLength(readLength(), compressedLength);
+        try (WorkingMemory memory = WorkingMemory.uncharged(keyspace)) {
+            MemorySegment compressed = memory.zeros(stringLength(compressedLength));
+            readInto(compressed);
+            if (Lzf.expandedLength(compressed) != length) {
+                throw problem("a compressed string does not expand to " + length + " bytes");
+            }
+            Lzf.expand(compressed, destination.apply(length));
+        }
+    }
+
+    private void readInto(MemorySegment into) throws IOException {
+        for (long copied = 0; copied < into.byteSize(); ) {
+            need(1);
+            int count = (int) Math.min(end - at, into.byteSize() - copied);
+            MemorySegment.copy(buffer, at, into, ValueLayout.JAVA_BYTE, copied, count);
+            at += count;
+            copied += count;
+        }
+    }
+
     void skip(int bytes) throws IOException {
         need(bytes);
         at += bytes;
@@ -247,7 +299,8 @@ final class RdbInput {
             stringOffset = at;
             at += length;
         } else {
-            string = readLarge(length);
+            string = new byte[length];
+            readInto(MemorySegment.ofArray(string));
             stringOffset = 0;
         }
         stringLength = length;
@@ -256,6 +309,9 @@ final class RdbInput {
     private void compressed() throws IOException {
         long compressedLength = readLength();
         int length = stringLength(readLength(), compressedLength);
+        if (length > expansionMaxBytes) {
+            throw problem("an element of " + length + " bytes is too long for the heap");
+        }
         raw(stringLength(compressedLength));
         byte[] expanded = new byte[length];
         if (!Lzf.expand(string, stringOffset, stringLength, expanded, length)) {
@@ -282,21 +338,6 @@ final class RdbInput {
             throw problem("impossible length of a compressed string: " + Long.toUnsignedString(length));
         }
         return (int) length;
-    }
-
-    private byte[] readLarge(int length) throws IOException {
-        byte[] large = new byte[length];
-        int copied = 0;
-        while (copied < length) {
-            if (at == end) {
-                need(1);
-            }
-            int count = Math.min(end - at, length - copied);
-            System.arraycopy(buffer, at, large, copied, count);
-            at += count;
-            copied += count;
-        }
-        return large;
     }
 
     /** Ensures that {@code bytes} bytes (at most the buffer's length) are buffered. */

@@ -85,7 +85,10 @@ final class ValueFormat {
      */
     static void read(int code, RdbInput in, Database database, byte[] key, long deadlineMillis, @Nullable String form)
             throws IOException {
-        if (code == RdbFormat.TYPE_STRING && RAW.equals(form)) {
+        in.limitExpansion(database.keyspace().account().heapBytes());
+        if (code == RdbFormat.TYPE_STRING && in.isLongStringNext()) {
+            in.readLongString(database.keyspace(), length -> database.putString(key, length, deadlineMillis));
+        } else if (code == RdbFormat.TYPE_STRING && RAW.equals(form)) {
             in.readString();
             database.setRaw(key, 0, key.length, in.string(), in.stringOffset(), in.stringLength(), deadlineMillis);
         } else if (code == RdbFormat.TYPE_STRING) {

@@ -332,6 +332,23 @@ final class ChunkTree {
         }
     }
 
+    /** Estimates the size of all chunks. Of each inner node it reads the two outer children, and one for the rest. */
+    long estimateBytes() {
+        return estimateBytes(root);
+    }
+
+    private long estimateBytes(Node node) {
+        if (!node.isLeaf() && node.used > 3) {
+            return estimateBytes(node.children[0]) + estimateBytes(node.children[node.used - 1])
+                    + (node.used - 2) * estimateBytes(node.children[node.used / 2]);
+        }
+        long bytes = 0;
+        for (int i = 0; i < node.used; i++) {
+            bytes += node.isLeaf() ? space.capacity(node.refs[i]) + 2L * Long.BYTES : estimateBytes(node.children[i]);
+        }
+        return bytes;
+    }
+
     /** Frees up to {@code limit} blobs from the end, and the nodes that held them; returns the number freed. */
     int free(int limit) {
         int freed = 0;

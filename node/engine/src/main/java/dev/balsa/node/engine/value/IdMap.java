@@ -1,5 +1,9 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.Refs;
+import dev.balsa.node.engine.memory.Relocator;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /*
@@ -7,9 +11,9 @@ import java.util.Arrays;
  * pending entries of a consumer group or consumer. IDs are mostly added at the end and removed at the head, and a
  * snapshot may retain the whole map.
  *
- *     chunks   [ . ][ . ][ . ]         an array, itself copied once for each snapshot
+ *     chunks   [ . ][ . ][ . ]         an array on the heap, itself copied once for each snapshot
  *                |
- *              ms seq a b | ms seq a b | ...       up to 4 KiB of longs, copied before the first change under a view
+ *              ms seq a b | ms seq a b | ...       a blob of up to 4 KiB, copied before the first change under a view
  *
  *     find, floor, ceiling    O(log n): binary search over chunks, then inside one
  *     append, insert          O(log n) + 4 KiB moved at most; a full last chunk is left full, others are halved
@@ -28,88 +32,71 @@ public final class IdMap {
     /** The null position. */
     public static final long NONE = -1;
 
-    private static final int CHUNK_LONGS = 512;
+    private static final int CHUNK_BYTES = 4 << 10;
     private static final int FIRST_ENTRIES = 2;
-    private static final int CHUNK_OBJECT_BYTES = 24;
     private static final int ARRAY_HEAD_BYTES = 16;
-    private static final int REFERENCE_BYTES = 4;
-    private static final Chunk[] EMPTY = {};
-
-    private static final class Chunk {
-        final int epoch;
-        int size;
-        long[] longs;
-
-        Chunk(int epoch, int size, long[] longs) {
-            this.epoch = epoch;
-            this.size = size;
-            this.longs = longs;
-        }
-    }
-
-    /** Placeholder for a removed chunk, so that the chunk can be garbage collected. */
-    private static final Chunk NO_CHUNK = new Chunk(0, 0, new long[0]);
+    private static final long[] EMPTY = {};
 
     private final ValueSpace space;
-    private final int stride;
-    private Chunk[] chunks = EMPTY;
+    private final int width;
+    /** For each chunk, its number of entries above its reference. */
+    private long[] chunks = EMPTY;
     private int chunkCount;
     private int chunksEpoch;
     private long size;
-    private long heapBytes;
+    private long blobBytes;
 
     /** @param width the number of longs per ID */
     public IdMap(ValueSpace space, int width) {
         this.space = space;
-        stride = width + 2;
+        this.width = width;
         chunksEpoch = space.epoch();
     }
 
-    /** Returns a map with the same content that receives all further changes. O(1). */
-    public IdMap fork() {
-        return fork(space);
-    }
-
-    /** As {@link #fork()}, under the copy-on-write rules of another space. */
+    /** Returns a map with the same content that receives all further changes, under the rules of a space. O(1). */
     IdMap fork(ValueSpace to) {
-        IdMap twin = new IdMap(to, stride - 2);
+        IdMap twin = new IdMap(to, width);
         twin.chunks = chunks;
         twin.chunkCount = chunkCount;
         twin.chunksEpoch = chunksEpoch;
         twin.size = size;
-        twin.heapBytes = heapBytes;
+        twin.blobBytes = blobBytes;
         return twin;
     }
 
-    /** Returns a deep copy, whose chunks count as new memory. */
+    /** Returns a deep copy. */
     public IdMap copy() {
-        IdMap twin = new IdMap(space, stride - 2);
-        twin.chunks = new Chunk[chunkCount];
+        IdMap twin = new IdMap(space.whole(), width);
         for (int i = 0; i < chunkCount; i++) {
-            twin.chunks[i] = new Chunk(space.epoch(), chunks[i].size, chunks[i].longs.clone());
-            twin.heap(chunkBytes(chunks[i].longs.length));
+            twin.addChunk(i, sizeOf(i));
+            move(offset(i, 0), twin.offset(i, 0), sizeOf(i));
         }
-        twin.heap(twin.directoryBytes());
-        twin.chunkCount = chunkCount;
         twin.size = size;
         return twin;
     }
 
-    /** Releases the content and its heap accounting; the map must not be used afterwards. */
+    /** Frees the content. */
     public void release() {
-        heap(-heapBytes);
-        chunks = EMPTY;
-        chunkCount = 0;
+        while (chunkCount > 0) {
+            removeChunk(chunkCount - 1);
+        }
         size = 0;
+    }
+
+    /** Compacts the chunk that begins at a position, if any does. */
+    void relocate(long place, Relocator relocator) {
+        if ((int) place == 0) {
+            int chunk = (int) (place >>> 32);
+            setChunk(chunk, relocator.move(refOf(chunk)), sizeOf(chunk));
+        }
     }
 
     public long size() {
         return size;
     }
 
-    /** Bytes of arrays and objects on the heap. */
-    public long heapBytes() {
-        return heapBytes;
+    public long memoryBytes() {
+        return blobBytes + directoryBytes();
     }
 
     // -- positions ----------------------------------------------------------------------------------------------
@@ -119,13 +106,13 @@ public final class IdMap {
     }
 
     public long last() {
-        return chunkCount == 0 ? NONE : place(chunkCount - 1, chunks[chunkCount - 1].size - 1);
+        return chunkCount == 0 ? NONE : place(chunkCount - 1, sizeOf(chunkCount - 1) - 1);
     }
 
     /** Returns the first position that is not before an outdated one, or {@link #NONE}. */
     long resume(long place) {
         int chunk = (int) (place >>> Integer.SIZE);
-        if (chunk < chunkCount && (place & 0xffff_ffffL) < chunks[chunk].size) {
+        if (chunk < chunkCount && (place & 0xffff_ffffL) < sizeOf(chunk)) {
             return place;
         }
         return chunk + 1 < chunkCount ? (chunk + 1L) << Integer.SIZE : NONE;
@@ -134,7 +121,7 @@ public final class IdMap {
     public long next(long place) {
         int chunk = (int) (place >>> 32);
         int at = (int) place + 1;
-        if (at < chunks[chunk].size) {
+        if (at < sizeOf(chunk)) {
             return place(chunk, at);
         }
         return chunk + 1 < chunkCount ? place(chunk + 1, 0) : NONE;
@@ -146,13 +133,13 @@ public final class IdMap {
         if (at > 0) {
             return place(chunk, at - 1);
         }
-        return chunk > 0 ? place(chunk - 1, chunks[chunk - 1].size - 1) : NONE;
+        return chunk > 0 ? place(chunk - 1, sizeOf(chunk - 1) - 1) : NONE;
     }
 
     /** The last position whose ID is at most the given one. */
     public long floor(long ms, long seq) {
         int chunk = floorChunk(ms, seq);
-        return chunk < 0 ? NONE : place(chunk, floorIn(chunks[chunk], ms, seq));
+        return chunk < 0 ? NONE : place(chunk, floorIn(chunk, ms, seq));
     }
 
     /** The first position whose ID is at least the given one. */
@@ -171,55 +158,57 @@ public final class IdMap {
     }
 
     public long ms(long place) {
-        return chunks[(int) (place >>> 32)].longs[(int) place * stride];
+        return word(place, 0);
     }
 
     public long seq(long place) {
-        return chunks[(int) (place >>> 32)].longs[(int) place * stride + 1];
+        return word(place, 1);
     }
 
     /** The {@code i}-th number (from 0) of the ID at a position. */
     public long get(long place, int i) {
-        return chunks[(int) (place >>> 32)].longs[(int) place * stride + 2 + i];
+        return word(place, 2 + i);
+    }
+
+    private long word(long place, long i) {
+        return space.memory().get(ValueLayout.JAVA_LONG, offset((int) (place >>> 32), (int) place) + i * Long.BYTES);
     }
 
     // -- changing -----------------------------------------------------------------------------------------------
 
     /** Sets the {@code i}-th number of an ID; positions stay valid. */
     public void set(long place, int i, long value) {
-        changeable((int) (place >>> 32)).longs[(int) place * stride + 2 + i] = value;
+        int chunk = (int) (place >>> 32);
+        resize(chunk, sizeOf(chunk));
+        space.memory().set(ValueLayout.JAVA_LONG, offset(chunk, (int) place) + (2L + i) * Long.BYTES, value);
     }
 
     /** Adds a new ID with all numbers zero; returns its position. */
     public long insert(long ms, long seq) {
         int index = floorChunk(ms, seq);
-        int at = index < 0 ? 0 : floorIn(chunks[index], ms, seq) + 1;
-        int max = CHUNK_LONGS / stride;
+        int at = index < 0 ? 0 : floorIn(index, ms, seq) + 1;
+        int max = entriesMax();
         if (index < 0 && chunkCount > 0) {
             index = 0;
         }
-        if (index < 0 || (chunks[index].size == max && at == max)) {
-            if (index >= 0 && index + 1 < chunkCount && chunks[index + 1].size < max) {
-                index++;
-            } else {
-                addChunk(++index, new Chunk(space.epoch(), 0, new long[FIRST_ENTRIES * stride]));
+        if (index < 0 || at == max) {
+            index++;
+            if (index == chunkCount || sizeOf(index) == max) {
+                addChunk(index, 0);
             }
             at = 0;
-        } else if (chunks[index].size == max) {
+        } else if (sizeOf(index) == max) {
             split(index);
-            int left = chunks[index].size;
-            if (at > left) {
-                index++;
-                at -= left;
+            if (at > sizeOf(index)) {
+                at -= sizeOf(index++);
             }
         }
-        Chunk chunk = roomy(index);
-        long[] longs = chunk.longs;
-        System.arraycopy(longs, at * stride, longs, (at + 1) * stride, (chunk.size - at) * stride);
-        Arrays.fill(longs, at * stride, (at + 1) * stride, 0);
-        longs[at * stride] = ms;
-        longs[at * stride + 1] = seq;
-        chunk.size++;
+        resize(index, sizeOf(index) + 1);
+        long entry = offset(index, at);
+        move(entry, entry + entryBytes(), sizeOf(index) - 1 - at);
+        for (long i = 0; i < 2 + width; i++) {
+            space.memory().set(ValueLayout.JAVA_LONG, entry + i * Long.BYTES, i == 0 ? ms : i == 1 ? seq : 0);
+        }
         size++;
         return place(index, at);
     }
@@ -229,16 +218,14 @@ public final class IdMap {
         int index = (int) (place >>> 32);
         int at = (int) place;
         size--;
-        if (chunks[index].size == 1) {
+        if (sizeOf(index) == 1) {
             removeChunk(index);
             return;
         }
-        Chunk chunk = changeable(index);
-        int behind = chunk.size - at - 1;
-        System.arraycopy(chunk.longs, (at + 1) * stride, chunk.longs, at * stride, behind * stride);
-        chunk.size--;
-        int quarter = CHUNK_LONGS / stride / 4;
-        if (chunk.size < quarter && index + 1 < chunkCount && chunks[index + 1].size < 2 * quarter) {
+        resize(index, sizeOf(index) - 1);
+        move(offset(index, at + 1), offset(index, at), sizeOf(index) - at);
+        int quarter = entriesMax() / 4;
+        if (sizeOf(index) < quarter && index + 1 < chunkCount && sizeOf(index + 1) < 2 * quarter) {
             join(index);
         }
     }
@@ -249,17 +236,58 @@ public final class IdMap {
         return (long) chunk << 32 | at;
     }
 
+    private long entryBytes() {
+        return (2L + width) * Long.BYTES;
+    }
+
+    private int entriesMax() {
+        return (int) (CHUNK_BYTES / entryBytes());
+    }
+
+    private int sizeOf(int chunk) {
+        return (int) (chunks[chunk] >>> Refs.BITS);
+    }
+
+    private long refOf(int chunk) {
+        return chunks[chunk] & ((1L << Refs.BITS) - 1);
+    }
+
+    private void setChunk(int chunk, long ref, long entries) {
+        ownDirectory();
+        chunks[chunk] = entries << Refs.BITS | ref;
+    }
+
+    private long offset(int chunk, int entry) {
+        return ValueSpace.offset(refOf(chunk)) + entry * entryBytes();
+    }
+
+    private void move(long from, long to, int entries) {
+        MemorySegment.copy(space.memory(), from, space.memory(), to, entries * entryBytes());
+    }
+
+    private boolean isAtMost(long place, long ms, long seq) {
+        return compare(ms(place), seq(place), ms, seq) <= 0;
+    }
+
     /** The last chunk that begins at or before an id, or -1. */
     private int floorChunk(long ms, long seq) {
+        int last = chunkCount - 1;
+        // Streams are read and written at their end.
+        return last < 0 || isAtMost(place(last, 0), ms, seq) ? last : search(0, place(1, 0), last, ms, seq);
+    }
+
+    /** The last entry of a chunk that is at most the given ID. */
+    private int floorIn(int chunk, long ms, long seq) {
+        return search(place(chunk, 0), 1, sizeOf(chunk), ms, seq);
+    }
+
+    /** Of {@code count} evenly spaced positions, returns the last whose ID is at most the given one, or -1. */
+    private int search(long first, long step, int count, long ms, long seq) {
         int low = 0;
-        int high = chunkCount - 1;
-        if (high >= 0 && compare(chunks[high].longs[0], chunks[high].longs[1], ms, seq) <= 0) {
-            return high; // streams are read and written at their end
-        }
+        int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            long[] longs = chunks[middle].longs;
-            if (compare(longs[0], longs[1], ms, seq) <= 0) {
+            if (isAtMost(first + middle * step, ms, seq)) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -268,90 +296,55 @@ public final class IdMap {
         return high;
     }
 
-    /** The last entry of a chunk that is at most the given ID; the first entry must qualify. */
-    private int floorIn(Chunk chunk, long ms, long seq) {
-        long[] longs = chunk.longs;
-        int low = 0;
-        int high = chunk.size - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (compare(longs[middle * stride], longs[middle * stride + 1], ms, seq) <= 0) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return high;
-    }
-
-    private Chunk changeable(int index) {
-        Chunk chunk = chunks[index];
-        if (space.mustCopy(chunk.epoch)) {
-            chunk = new Chunk(space.epoch(), chunk.size, chunk.longs.clone());
-            ownDirectory();
-            chunks[index] = chunk;
-        }
-        return chunk;
-    }
-
-    /** Returns a writable chunk with space for one more entry. */
-    private Chunk roomy(int index) {
-        Chunk chunk = changeable(index);
-        int length = chunk.longs.length;
-        if ((chunk.size + 1) * stride > length) {
-            int entries = Math.min(CHUNK_LONGS / stride, Math.max(FIRST_ENTRIES, chunk.size * 2));
-            chunk.longs = Arrays.copyOf(chunk.longs, entries * stride);
-            heap(8L * (chunk.longs.length - length));
-        }
-        return chunk;
+    /** Makes a chunk writable, and sets its number of entries. All its bytes are kept. */
+    private void resize(int index, int entries) {
+        long ref = refOf(index);
+        long capacity = space.capacity(ref);
+        ref = entries * entryBytes() <= capacity ? space.writable(ref)
+                : space.reallocate(ref, Math.clamp(2 * capacity, entries * entryBytes(), CHUNK_BYTES));
+        blobBytes += space.capacity(ref) - capacity;
+        setChunk(index, ref, entries);
     }
 
     private void split(int index) {
-        Chunk left = changeable(index);
-        int half = left.size / 2;
-        long[] longs = Arrays.copyOfRange(left.longs, half * stride, left.longs.length);
-        addChunk(index + 1, new Chunk(space.epoch(), left.size - half, longs));
-        left.size = half;
+        int half = sizeOf(index) / 2;
+        addChunk(index + 1, sizeOf(index) - half);
+        move(offset(index, half), offset(index + 1, 0), sizeOf(index + 1));
+        resize(index, half);
     }
 
     private void join(int index) {
-        Chunk right = chunks[index + 1];
-        Chunk left = changeable(index);
-        int length = left.longs.length;
-        int total = left.size + right.size;
-        if (total * stride > length) {
-            left.longs = Arrays.copyOf(left.longs, total * stride);
-            heap(8L * (left.longs.length - length));
-        }
-        System.arraycopy(right.longs, 0, left.longs, left.size * stride, right.size * stride);
-        left.size = total;
+        int left = sizeOf(index);
+        resize(index, left + sizeOf(index + 1));
+        move(offset(index + 1, 0), offset(index, left), sizeOf(index + 1));
         removeChunk(index + 1);
     }
 
-    private void addChunk(int index, Chunk chunk) {
+    private void addChunk(int index, int entries) {
+        long ref = space.allocate(Math.max(FIRST_ENTRIES, entries) * entryBytes());
+        blobBytes += space.capacity(ref);
         ownDirectory();
         if (chunkCount == chunks.length) {
-            heap(-directoryBytes());
-            chunks = Arrays.copyOf(chunks, chunkCount == 0 ? 1 : chunkCount * 2);
-            heap(directoryBytes());
+            resizeDirectory(Math.max(1, chunkCount * 2));
         }
-        System.arraycopy(chunks, index, chunks, index + 1, chunkCount - index);
-        chunks[index] = chunk;
-        chunkCount++;
-        heap(chunkBytes(chunk.longs.length));
+        System.arraycopy(chunks, index, chunks, index + 1, chunkCount++ - index);
+        setChunk(index, ref, entries);
     }
 
     private void removeChunk(int index) {
+        blobBytes -= space.capacity(refOf(index));
+        space.free(refOf(index));
         ownDirectory();
-        heap(-chunkBytes(chunks[index].longs.length));
-        chunkCount--;
-        System.arraycopy(chunks, index + 1, chunks, index, chunkCount - index);
-        chunks[chunkCount] = NO_CHUNK;
-        if (chunkCount < chunks.length / 4 || chunkCount == 0) {
-            heap(-directoryBytes());
-            chunks = chunkCount == 0 ? EMPTY : Arrays.copyOf(chunks, chunks.length / 2);
-            heap(directoryBytes());
+        System.arraycopy(chunks, index + 1, chunks, index, --chunkCount - index);
+        if (chunkCount <= chunks.length / 4) {
+            resizeDirectory(2 * chunkCount);
         }
+    }
+
+    private void resizeDirectory(int length) {
+        space.heapChanged(-directoryBytes());
+        chunks = length == 0 ? EMPTY : Arrays.copyOf(chunks, length);
+        space.heapChanged(directoryBytes());
     }
 
     private void ownDirectory() {
@@ -362,16 +355,7 @@ public final class IdMap {
     }
 
     private long directoryBytes() {
-        return chunks.length == 0 ? 0 : ARRAY_HEAD_BYTES + (long) REFERENCE_BYTES * chunks.length;
-    }
-
-    private static long chunkBytes(int longs) {
-        return CHUNK_OBJECT_BYTES + ARRAY_HEAD_BYTES + 8L * longs;
-    }
-
-    private void heap(long bytes) {
-        heapBytes += bytes;
-        space.heapChanged(bytes);
+        return chunks.length == 0 ? 0 : ARRAY_HEAD_BYTES + (long) Long.BYTES * chunks.length;
     }
 
     public static int compare(long ms, long seq, long otherMs, long otherSeq) {

@@ -132,9 +132,7 @@ public final class QuickList extends LargeValue {
 
     @Override
     public long memoryBytes() {
-        long[] bytes = {ROOT_BYTES};
-        chunks.forEach((ref, _, _) -> bytes[0] += space.capacity(ref) + 2L * Long.BYTES);
-        return bytes[0];
+        return ROOT_BYTES + chunks.estimateBytes();
     }
 
     /** A position is the index of an element. */

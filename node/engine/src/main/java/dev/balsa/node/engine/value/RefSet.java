@@ -15,6 +15,10 @@ final class RefSet {
     private long[] places = NOTHING;
     private int size;
 
+    long heapBytes() {
+        return (long) places.length * Long.BYTES;
+    }
+
     boolean contains(long ref) {
         return size > 0 && places[placeOf(ref)] == ref;
     }

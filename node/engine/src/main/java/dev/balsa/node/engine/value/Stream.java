@@ -2,7 +2,6 @@ package dev.balsa.node.engine.value;
 
 import dev.balsa.node.engine.memory.Relocator;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -407,9 +406,8 @@ public final class Stream extends LargeValue {
         return removed;
     }
 
-    /** Returns the entries that a trim would remove if it skipped those that {@code keeps} accepts. */
-    public List<StreamId> trimmable(Trim trim, Predicate<StreamId> keeps) {
-        List<StreamId> ids = new ArrayList<>();
+    /** Lists the entries that a trim would remove if it skipped those that {@code keeps} accepts. */
+    public void trimmable(Trim trim, Predicate<StreamId> keeps, List<StreamId> ids) {
         StreamCursor cursor = range(StreamId.ZERO, StreamId.MAX, false);
         long node = IdMap.NONE;
         while (cursor.next() && (trim.byLength() ? length - ids.size() > trim.maxLength()
@@ -423,7 +421,6 @@ public final class Stream extends LargeValue {
                 ids.add(cursor.id());
             }
         }
-        return ids;
     }
 
     /** Id of the last entry of a node, deleted or not. */
@@ -498,7 +495,7 @@ public final class Stream extends LargeValue {
     public StreamGroup groupForWrite(int i) {
         StreamGroup group = groups[i];
         if (space.mustCopy(group.epoch)) {
-            group = group.fork();
+            group = group.fork(space);
             if (space.mustCopy(groupsEpoch)) {
                 groups = groups.clone();
                 groupsEpoch = space.epoch();

@@ -26,7 +26,7 @@ public final class StreamConsumer {
     }
 
     StreamConsumer fork(ValueSpace space) {
-        return new StreamConsumer(space, number, name, pending.fork(), seenMillis, activeMillis);
+        return new StreamConsumer(space, number, name, pending.fork(space), seenMillis, activeMillis);
     }
 
     StreamConsumer copy(ValueSpace space) {

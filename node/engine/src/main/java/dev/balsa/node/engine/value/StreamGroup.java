@@ -23,6 +23,9 @@ public final class StreamGroup {
     /** The value of an unknown entries-read counter. */
     public static final long UNKNOWN = -1;
 
+    /** The heap for each entry that {@link #idleSince} selects. A released entry reserves it for snapshots. */
+    public static final long SORTED_BYTES = 96;
+
     static final long OBJECT_BYTES = 160;
     private static final int DELIVERED_AT = 0;
     private static final int DELIVERIES = 1;
@@ -64,9 +67,9 @@ public final class StreamGroup {
         this.size = size;
     }
 
-    StreamGroup fork() {
+    StreamGroup fork(ValueSpace to) {
         return withReleases(new StreamGroup(
-                space, name, last, entriesRead, pending.fork(), byNumber.clone(), order.clone(), size));
+                to, name, last, entriesRead, pending.fork(to), byNumber.clone(), order.clone(), size));
     }
 
     private StreamGroup withReleases(StreamGroup twin) {
@@ -81,11 +84,11 @@ public final class StreamGroup {
             StreamConsumer consumer = consumer(i);
             consumers[consumer.number] = consumer.copy(space);
         }
-        return withReleases(
-                new StreamGroup(space, name, last, entriesRead, pending.copy(), consumers, order.clone(), size));
+        return withReleases(new StreamGroup(
+                space.whole(), name, last, entriesRead, pending.copy(), consumers, order.clone(), size));
     }
 
-    /** Releases the heap accounting; the group must not be used afterwards. */
+    /** Frees the pending entries; the group must not be used afterwards. */
     void release() {
         pending.release();
         for (int i = 0; i < size; i++) {
@@ -95,7 +98,7 @@ public final class StreamGroup {
 
     /** The size of everything except the IdMaps, which do their own accounting. */
     long objectBytes() {
-        long bytes = OBJECT_BYTES + name.length;
+        long bytes = OBJECT_BYTES + name.length + releasedCount * SORTED_BYTES;
         for (int i = 0; i < size; i++) {
             bytes += StreamConsumer.OBJECT_BYTES + consumer(i).name().length;
         }
@@ -103,9 +106,9 @@ public final class StreamGroup {
     }
 
     long mapBytes() {
-        long bytes = pending.heapBytes();
+        long bytes = pending.memoryBytes();
         for (int i = 0; i < size; i++) {
-            bytes += consumer(i).pending().heapBytes();
+            bytes += consumer(i).pending().memoryBytes();
         }
         return bytes;
     }
@@ -278,12 +281,14 @@ public final class StreamGroup {
         pending.set(place, CONSUMER, RELEASED);
         delivered(place, ++releases, deliveries);
         releasedCount++;
+        space.heapChanged(SORTED_BYTES);
     }
 
     private void disown(long place) {
         int number = (int) pending.get(place, CONSUMER);
         if (number == RELEASED) {
             releasedCount--;
+            space.heapChanged(-SORTED_BYTES);
         } else if (number != NOBODY) {
             IdMap ids = forWrite(number).pending();
             ids.remove(ids.find(pending.ms(place), pending.seq(place)));

@@ -76,6 +76,7 @@ final class StreamNodes {
     long compact(long position, Relocator relocator) {
         long place = map.resume(position);
         for (; place != IdMap.NONE && relocator.hasBudget(); place = map.next(place)) {
+            map.relocate(place, relocator);
             map.set(place, 0, relocator.move(map.get(place, 0)));
         }
         return place == IdMap.NONE ? LargeValue.COMPACTED : place;
@@ -91,7 +92,7 @@ final class StreamNodes {
 
     /** Bytes in slabs and on the heap. */
     long memoryBytes() {
-        return blobBytes + map.heapBytes();
+        return blobBytes + map.memoryBytes();
     }
 
     /** The offset of a node's listpack. */

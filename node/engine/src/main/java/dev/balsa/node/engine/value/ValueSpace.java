@@ -1,8 +1,9 @@
 package dev.balsa.node.engine.value;
 
+import dev.balsa.node.engine.memory.RefStack;
 import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /*
  * The copy-on-write rules that a snapshot imposes on a large value. While a view is open:
@@ -39,12 +40,12 @@ public final class ValueSpace implements BlobSpace {
     private boolean viewOpen;
     private long heapBytes;
     private long deferredBytes;
+    private long trackingBytes;
 
     // For one value: its readers, the blobs allocated since the last one began, and the frees deferred until they end.
     private int readers;
     private RefSet fresh = new RefSet();
-    private long[] deferred = {};
-    private int deferredCount;
+    private @Nullable RefStack deferred;
     private long ownDeferredBytes;
 
     /** Receives blobs whose free is deferred. */
@@ -53,12 +54,10 @@ public final class ValueSpace implements BlobSpace {
         /** Frees the blob after the open view has closed. */
         void later(long ref);
 
-        /**
-         * Frees the first {@code count} incrementally, after any open view has closed. Takes ownership of the array.
-         */
-        default void inSlices(long[] refs, int count) {
-            for (int i = 0; i < count; i++) {
-                later(refs[i]);
+        /** Frees blobs of this total size incrementally, after any open view has closed. Takes over the stack. */
+        default void inSlices(RefStack refs, long bytes) {
+            while (!refs.isEmpty()) {
+                later(refs.pop());
             }
         }
     }
@@ -88,7 +87,7 @@ public final class ValueSpace implements BlobSpace {
     public ValueSpace readBegins() {
         ValueSpace own = this == whole ? new ValueSpace(whole) : this;
         own.readers++;
-        own.fresh = new RefSet();
+        own.forgetFresh();
         whole.epoch++;
         return own;
     }
@@ -105,10 +104,11 @@ public final class ValueSpace implements BlobSpace {
     /** Called when a reader has finished. */
     public void readDone() {
         if (--readers == 0) {
-            fresh = new RefSet();
-            frees.inSlices(deferred, deferredCount);
-            deferred = new long[] {};
-            deferredCount = 0;
+            forgetFresh();
+            if (deferred != null) {
+                frees.inSlices(deferred, ownDeferredBytes);
+                deferred = null;
+            }
             whole.deferredBytes -= ownDeferredBytes;
             ownDeferredBytes = 0;
         }
@@ -119,11 +119,21 @@ public final class ValueSpace implements BlobSpace {
         return whole.deferredBytes;
     }
 
+    /** Bytes on the heap that record the blobs which are newer than the readers of their values. */
+    public long trackingBytes() {
+        return whole.trackingBytes;
+    }
+
+    private void forgetFresh() {
+        whole.trackingBytes -= fresh.heapBytes();
+        fresh = new RefSet();
+    }
+
     private void holdBack(long ref) {
-        if (deferredCount == deferred.length) {
-            deferred = Arrays.copyOf(deferred, Math.max(64, deferredCount * 2));
+        if (deferred == null) {
+            deferred = new RefStack(slabs);
         }
-        deferred[deferredCount++] = ref;
+        deferred.push(ref);
         ownDeferredBytes += slabs.capacity(ref);
         whole.deferredBytes += slabs.capacity(ref);
     }
@@ -147,7 +157,9 @@ public final class ValueSpace implements BlobSpace {
     public long allocate(long bytes) {
         long ref = slabs.allocate(bytes);
         if (readers > 0) {
+            whole.trackingBytes -= fresh.heapBytes();
             fresh.add(ref);
+            whole.trackingBytes += fresh.heapBytes();
         }
         return ref;
     }

@@ -19,20 +19,22 @@ class IdMapTest {
     @Test
     void it_is_a_sorted_map_and_a_view_keeps_what_was_there() {
         Random random = new Random(seed);
-        try (Slabs slabs = new Slabs(1 << 20, true)) {
+        try (Slabs slabs = new Slabs(16 << 20, true)) {
             ValueSpace space = new ValueSpace(slabs, _ -> {});
             IdMap map = new IdMap(space, 2);
             TreeMap<StreamId, Long> model = new TreeMap<>();
             for (int round = 0; round < 60; round++) {
                 IdMap seen = map;
                 List<Map.Entry<StreamId, Long>> expected = new ArrayList<>(new TreeMap<>(model).entrySet());
+                slabs.seal();
                 space.viewOpened();
-                map = map.fork();
+                map = map.fork(space);
                 for (int i = 0; i < 400; i++) {
                     change(random, map, model, round % 3 == 2 ? 70 : 35);
                 }
                 assertThat(content(seen)).as("view, seed %d", seed).isEqualTo(expected);
                 space.viewClosed();
+                slabs.unseal();
                 assertThat(content(map)).as("seed %d", seed).isEqualTo(new ArrayList<>(model.entrySet()));
                 assertThat(map.size()).isEqualTo(model.size());
                 poll(random, map, model);

@@ -1,18 +1,15 @@
 package dev.balsa.node.replica.keystats;
 
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proxy.backend.HeapLimits;
 
 /**
- * Streams, long lists and large values of module types have metadata on the Java heap, and a full heap terminates the
+ * Streams, long lists, indexes and large module values have metadata on the Java heap, and a full heap terminates the
  * process. Its share of the heap is therefore a second limit, in addition to {@code maxmemory}. Stateless.
  */
 public final class HeapShare {
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-    /** The heap that a node needs without any keys. */
-    private static final long OWN_BYTES = Math.min(48 << 20, HEAP_BYTES / 3 * 2);
-
     /** The remainder is for requests, replies, scripts and the garbage collector. */
-    public static final long MAX_BYTES = (HEAP_BYTES - OWN_BYTES) / 10 * 7;
+    public static final long MAX_BYTES = HeapLimits.AVAILABLE_BYTES / 10 * 7;
 
     /** The error for a write when the share is exhausted. */
     public static final String USED_UP = "OOM command not allowed when the metadata of values fills the Java heap:"
@@ -20,7 +17,7 @@ public final class HeapShare {
 
     private HeapShare() {}
 
-    public static long neededBy(Keyspace keyspace) {
-        return keyspace.space().heapBytes();
+    public static long neededBy(ReplicaState state) {
+        return state.keyspace().space().heapBytes() + state.indexes().heapBytes();
     }
 }

@@ -114,6 +114,11 @@ public final class Change {
         return place;
     }
 
+    /** Returns the packed size of all values that the changes of the document add. */
+    long addedBytes() {
+        return root.addedBytes;
+    }
+
     boolean isPending() {
         return pending;
     }

@@ -57,7 +57,7 @@ public final class JsonDocument implements AutoCloseable {
             return;
         }
         textBytes = TextSize.of(value);
-        TextSize.check(textBytes);
+        checkSize(textBytes);
         Packer rope = new Packer(0);
         ropes().store(value, rope);
         setRoot(rope.value());
@@ -67,6 +67,8 @@ public final class JsonDocument implements AutoCloseable {
     public void apply() {
         Change change = root().change();
         JsonValue value = root().value();
+        key.account().requireHeap(change.addedBytes());
+        key.account().charge(change.addedBytes());
         if (!change.isPending()) {
             root = Node.root(value);
         } else if (!value.isRope() || change.replacement() != null) {
@@ -77,9 +79,15 @@ public final class JsonDocument implements AutoCloseable {
             Packer rope = new Packer(0);
             writer.write(value, change, rope);
             textBytes += writer.grownTextBytes();
-            TextSize.check(textBytes);
+            checkSize(writer.grownTextBytes());
             setRoot(rope.value());
         }
+    }
+
+    /** A snapshot is loaded through the heap, so a document must not outgrow that. */
+    private void checkSize(long grownBytes) {
+        TextSize.check(textBytes);
+        key.account().requireHeap(grownBytes > 0 ? textBytes : 0);
     }
 
     private void setRoot(JsonValue value) {

@@ -1,6 +1,7 @@
 package dev.balsa.node.type.jsonpath;
 
 import dev.balsa.node.engine.module.ModuleException;
+import java.util.function.LongConsumer;
 
 /**
  * Limits the work of one command's paths. Steps depend on the content of a document and never on its layout, so a
@@ -9,9 +10,22 @@ import dev.balsa.node.engine.module.ModuleException;
 public final class Budget {
     private static final int STEPS_MAX = 20_000_000;
     /** The steps for a node that is selected, and so stays on the heap. */
-    static final int SELECTED = 18;
+    private static final int SELECTED_STEPS = 18;
+    private static final int SELECTED_BYTES = 120;
 
+    private final LongConsumer heapCheck;
     private long steps;
+    private long selected;
+
+    /** @param heapCheck receives the size of the selected nodes, and throws if that is too much */
+    public Budget(LongConsumer heapCheck) {
+        this.heapCheck = heapCheck;
+    }
+
+    void select() {
+        spend(SELECTED_STEPS);
+        heapCheck.accept(++selected * SELECTED_BYTES);
+    }
 
     public void spend(long more) {
         steps += more;

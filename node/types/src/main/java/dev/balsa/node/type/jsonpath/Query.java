@@ -19,7 +19,9 @@ record Query(boolean absolute, List<Segment> segments) {
     record Scope(Node root, Budget budget) {
         /** Selects a node. A single one is cheap, because filters select many of them briefly. */
         void keep(Node node, List<Node> selected) {
-            budget.spend(selected.isEmpty() ? 0 : Budget.SELECTED);
+            if (!selected.isEmpty()) {
+                budget.select();
+            }
             selected.add(node);
         }
     }

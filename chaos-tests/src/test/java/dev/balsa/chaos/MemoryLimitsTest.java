@@ -1,0 +1,91 @@
+package dev.balsa.chaos;
+
+import static dev.balsa.chaos.Until.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.testkit.Nightly;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The limits that keep a node with little memory alive. */
+@Nightly
+class MemoryLimitsTest {
+    private static final List<String> SMALL_HEAP = List.of("-Xmx72m", "-Xmn12m");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    void a_full_arena_refuses_large_results_and_then_all_growth() throws Exception {
+        try (TestCluster cluster = create(1, "arena-max-bytes 64mb"); RespSocket client = connect(cluster)) {
+            assertThat(client.call("SETRANGE", "k", "100000000", "v")).startsWith("-OOM").contains("available");
+            assertThat(client.call("SETRANGE", "k", "9999999", "v")).isEqualTo(":10000000");
+            assertThat(client.calls(IntStream.range(0, 20).mapToObj(i -> List.of("COPY", "k", "c" + i)).toList()))
+                    .contains(":1").last().asString().startsWith("-OOM");
+
+            String reply = "+OK";
+            for (int i = 0; reply.equals("+OK"); i++) {
+                reply = client.call("SET", "s" + i, "v".repeat(100_000));
+            }
+
+            assertThat(reply).startsWith("-OOM").contains("arena-max-bytes");
+            assertThat(client.call("DEL", "k")).isEqualTo(":1");
+            await().atMost(TIMEOUT).until(() -> client.call("SET", "again", "1"), "+OK"::equals);
+        }
+    }
+
+    @Test
+    void a_slow_snapshot_does_not_retain_much_more_than_maxmemory() throws Exception {
+        try (TestCluster cluster = create(1, "maxmemory 64mb", "maxmemory-policy allkeys-lru", "rdbcompression no",
+                "snapshot-bytes-per-second-max 2mb", "snapshot-log-bytes 1mb"); RespSocket client = connect(cluster)) {
+            long most = 0;
+            for (int i = 0; i < 3_000; i++) {
+                assertThat(client.call("HSET", "h" + i, "f", "v".repeat(100_000))).isEqualTo(":1");
+                if (i % 10 == 0) {
+                    most = Math.max(most, Long.parseLong(
+                            client.call("INFO", "memory").replaceFirst("(?s).*?used_memory:(\\d+).*", "$1")));
+                }
+            }
+            assertThat(most >> 20).isBetween(70L, 85L);
+        }
+    }
+
+    @Test
+    void replies_of_several_groups_and_subscriptions_are_limited() throws Exception {
+        try (TestCluster cluster = create(3); RespSocket client = connect(cluster)) {
+            for (String key : List.of("a", "b", "c")) {
+                assertThat(client.call("SETRANGE", key, "4999999", "v")).isEqualTo(":5000000");
+            }
+            assertThat(client.call("MGET", "a", "b", "c")).startsWith("-ERR the reply is too long");
+
+            String name = "n".repeat(100_000);
+            String reply = "";
+            for (int i = 0; !reply.startsWith("-"); i++) {
+                reply = client.call("SUBSCRIBE", name + i);
+            }
+            assertThat(reply).startsWith("-OOM the subscriptions");
+            client.call("UNSUBSCRIBE", name + 10);
+            assertThat(client.call("SUBSCRIBE", name)).doesNotStartWith("-");
+        }
+    }
+
+    private TestCluster create(int groups, String... directives) throws IOException {
+        TestCluster cluster = TestCluster.create(directory, 1, groups, directives);
+        cluster.jvmOptions(SMALL_HEAP);
+        return cluster;
+    }
+
+    private static RespSocket connect(TestCluster cluster) throws IOException {
+        cluster.startAll();
+        Until.allServe(cluster);
+        return cluster.node(1).ports().connect((int) TIMEOUT.toMillis());
+    }
+}

@@ -1,0 +1,20 @@
+package dev.balsa.proxy.backend;
+
+/** The shares of this process's heap that one command may take. Stateless. */
+public final class HeapLimits {
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    /** The heap without what an idle node needs. */
+    public static final long AVAILABLE_BYTES = HEAP_BYTES - Math.min(48 << 20, HEAP_BYTES / 3 * 2);
+    /** For a temporary structure. A command may have several, and copies of them. */
+    public static final long WORKING_BYTES = Math.min(HEAP_BYTES / 8, AVAILABLE_BYTES / 5);
+    /** For a reply that cannot be streamed. While an array grows, the old and the new one coexist. */
+    public static final long REPLY_BYTES = AVAILABLE_BYTES / 4;
+    /** A reply that can be streamed leaves the heap at this size. */
+    public static final int STREAMED_FROM_BYTES = (int) Math.min(32 << 20, HEAP_BYTES / 32);
+
+    public static final String REPLY_TOO_LONG =
+            "ERR the reply is too long for the available memory: request the data in parts";
+
+    private HeapLimits() {}
+}

@@ -1,0 +1,115 @@
+package dev.balsa.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.MemoryBudget;
+import dev.balsa.testkit.Integration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A logged command takes about as much memory as its entry allows, or is refused alike on every replica. */
+class MemoryBudgetTest {
+    private static final MemoryBudget SMALL = new MemoryBudget(1 << 20, 1 << 20);
+    private static final int COUNT = 2_000;
+    private static final int WIDTH = 2_000;
+
+    @TempDir
+    Path directory;
+
+    private final LoggedReplica leader = new LoggedReplica(new HashMap<>(), true);
+
+    @AfterEach
+    void close() {
+        leader.close();
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.balsa.node.command.ScaledData#all")
+    @Integration
+    void no_command_exceeds_the_budget(ScaledData data) throws IOException {
+        data.filling(COUNT, WIDTH).forEach(words -> leader.apply(entry(words)));
+        leader.apply(entry("COPY k original"));
+        try (LoggedReplica follower = leader.restart(leader.state().snapshot(), directory.resolve("rdb"))) {
+            for (ScaledData.Request request : data.requests()) {
+                for (LoggedReplica replica : List.of(leader, follower)) {
+                    replica.apply(entry("DEL d"));
+                    replica.apply(entry("COPY original k REPLACE"));
+                }
+                long before = neededBytes();
+                long changes = leader.state().keyspace().changeCount();
+                LoggedReplica.Entry entry = entry(request.words(COUNT, WIDTH));
+
+                boolean refused = leader.apply(entry, SMALL).startsWith("-OOM");
+
+                assertThat(follower.apply(entry, SMALL).startsWith("-OOM")).as(request.line()).isEqualTo(refused);
+                assertThat(follower.state().keyspace().account().charged()).as(request.line())
+                        .isEqualTo(leader.state().keyspace().account().charged());
+                if (refused) {
+                    assertThat(leader.state().keyspace().changeCount()).as(request.line()).isEqualTo(changes);
+                }
+                // An index has a guard of its own.
+                if (!request.line().startsWith("FT.CREATE")) {
+                    assertThat(neededBytes() - before).as(request.line())
+                            .isLessThanOrEqualTo(refused ? 0 : 3 * SMALL.dataBytes());
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SETRANGE k 2000000 v", "SETBIT k 16000000 1", "BITFIELD k SET u8 16000000 1",
+        "EVAL \"local v = ('v'):rep(1000) for i = 1, 2000 do redis.call('RPUSH', 'k', v) end\" 1 k"})
+    void a_short_command_with_a_large_result_is_refused_from_cluster_version_4_on(String line) {
+        assertThat(leader.apply(new LoggedReplica.Entry(ClusterVersion.V3, 1, 1, Transcript.split(line)), SMALL))
+                .doesNotStartWith("-");
+        leader.apply(entry("DEL k"));
+
+        assertThat(leader.apply(entry(line), SMALL)).startsWith("-OOM").contains("the 1 MB that are available");
+    }
+
+    @Test
+    void a_long_text_is_indexed_and_an_oversized_one_only_until_the_upgrade() {
+        String words = IntStream.range(0, 40_000).mapToObj(i -> "w" + i + " all").collect(Collectors.joining(" "));
+        for (List<String> request : List.of(Transcript.split("FT.CREATE i SCHEMA t TEXT NOSTEM"),
+                List.of("HSET", "long", "t", words), List.of("HSET", "oversized", "t", "all" + " ".repeat(9 << 20)))) {
+            leader.apply(new LoggedReplica.Entry(ClusterVersion.V3, 1, 1, request));
+        }
+        assertThat(search("all")).contains("long", "oversized");
+
+        leader.apply(entry("SET upgrade 1"));
+
+        assertThat(search("all")).contains("long").doesNotContain("oversized");
+        assertThat(search("\"w39998 all w39999\"")).contains("long");
+        leader.apply(entry("HSET long t w7"));
+        assertThat(search("all|w39999")).doesNotContain("long");
+        assertThat(search("w7")).contains("long");
+    }
+
+    private String search(String query) {
+        return leader.read(0, 0, List.of("FT.SEARCH", "i", query, "NOCONTENT"));
+    }
+
+    private long neededBytes() {
+        leader.housekeep(1_000_000);
+        return leader.state().keyspace().usedBytes();
+    }
+
+    private static LoggedReplica.Entry entry(String line) {
+        return entry(Transcript.split(line));
+    }
+
+    private static LoggedReplica.Entry entry(List<String> words) {
+        return new LoggedReplica.Entry(ClusterVersion.NEWEST, 1_700_000_000_000L, 1, words);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.node.search.Indexes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the search indexes of a replica, and continues its long searches. Owned by the group's loop. */
+final class Indexing implements BackgroundWork {
+    private static final Logger LOG = LoggerFactory.getLogger(Indexing.class);
+    private static final long ABANDONED_CHECK_MILLIS = 5_000;
+
+    private final GroupContext group;
+    private boolean paused;
+
+    Indexing(GroupContext group) {
+        this.group = group;
+        group.runner.onSearchPaused(group.background::wake);
+    }
+
+    private Indexes indexes() {
+        return group.runner.state().indexes();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return indexes().hasWork();
+    }
+
+    @Override
+    public void step() {
+        indexes().step();
+    }
+
+    @Override
+    public boolean holdsBackWrites() {
+        return indexes().holdsBackWrites();
+    }
+
+    @Override
+    public void catchUp() {
+        indexes().catchUp();
+    }
+
+    /** Returns the milliseconds until the next call is needed. */
+    long onTimer() {
+        boolean before = paused;
+        paused = indexes().lacksMemory();
+        if (paused && !before) {
+            LOG.warn("group {}: indexing has paused, because arena-max-bytes is nearly used up", group.name);
+        }
+        return indexes().searches().dropAbandoned() ? ABANDONED_CHECK_MILLIS : HousekeepingTimer.NEVER;
+    }
+}

@@ -1,0 +1,96 @@
+package dev.balsa.node.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the {@link BackgroundWork} of a group round robin, for one time slice in each iteration of the loop, and never
+ * while a script is suspended. The slice grows with the time that the loop has spent on clients, so the work keeps up
+ * under load and delays a single client little. Owned by the group's loop.
+ */
+final class WorkScheduler {
+    private static final long SLICE_MIN_NANOS = 100_000;
+    private static final long SLICE_MAX_NANOS = 1_000_000;
+    /** Ends a slice even if the clock does not advance. */
+    private static final int STEPS_MAX = 512;
+
+    private final GroupContext group;
+    private final List<BackgroundWork> works = new ArrayList<>();
+    private final Runnable slice = this::slice;
+    private Runnable onSlice = () -> {};
+    private int next;
+    private long wokenNanos;
+    private boolean scheduled;
+    private boolean closed;
+
+    WorkScheduler(GroupContext group) {
+        this.group = group;
+    }
+
+    void add(BackgroundWork work) {
+        works.add(work);
+    }
+
+    void onSlice(Runnable listener) {
+        onSlice = listener;
+    }
+
+    /** Schedules a slice if there is work. */
+    void wake() {
+        if (!scheduled && mayRun() && findWork()) {
+            scheduled = true;
+            wokenNanos = group.runner.nanos();
+            // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
+            var _ = group.loop.schedule(slice, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private boolean mayRun() {
+        return !closed && !group.scripts.isRunning();
+    }
+
+    private boolean findWork() {
+        for (int tried = 0; tried < works.size(); tried++, next = (next + 1) % works.size()) {
+            if (works.get(next).hasWork()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void slice() {
+        scheduled = false;
+        onSlice.run();
+        if (!mayRun()) {
+            return;
+        }
+        EntryRunner runner = group.runner;
+        runner.keyspace().time(runner.logMillis(), runner.logMillis());
+        long now = runner.nanos();
+        long end = now + Math.clamp(now - wokenNanos, SLICE_MIN_NANOS, SLICE_MAX_NANOS);
+        for (int steps = 0; steps < STEPS_MAX && now - end < 0 && findWork(); steps++, now = runner.nanos()) {
+            works.get(next).step();
+            next = (next + 1) % works.size();
+        }
+        wake();
+    }
+
+    boolean holdsBackWrites() {
+        for (BackgroundWork work : works) {
+            if (work.holdsBackWrites()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Runs a step of the work that holds back writes. */
+    void catchUp() {
+        works.stream().filter(BackgroundWork::holdsBackWrites).forEach(BackgroundWork::catchUp);
+    }
+
+    void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,116 @@
+package dev.balsa.node;
+
+import dev.balsa.node.config.MachineMemory;
+import dev.balsa.node.replica.GroupEnvironment;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.replica.keystats.HeapShare;
+import dev.balsa.proto.resp.ReplySpool;
+import dev.balsa.proxy.backend.HeapLimits;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Compares the memory of a node's replicas with its limits. Thread-safe. */
+final class NodeMemory implements ReplySpool.Memory {
+    /** The memory use assumed for a node without keys. */
+    private static final long EMPTY_BYTES = 1024;
+    /** Snapshots may retain an eighth of the limit on top of it, and at least this much. */
+    private static final long RETAINED_MIN_BYTES = 16 << 20;
+
+    private final ReplicaRegistry groups;
+    private final long machineLimitBytes = MachineMemory.ofThisProcess().dataLimitBytes();
+    private final AtomicLong replyBytes = new AtomicLong();
+    private volatile long maxMemoryBytes;
+
+    NodeMemory(ReplicaRegistry groups) {
+        this.groups = groups;
+    }
+
+    void maxMemory(long bytes) {
+        maxMemoryBytes = bytes;
+    }
+
+    /** See {@link GroupEnvironment#overMemoryBytes}. */
+    long overBytes() {
+        return Math.max(overMaxMemoryBytes(), overHeapShareBytes());
+    }
+
+    /** Returns the error that names the exceeded limit. */
+    String refusal(String atMaxMemory) {
+        return overMaxMemoryBytes() <= 0 ? HeapShare.USED_UP
+                : maxMemoryBytes == 0 ? MachineMemory.USED_UP : atMaxMemory;
+    }
+
+    /** A {@code maxmemory} above the machine's memory is taken to mean that there is swap space. */
+    long freeBytes() {
+        long limit = Math.min(Math.max(machineLimitBytes, maxMemoryBytes), Long.MAX_VALUE / 2);
+        return limit + limit / 7 - usedBytes() - replyBytes.get();
+    }
+
+    /** See {@link GroupEnvironment#holdsTooMuch}. */
+    boolean holdsTooMuch() {
+        long limit = maxMemoryBytes == 0 ? machineLimitBytes : maxMemoryBytes;
+        return usedBytes() - limit > Math.max(RETAINED_MIN_BYTES, limit / 8);
+    }
+
+    @Override
+    public boolean tryReserve(long bytes) {
+        // Replies get at most half of what would be free without them.
+        if (replyBytes.addAndGet(bytes) > Math.max(HeapLimits.REPLY_BYTES, freeBytes())) {
+            release(bytes);
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public void release(long bytes) {
+        replyBytes.addAndGet(-bytes);
+    }
+
+    private long overHeapShareBytes() {
+        // This runs for each write. Far from the limit, a slightly stale value is sufficient.
+        boolean near = heapBytes(false) > HeapShare.MAX_BYTES / 4 * 3;
+        return near ? heapBytes(true) - HeapShare.MAX_BYTES : 0;
+    }
+
+    private long heapBytes(boolean exactly) {
+        long bytes = 0;
+        for (Replica group : groups) {
+            bytes += group.heapBytes(exactly);
+        }
+        return bytes;
+    }
+
+    private long overMaxMemoryBytes() {
+        long max = maxMemoryBytes;
+        if (max == 0) {
+            max = machineLimitBytes;
+            // This runs for each write. Far from the limit, a slightly stale value is sufficient.
+            if (publishedUsedBytes() < max / 2) {
+                return 0;
+            }
+        }
+        // The base amount makes maxmemory 1 reject every write, even without keys.
+        long needed = EMPTY_BYTES;
+        for (Replica group : groups) {
+            needed += group.neededBytes();
+        }
+        return needed - max;
+    }
+
+    private long publishedUsedBytes() {
+        long bytes = 0;
+        for (Replica group : groups) {
+            bytes += group.publishedUsedBytes();
+        }
+        return bytes;
+    }
+
+    private long usedBytes() {
+        long bytes = 0;
+        for (Replica group : groups) {
+            bytes += group.usedBytes();
+        }
+        return bytes;
+    }
+}
