@@ -25,7 +25,7 @@ SHAPES: dict[str, tuple[Callable[[bytes, int], list[Any]], bytes]] = {
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     """A row for each side. Balsa has its default settings, and Redis has no persistence."""
-    rows = []
+    rows: list[dict[str, Any]] = []
     for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0, persistent=False)):
         print(f"Filling {target.name} with {given.keys:,} {given.capacity} ...", file=out, flush=True)
         with target:
@@ -34,15 +34,20 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     return rows
 
 
+def send_all(client: Client, keys: int, command: Callable[[bytes, int], list[Any]], reply: bytes) -> None:
+    """Sends the command for each key, unless it is empty, and checks the replies."""
+    commands = [encode(words) for i in range(BATCH) if (words := command(b"key:%s%03d" % (PLACEHOLDER, i), i))]
+    batch, expected = b"".join(commands), reply * len(commands)
+    for number in range(-(-keys // BATCH)):
+        client.socket.sendall(batch.replace(PLACEHOLDER, b"%09d" % number))
+        if (replies := client.file.read(len(expected))) != expected:
+            raise ReplyError(f"after {number * BATCH:,} keys: {replies.replace(reply, b'')[:200]!r}")
+
+
 def measure(target: Target, shape: str, keys: int) -> dict[str, float]:
-    command, reply = SHAPES[shape]
-    batch = b"".join(encode(command(b"key:%s%03d" % (PLACEHOLDER, i), i)) for i in range(BATCH))
     with Client(target.load_port(), timeout=120) as client:
         began = time.monotonic()
-        for number in range(-(-keys // BATCH)):
-            client.socket.sendall(batch.replace(PLACEHOLDER, b"%09d" % number))
-            if (replies := client.file.read(len(reply) * BATCH)) != reply * BATCH:
-                raise ReplyError(f"after {number * BATCH:,} keys: {replies.replace(reply, b'')[:200]!r}")
+        send_all(client, keys, *SHAPES[shape])
         seconds = time.monotonic() - began
         target.finish()
         return {"keys": client.call("DBSIZE"), "seconds": seconds, "used_bytes": used_memory(client), "resident_bytes": target.rss_bytes()}

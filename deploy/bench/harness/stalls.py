@@ -1,0 +1,138 @@
+"""The latency of a second client while a full server does long work, and the time of its restart. One server runs at a time."""
+
+import multiprocessing
+import shutil
+import time
+from argparse import Namespace
+from collections.abc import Callable
+from multiprocessing.connection import Connection
+from pathlib import Path
+from typing import Any, TextIO
+
+from harness.capacity import send_all
+from harness.resp import Client
+from harness.targets import BalsaServer, RedisTarget, Target
+
+INTERVAL_SECONDS = 0.001
+POLL_SECONDS = 0.25
+COMPACTION_SECONDS_MAX = 30
+STEP_SECONDS_MAX = 900
+
+
+def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
+    """A row for each side and phase. Both sides sync every write."""
+    rows: list[dict[str, Any]] = []
+    for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0)):
+        with target:
+            phases = Phases(target, given.keys)
+            for phase in (phases.growth, phases.snapshot, phases.restart, phases.expiry, phases.compaction):
+                rows.append({"server": target.name, "phase": phase.__name__, **phase(), "error": None})
+                print(line(rows[-1]), file=out, flush=True)
+        shutil.rmtree(target.directory)
+    return rows
+
+
+class Phases:
+    def __init__(self, target: Target, keys: int) -> None:
+        self.target = target
+        self.keys = keys
+        self.fill_seconds = 0.0
+
+    def client(self) -> Client:
+        return Client(self.target.load_port(), timeout=120)
+
+    def growth(self) -> dict[str, float]:
+        with self.client() as client:
+            result = self.probed(lambda: send_all(client, self.keys, lambda key, i: ["SET", key, "x" * 64], b"+OK\r\n"))
+        self.fill_seconds = result["seconds"]
+        return result
+
+    def snapshot(self) -> dict[str, float]:
+        with self.client() as client:
+            wait_until(lambda: not is_saving(client))
+            return self.probed(lambda: save(client))
+
+    def restart(self) -> dict[str, float]:
+        self.target.finish()
+        for _, process in self.target.processes:
+            process.kill()
+        self.target.stop()
+        began = time.monotonic()
+        self.target.start()
+        with self.client() as client:
+            wait_until(lambda: client.call("DBSIZE") >= self.keys)
+        return {"seconds": time.monotonic() - began}
+
+    def expiry(self) -> dict[str, float]:
+        """Every other key expires in the same second."""
+        due = int(time.time() + self.fill_seconds * 0.8) + 5
+        with self.client() as client:
+            client.call("CONFIG", "SET", "activedefrag", "no")
+            send_all(client, self.keys, lambda key, i: ["EXPIREAT", key, due] if i % 2 else [], b":1\r\n")
+            if time.time() > due:
+                raise TimeoutError("the keys expired before all had their TTL")
+            time.sleep(due - time.time())
+            return self.probed(lambda: wait_until(lambda: int(client.info("stats")["expired_keys"]) >= self.keys // 2))
+
+    def compaction(self) -> dict[str, float]:
+        end = time.monotonic() + COMPACTION_SECONDS_MAX
+        with self.client() as client:
+            client.info("memory")  # The first call is slow in a JVM, and is not what this phase measures.
+            client.call("CONFIG", "SET", "activedefrag", "yes")
+            return self.probed(lambda: wait_until(
+                lambda: time.monotonic() > end or int(client.info("stats")["active_defrag_hits"]) > 0 and client.info("memory")["active_defrag_running"] == "0"))
+
+    def probed(self, work: Callable[[], object]) -> dict[str, float]:
+        ours, theirs = multiprocessing.Pipe()
+        multiprocessing.Process(target=probe, args=(self.target.load_port(), theirs), daemon=True).start()
+        theirs.close()
+        ours.recv()
+        began = time.monotonic()
+        work()
+        seconds = time.monotonic() - began
+        ours.send("stop")
+        times = sorted(ours.recv())
+        return {"seconds": seconds, "p50_ms": times[len(times) // 2] * 1e3, "p999_ms": times[len(times) * 999 // 1000] * 1e3, "worst_ms": times[-1] * 1e3}
+
+
+def probe(port: int, parent: Connection) -> None:
+    """Sends a GET every millisecond. A slow reply also counts for the requests that it has prevented, as in HdrHistogram."""
+    times = []
+    with Client(port, timeout=120) as client:
+        client.call("PING")
+        parent.send("ready")
+        while not parent.poll(INTERVAL_SECONDS):
+            began = time.monotonic()
+            client.call("GET", "probe")
+            took = time.monotonic() - began
+            times += [took - missed * INTERVAL_SECONDS for missed in range(max(1, int(took / INTERVAL_SECONDS)))]
+    parent.send(times)
+
+
+def save(client: Client) -> None:
+    client.call("BGREWRITEAOF")
+    wait_until(lambda: not is_saving(client))
+
+
+def is_saving(client: Client) -> bool:
+    info = client.info("persistence")
+    return "1" in (info["aof_rewrite_in_progress"], info["rdb_bgsave_in_progress"])
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    time.sleep(POLL_SECONDS)
+    deadline = time.monotonic() + STEP_SECONDS_MAX
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"a step has not ended within {STEP_SECONDS_MAX} s")
+        time.sleep(POLL_SECONDS)
+
+
+def line(row: dict[str, Any]) -> str:
+    return f"{row['phase']:<12}{row['server']:<8}" + "".join(f"{row[name]:>12.2f}" for name in ("seconds", "p50_ms", "p999_ms", "worst_ms") if name in row)
+
+
+def table(rows: list[dict[str, Any]], out: TextIO) -> None:
+    print("\n" + " " * 20 + "".join(f"{title:>12}" for title in ("seconds", "p50, ms", "p99.9, ms", "worst, ms")), file=out)
+    for ours, theirs in zip(rows, rows[len(rows) // 2:], strict=False):
+        print(line(ours), line(theirs), sep="\n", file=out)
