@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits that keep a node with little memory alive. */
 @Nightly
@@ -42,13 +44,18 @@ class MemoryLimitsTest {
         }
     }
 
-    @Test
-    void a_slow_snapshot_does_not_retain_much_more_than_maxmemory() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_slow_snapshot_does_not_retain_much_more_than_maxmemory(boolean byScript) throws Exception {
         try (TestCluster cluster = create(1, "maxmemory 64mb", "maxmemory-policy allkeys-lru", "rdbcompression no",
-                "snapshot-bytes-per-second-max 2mb", "snapshot-log-bytes 1mb"); RespSocket client = connect(cluster)) {
+                "snapshot-bytes-per-second-max 2mb", "snapshot-log-bytes 1mb", "route-timeout-millis 20000");
+                RespSocket client = connect(cluster)) {
             long most = 0;
             for (int i = 0; i < 3_000; i++) {
-                assertThat(client.call("HSET", "h" + i, "f", "v".repeat(100_000))).isEqualTo(":1");
+                String value = "v".repeat(100_000);
+                assertThat(!byScript ? client.call("HSET", "h" + i, "f", value)
+                        : client.call("EVAL", "return redis.call('HSET', KEYS[1], 'f', ARGV[1])", "1", "h" + i, value))
+                        .isEqualTo(":1");
                 if (i % 10 == 0) {
                     most = Math.max(most, Long.parseLong(
                             client.call("INFO", "memory").replaceFirst("(?s).*?used_memory:(\\d+).*", "$1")));

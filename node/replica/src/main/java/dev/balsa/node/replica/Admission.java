@@ -1,5 +1,6 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.node.command.apply.EntryApplier;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
@@ -69,7 +70,8 @@ final class Admission {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
             Refusals.error(request, eviction.outOfMemory());
-        } else if (request.spec().has(CommandFlag.DENYOOM) && group.isShortOfMemory()) {
+        } else if (group.isShortOfMemory()
+                && (request.spec().has(CommandFlag.DENYOOM) || EntryApplier.isScriptWrite(request.spec()))) {
             request.notExecuted(new Request.Refusal.Busy("memory is full until a snapshot has been written"), args);
         } else if (!proposals.hasCapacity(bytes)) {
             request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
