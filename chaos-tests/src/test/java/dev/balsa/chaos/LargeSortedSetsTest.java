@@ -9,6 +9,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.testkit.Integration;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,8 +42,11 @@ class LargeSortedSetsTest {
                         "ZRANGESTORE a a 0 -1 REV", "ZINTERCARD 2 a a")) {
                     assertThat(client.call(command.split(" ", -1))).as(command).isEqualTo(":20000");
                 }
-                for (String command : List.of("ZUNION 2 a a", "ZINTER 2 a a", "ZDIFF 2 a none")) {
-                    assertThat(client.call(command.split(" ", -1))).as(command).startsWith("-ERR").contains("reply");
+                try (Socket reader = new Socket(node.ports().host(), node.ports().plain())) {
+                    reader.setSoTimeout((int) TIMEOUT.toMillis());
+                    for (String command : List.of("ZUNION 2 a a", "ZINTER 2 a a", "ZDIFF 2 a none")) {
+                        assertThat(FirstLine.call(reader, List.of(command.split(" ", -1)))).isEqualTo("*20000");
+                    }
                 }
                 await().atMost(TIMEOUT).until(() -> usedBytes(client), bytes -> bytes < used * 11 / 10);
             }
