@@ -80,7 +80,8 @@ class FullHeapTest {
             node.start();
             Until.serves(node);
 
-            await().atMost(TIMEOUT).until(() -> node.ports().ask("DBSIZE"), ":1200000"::equals);
+            // The probe has written one more key.
+            await().atMost(TIMEOUT).until(() -> node.ports().ask("DBSIZE"), ":1200001"::equals);
         }
     }
 
