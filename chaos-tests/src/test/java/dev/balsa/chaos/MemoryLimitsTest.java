@@ -48,7 +48,7 @@ class MemoryLimitsTest {
     @ValueSource(booleans = {false, true})
     void a_slow_snapshot_does_not_retain_much_more_than_maxmemory(boolean byScript) throws Exception {
         try (TestCluster cluster = create(1, "maxmemory 64mb", "maxmemory-policy allkeys-lru", "rdbcompression no",
-                "snapshot-bytes-per-second-max 2mb", "snapshot-log-bytes 1mb", "route-timeout-millis 20000");
+                "snapshot-bytes-per-second-max 2mb", "snapshot-log-bytes 1mb", "busy-wait-millis 50");
                 RespSocket client = connect(cluster)) {
             long most = 0;
             for (int i = 0; i < 3_000; i++) {

@@ -72,6 +72,7 @@ final class Admission {
             Refusals.error(request, eviction.outOfMemory());
         } else if (group.isShortOfMemory()
                 && (request.spec().has(CommandFlag.DENYOOM) || EntryApplier.isScriptWrite(request.spec()))) {
+            request.restartTimeout(); // A snapshot takes longer than the other causes of a retry.
             request.notExecuted(new Request.Refusal.Busy("memory is full until a snapshot has been written"), args);
         } else if (!proposals.hasCapacity(bytes)) {
             request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
