@@ -187,7 +187,7 @@ final class FirstStart {
     }
 
     private void put(int database, EntryView entry, long total) {
-        byte[] key = KeyPieces.key(entry);
+        byte[] key = entry.key();
         Replica group = groupOf(Slots.slot(key, 0, key.length));
         if (KeyPieces.isSmall(entry)) {
             submit(group, database, entry.type() == ValueType.STRING ? set(key, entry) : restore(key, entry));

@@ -292,11 +292,6 @@ public final class KeyPieces {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Copies the key of an entry to the heap. */
-    public static byte[] key(EntryView entry) {
-        return bytes(entry.segment(), entry.keyOffset(), entry.keyLength());
-    }
-
     public static byte[] bytes(MemorySegment segment, long offset, int length) {
         byte[] copy = new byte[length];
         MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, copy, 0, length);

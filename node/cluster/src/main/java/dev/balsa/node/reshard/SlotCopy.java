@@ -7,8 +7,6 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.HintedPayload;
 import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.reshard.ChangedKeys.Name;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -87,7 +85,7 @@ final class SlotCopy {
         while (slot >= 0 && room > 0) {
             Database from = keyspace.database(database);
             at = from.readSlot(slot, at, PAGE, ref -> {
-                Name name = new Name(database, key(from, ref));
+                Name name = new Name(database, ByteBuffer.wrap(from.key(ref)));
                 if (room > -pieceBytes) {
                     add(piece, name, from, ref);
                 } else {
@@ -105,12 +103,6 @@ final class SlotCopy {
             }
         }
         return piece;
-    }
-
-    private static ByteBuffer key(Database from, long ref) {
-        byte[] key = new byte[from.keyLength(ref)];
-        MemorySegment.copy(from.segment(), ValueLayout.JAVA_BYTE, from.keyOffset(ref), key, 0, key.length);
-        return ByteBuffer.wrap(key);
     }
 
     /** The next piece of the changed keys. */

@@ -31,6 +31,11 @@ final class BlobView implements EntryView {
     }
 
     @Override
+    public byte[] key() {
+        return blobs.key(at);
+    }
+
+    @Override
     public MemorySegment segment() {
         return blobs.memory();
     }

@@ -12,6 +12,9 @@ public interface EntryView {
     /** The expiry time in Unix milliseconds; 0 = none. */
     long expireAtMillis();
 
+    /** Returns a copy of the key. */
+    byte[] key();
+
     MemorySegment segment();
 
     long keyOffset();

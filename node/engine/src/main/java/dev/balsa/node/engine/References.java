@@ -6,6 +6,7 @@ import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.TableValue;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 
 /**
  * The read accessors of {@link Database}, by reference. A reference is valid until the next change to any database of
@@ -60,6 +61,18 @@ public abstract sealed class References permits KeyPlaces {
     /** The memory that offsets refer to. */
     public MemorySegment segment() {
         return blobs.memory();
+    }
+
+    /** Returns a copy of the key. */
+    public byte[] key(long ref) {
+        return blobs.key(at(ref));
+    }
+
+    /** Copies as much of the key as fits, and returns the number of bytes. */
+    public int copyKey(long ref, byte[] into) {
+        int length = Math.min(into.length, keyLength(ref));
+        MemorySegment.copy(segment(), ValueLayout.JAVA_BYTE, keyOffset(ref), into, 0, length);
+        return length;
     }
 
     public long keyOffset(long ref) {

@@ -82,8 +82,8 @@ public final class SortedSetBuilder {
     }
 
     public void discard() {
-        while (large != null && !large.isFreed()) {
-            large.free(Integer.MAX_VALUE);
+        if (large != null) {
+            large.discard();
         }
         large = null;
     }

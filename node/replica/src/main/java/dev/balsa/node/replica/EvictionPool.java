@@ -3,8 +3,6 @@ package dev.balsa.node.replica;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.Keyspace;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -104,7 +102,7 @@ final class EvictionPool {
             if (ref == Keyspace.MISSING || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0) {
                 continue;
             }
-            Name name = new Name(index, key(database, ref));
+            Name name = new Name(index, database.key(ref));
             if (!leaving.contains(name)) {
                 keep(new Candidate(name, policy.score(database, ref)));
             }
@@ -145,11 +143,5 @@ final class EvictionPool {
             return new Victim(candidate.name, database.memoryBytes(ref));
         }
         return null;
-    }
-
-    private static byte[] key(Database database, long ref) {
-        byte[] key = new byte[database.keyLength(ref)];
-        MemorySegment.copy(database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
-        return key;
     }
 }

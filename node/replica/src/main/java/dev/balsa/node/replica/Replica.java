@@ -14,8 +14,6 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import io.netty.channel.EventLoop;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -526,10 +524,7 @@ public final class Replica implements AutoCloseable {
             var database = slots.keyspace().database(0);
             database.scanSlot(slot, count, ref -> {
                 if (keys.size() < count) {
-                    byte[] key = new byte[database.keyLength(ref)];
-                    MemorySegment.copy(
-                            database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
-                    keys.add(key);
+                    keys.add(database.key(ref));
                 }
             });
             return keys;

@@ -253,7 +253,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         Path file = directory.resolve(SnapshotFiles.FILE);
         ReplicaState loading = emptyState.get();
         try {
-            long logMillis = StateSnapshot.load(file, loading,
+            long logMillis = SnapshotFiles.load(directory, loading,
                     (bytes, _) -> group.context().environment.loading(file, bytes));
             onLoopAndWait(() -> {
                 group.state().close();

@@ -1,5 +1,6 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.node.engine.rdb.RdbProgress;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.state.ReplicaState;
@@ -50,6 +51,10 @@ public final class SnapshotFiles {
 
     /** See {@link StateSnapshot#load}. */
     public static long load(Path directory, ReplicaState into) throws IOException {
-        return StateSnapshot.load(directory.resolve(FILE), into);
+        return load(directory, into, RdbProgress.NONE);
+    }
+
+    static long load(Path directory, ReplicaState into, RdbProgress progress) throws IOException {
+        return StateSnapshot.load(directory.resolve(FILE), into, progress);
     }
 }

@@ -12,8 +12,6 @@ import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.slot.Slots;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -245,9 +243,7 @@ public final class Index {
         }
         if (slot >= 0) {
             scanPosition = database.readSlot(slot, slot == scannedSlot ? scanPosition : 0, SCAN_STEP_KEYS, ref -> {
-                byte[] key = new byte[database.keyLength(ref)];
-                MemorySegment.copy(database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0,
-                        key.length);
+                byte[] key = database.key(ref);
                 boolean _ = changed(key, 0, key.length);
             });
             scannedSlot = slot;

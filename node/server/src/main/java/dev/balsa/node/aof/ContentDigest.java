@@ -22,7 +22,6 @@ import dev.balsa.node.engine.value.StringView;
 import dev.balsa.node.engine.value.Xxh3;
 import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -52,7 +51,7 @@ public record ContentDigest(long high, long low, long keys) {
         Map<String, ContentDigest> digests = new HashMap<>();
         snapshot.libraries().forEach((name, code) -> digests.put("library " + name, of(bytes(code), 0)));
         snapshot.forEach((database, entry) -> {
-            byte[] key = key(entry);
+            byte[] key = entry.key();
             digests.put("db " + database + " " + new String(key, StandardCharsets.ISO_8859_1),
                     of(hash(database, key, entry, true, snapshot.logMillis()), 1));
         });
@@ -64,7 +63,7 @@ public record ContentDigest(long high, long low, long keys) {
         snapshot.libraries().forEach((name, code) -> visitor.accept(
                 new KeyDigest(() -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
         snapshot.forEach((database, entry) -> {
-            byte[] key = key(entry);
+            byte[] key = entry.key();
             visitor.accept(new KeyDigest(() -> "'" + KeyDigest.shown(key) + "' in database " + database,
                     Slots.slot(key, 0, key.length), entry.typeLabel(), bytes(key) + database,
                     new Value(entry, exact, true, snapshot.logMillis()).hash(),
@@ -76,10 +75,6 @@ public record ContentDigest(long high, long low, long keys) {
         long[] sum = new long[2];
         add(sum, hash);
         return new ContentDigest(sum[0], sum[1], keys);
-    }
-
-    private static byte[] key(EntryView entry) {
-        return entry.segment().asSlice(entry.keyOffset(), entry.keyLength()).toArray(ValueLayout.JAVA_BYTE);
     }
 
     private static long hash(int database, byte[] key, EntryView entry, boolean exact, long now) {

@@ -8,7 +8,6 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -69,7 +68,7 @@ final class PassingView implements Snapshot {
 
     /** Copies a key into a keyspace. */
     static void hold(ReplicaState state, int database, EntryView entry) {
-        byte[] key = KeyPieces.key(entry);
+        byte[] key = entry.key();
         Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
                 DumpPayload.dumpWhole(entry), word("ABSTTL"));
         RespWriter reply = new RespWriter(64);

@@ -4,8 +4,6 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.SlotRange;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -73,11 +71,7 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
 
     static List<byte[]> keys(Database of, int slot, int most) {
         List<byte[]> keys = new ArrayList<>();
-        of.scanSlot(slot, most, ref -> {
-            byte[] key = new byte[of.keyLength(ref)];
-            MemorySegment.copy(of.segment(), ValueLayout.JAVA_BYTE, of.keyOffset(ref), key, 0, key.length);
-            keys.add(key);
-        });
+        of.scanSlot(slot, most, ref -> keys.add(of.key(ref)));
         return keys;
     }
 }

@@ -9,7 +9,6 @@ import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.search.Catalog;
 import java.io.IOException;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
@@ -112,8 +111,7 @@ public final class Staging implements AutoCloseable {
             matches.timeOfLoading(0);
             ReplicaState state = new ReplicaState(matches);
             forEach((database, entry) -> {
-                if (keys.test(entry.segment().asSlice(entry.keyOffset(), entry.keyLength())
-                        .toArray(ValueLayout.JAVA_BYTE))) {
+                if (keys.test(entry.key())) {
                     PassingView.hold(state, database, entry);
                 }
             });

@@ -7,8 +7,6 @@ import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.slot.Slots;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -90,8 +88,7 @@ final class FencedExpirations {
         if (millis > horizonMillis && fields.isEmpty()) {
             return;
         }
-        byte[] key = new byte[database.keyLength(ref)];
-        MemorySegment.copy(database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
+        byte[] key = database.key(ref);
         long lastField = fields.isEmpty() || fields.size() < hashes.size(ref) ? NEVER : 0;
         for (byte[] field : fields) {
             long fieldMillis = hashes.find(ref, field, 0, field.length) ? hashes.expireAt() : NEVER;

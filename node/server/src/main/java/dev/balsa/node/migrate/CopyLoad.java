@@ -113,7 +113,7 @@ final class CopyLoad implements AutoCloseable {
     }
 
     private void take(int database, EntryView entry, Spread spread) throws IOException {
-        byte[] key = KeyPieces.key(entry);
+        byte[] key = entry.key();
         byte[] deadline = word(Long.toString(entry.expireAtMillis()));
         if (KeyPieces.isSmall(entry)) {
             add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dumpWhole(entry), word("ABSTTL"),

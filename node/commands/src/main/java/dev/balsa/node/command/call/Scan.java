@@ -8,7 +8,6 @@ import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.Locale;
 
 /** Implements KEYS and SCAN: replies with the matching keys of a database iteration. One instance serves one call. */
@@ -81,7 +80,7 @@ public final class Scan implements Database.KeyVisitor {
             if (key.length < length) {
                 key = new byte[length * 2];
             }
-            MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, db.keyOffset(ref), key, 0, length);
+            db.copyKey(ref, key);
             Args args = call.args();
             int from = args.offset(patternAt);
             if (!Glob.matches(args.array(), from, from + args.length(patternAt), key, 0, length)) {

@@ -20,8 +20,6 @@ import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -254,12 +252,7 @@ public final class SourceCommands {
             for (int slot = slots.nextSetBit(0); slot >= 0 && (all || i == call.databaseIndex());
                     slot = slots.nextSetBit(slot + 1)) {
                 List<byte[]> keys = new ArrayList<>();
-                database.scanSlot(slot, Integer.MAX_VALUE, ref -> {
-                    byte[] key = new byte[database.keyLength(ref)];
-                    MemorySegment.copy(
-                            database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
-                    keys.add(key);
-                });
+                database.scanSlot(slot, Integer.MAX_VALUE, ref -> keys.add(database.key(ref)));
                 if (!keys.isEmpty()) {
                     keys.sort(Arrays::compareUnsigned);
                     keys.addFirst(new byte[] {'D', 'E', 'L'});

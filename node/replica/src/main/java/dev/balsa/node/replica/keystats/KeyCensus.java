@@ -3,8 +3,6 @@ package dev.balsa.node.replica.keystats;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import io.netty.channel.EventLoop;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -168,14 +166,13 @@ public final class KeyCensus {
         }
 
         private void countKey(Database keys, long ref) {
-            int length = Math.min(name.length, keys.keyLength(ref));
-            MemorySegment.copy(keys.segment(), ValueLayout.JAVA_BYTE, keys.keyOffset(ref), name, 0, length);
+            int length = keys.copyKey(ref, name);
             long bytes = keys.memoryBytes(ref);
             tree.add(name, length, bytes, keys.expireAtMillis(ref) == 0);
             KeyCounts.Large least = largest.peek();
             if (largest.size() < LARGEST_MAX || least != null && bytes > least.bytes()) {
                 byte[] whole = new byte[Math.min(LARGE_NAME_MAX_BYTES, keys.keyLength(ref))];
-                MemorySegment.copy(keys.segment(), ValueLayout.JAVA_BYTE, keys.keyOffset(ref), whole, 0, whole.length);
+                keys.copyKey(ref, whole);
                 if (largest.size() == LARGEST_MAX) {
                     largest.remove();
                 }

@@ -110,7 +110,7 @@ final class ImportRun {
                 link.select(index);
                 database = index;
             }
-            byte[] key = KeyPieces.key(entry);
+            byte[] key = entry.key();
             long deadline = entry.expireAtMillis();
             byte[] later = word(Long.toString(deadline == 0 ? 0 : deadline + manner.laterMillis));
             if (KeyPieces.isSmall(entry)) {
