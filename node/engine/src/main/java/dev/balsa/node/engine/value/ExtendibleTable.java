@@ -142,21 +142,19 @@ public class ExtendibleTable {
             shape = shape(memory, leaf);
         }
         atLeaf = leaf;
-        int i = home(shape, wanted);
+        int i = TableNodes.seek(memory, leaf, shape, wanted);
         for (int end = length(shape); i < end; i++) {
             long word = word(memory, entry(leaf, i));
             if (word == 0 || hash(word) > wanted) {
                 break;
             }
-            if (hash(word) == wanted) {
-                long ref = Refs.get(memory, entry(leaf, i));
-                if (names.nameEquals(Slabs.offset(ref), name, offset, length)) {
-                    atIndex = i;
-                    return ref;
-                }
-                if (names.compareName(Slabs.offset(ref), name, offset, length) > 0) {
-                    break;
-                }
+            long ref = Refs.get(memory, entry(leaf, i));
+            if (names.nameEquals(Slabs.offset(ref), name, offset, length)) {
+                atIndex = i;
+                return ref;
+            }
+            if (names.compareName(Slabs.offset(ref), name, offset, length) > 0) {
+                break;
             }
         }
         atIndex = i;

@@ -28,6 +28,8 @@ final class TableNodes {
     private static final int CAPACITY_SHIFT = 36;
     /** A leaf with so few entries has the capacity 0, which makes it a sorted array. */
     private static final int ARRAY_MAX = 8;
+    /** Few linear searches among random hashes are longer. */
+    private static final int PROBES_MAX = 16;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -109,6 +111,33 @@ final class TableNodes {
     /** The index at which the search for a hash begins. No entry precedes its home. */
     static int home(long shape, long hash) {
         return (int) ((((hash << depth(shape)) & 0xffff_ffffL) * capacity(shape)) >>> Integer.SIZE);
+    }
+
+    /**
+     * Returns the first index from a hash's home on that is a gap or has no lower hash, or the length. Names that are
+     * added in hash order, as from a snapshot, form one long run, which a binary search skips.
+     */
+    static int seek(MemorySegment memory, long leaf, long shape, long hash) {
+        int low = home(shape, hash);
+        int high = length(shape);
+        for (int end = Math.min(high, low + PROBES_MAX); low < end; low++) {
+            if (!precedes(word(memory, entry(leaf, low)), hash)) {
+                return low;
+            }
+        }
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (precedes(word(memory, entry(leaf, middle)), hash)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private static boolean precedes(long word, long hash) {
+        return word != 0 && hash(word) < hash;
     }
 
     /** The offset of an entry. */
