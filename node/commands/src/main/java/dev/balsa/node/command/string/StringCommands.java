@@ -159,6 +159,11 @@ public final class StringCommands {
     // SET key value [NX | XX | IFEQ value | IFNE value | IFDEQ digest | IFDNE digest] [GET]
     //     [EX seconds | PX milliseconds | EXAT second | PXAT millisecond | KEEPTTL]
     private static void set(Call call) {
+        if (call.args().count() == 3) {
+            put(call, 2, 0); // Without options, the old value need not be looked up.
+            call.reply().ok();
+            return;
+        }
         SetOptions options = SetOptions.ofSet(call.args());
         if (options == null || options.hasTwoConditions() && !call.supports(Feature.REDIS_8)) {
             call.reply().error(SYNTAX);
