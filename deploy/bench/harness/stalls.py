@@ -14,7 +14,8 @@ from harness.resp import Client
 from harness.targets import BalsaServer, RedisTarget, Target
 
 INTERVAL_SECONDS = 0.001
-POLL_SECONDS = 0.25
+# INFO competes with the probe.
+POLL_SECONDS = 1
 COMPACTION_SECONDS_MAX = 30
 STEP_SECONDS_MAX = 900
 
@@ -77,10 +78,9 @@ class Phases:
     def compaction(self) -> dict[str, float]:
         end = time.monotonic() + COMPACTION_SECONDS_MAX
         with self.client() as client:
-            client.info("memory")  # The first call is slow in a JVM, and is not what this phase measures.
+            is_compacted(client)  # The first call is slow in a JVM, and is not what this phase measures.
             client.call("CONFIG", "SET", "activedefrag", "yes")
-            return self.probed(lambda: wait_until(
-                lambda: time.monotonic() > end or int(client.info("stats")["active_defrag_hits"]) > 0 and client.info("memory")["active_defrag_running"] == "0"))
+            return self.probed(lambda: wait_until(lambda: time.monotonic() > end or is_compacted(client)))
 
     def probed(self, work: Callable[[], object]) -> dict[str, float]:
         ours, theirs = multiprocessing.Pipe()
@@ -117,6 +117,10 @@ def save(client: Client) -> None:
 def is_saving(client: Client) -> bool:
     info = client.info("persistence")
     return "1" in (info["aof_rewrite_in_progress"], info["rdb_bgsave_in_progress"])
+
+
+def is_compacted(client: Client) -> bool:
+    return client.info("memory")["active_defrag_running"] == "0" and int(client.info("stats")["active_defrag_hits"]) > 0
 
 
 def wait_until(condition: Callable[[], bool]) -> None:
