@@ -11,6 +11,7 @@ import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,26 @@ class FullHeapTest {
                 }
                 await().atMost(TIMEOUT).until(() -> Integer.parseInt(client.call("DBSIZE").substring(1)),
                         keys -> keys > most - 10 * AT_ONCE && keys < most + AT_ONCE);
+            }
+        }
+    }
+
+    @Test
+    void neither_one_script_nor_a_pipeline_of_scripts_can_overrun_the_heap() throws Exception {
+        try (TestCluster cluster = TestCluster.create(directory, 1, 1)) {
+            cluster.jvmOptions(List.of("-Xmx72m", "-Xmn12m"));
+            cluster.startAll();
+            Until.allServe(cluster);
+            String script = "for i = 1, ARGV[2] do local key = ARGV[1] .. i " + STREAM + " end";
+            try (RespSocket client = cluster.node(1).ports().connect((int) TIMEOUT.toMillis())) {
+                assertThat(client.call("EVAL", script, "0", "one", "" + KEYS_MAX)).startsWith("-OOM ");
+                assertThat(client.calls(IntStream.range(0, KEYS_MAX / AT_ONCE)
+                        .mapToObj(i -> List.of("EVAL", script, "0", i + ":", "" + AT_ONCE)).toList()))
+                        .last().asString().startsWith("-OOM ");
+
+                assertThat(client.call("SUBSCRIBE", "s".repeat(2 << 20))).startsWith("-OOM the subscriptions");
+                assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+                await().atMost(TIMEOUT).until(() -> client.call("XADD", "again", "1-1", "f", "v").contains("1-1"));
             }
         }
     }

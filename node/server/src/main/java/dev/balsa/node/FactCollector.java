@@ -9,8 +9,8 @@ import dev.balsa.node.controller.ControllerLoop;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.health.NodeFacts;
 import dev.balsa.node.replica.EvictionSettings;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
-import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
@@ -38,7 +38,7 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
                 config.dir().toFile().getUsableSpace(),
                 config.diskReserveBytes(),
                 evicts ? 0 : maxMemory == 0 ? MachineMemory.ofThisProcess().dataLimitBytes() : maxMemory,
-                !evicts && groups.stream().mapToLong(group -> group.heapBytes(false)).sum() > HeapShare.MAX_BYTES,
+                !evicts && frontend.get().freeHeapBytes() < 0,
                 groups.stream().anyMatch(group -> group.backend().isBusy()),
                 frontend.get().pause().millisLeft(true, false),
                 groups.stream().anyMatch(group -> group.stats().followsSource()),
@@ -57,7 +57,10 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
     private String stuck() {
         Stream<String> indexing = groups.stream().filter(group -> group.stats().indexingPaused())
                 .map(group -> "indexing in group " + group.id() + " has paused: arena-max-bytes is nearly used up");
-        return Stream.concat(controllers.failingFor(STUCK_MILLIS).stream(), indexing).collect(Collectors.joining("\n"));
+        Stream<String> writes = groups.stream().filter(Replica::waitsForSnapshot)
+                .map(group -> "writes in group " + group.id() + " wait for a snapshot that retains too much memory");
+        return Stream.of(controllers.failingFor(STUCK_MILLIS).stream(), indexing, writes).flatMap(lines -> lines)
+                .collect(Collectors.joining("\n"));
     }
 
     private static long age(long nowMillis, long thenMillis) {

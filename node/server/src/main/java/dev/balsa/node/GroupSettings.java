@@ -15,6 +15,7 @@ import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.frontend.Frontend;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -94,6 +95,11 @@ final class GroupSettings implements GroupEnvironment {
         return syncEachBatch;
     }
 
+    /** Makes the data and the frontend's subscriptions and cursors take from one share of the heap. */
+    void shareHeapWith(Frontend frontend) {
+        memory.shareHeapWith(frontend);
+    }
+
     /** Returns the log size that triggers a snapshot. */
     long snapshotLogBytes() {
         return snapshotLogBytes.getAsLong();
@@ -123,6 +129,11 @@ final class GroupSettings implements GroupEnvironment {
     @Override
     public long overMemoryBytes() {
         return memory.overBytes();
+    }
+
+    @Override
+    public long overHeapBytes() {
+        return memory.overHeapShareBytes();
     }
 
     @Override

@@ -218,6 +218,7 @@ final class NodeBuilder {
         node.onClose(administration::close);
         settings.follow("loglevel", logLevel);
         Frontend clients = startFrontend(routing, administration);
+        replicas.settings.shareHeapWith(clients);
         startTasks(replicas, services, controllers);
         Listeners listeners = new Listeners(config.bind(), clients, loops, tls);
         node.onClose(listeners::close);
@@ -456,6 +457,7 @@ final class NodeBuilder {
         node.onClose(refresh::close);
         refresh.start(routing.routes.others());
         every(TASK_MILLIS, "user refresh", refresh::poll);
+        every(TASK_MILLIS, "search cursors", made.cursors()::removeExpired);
         node.onClose(new ChannelLinks(made, routing.links, loops.next(), routing.routes::others)::close);
         return made;
     }

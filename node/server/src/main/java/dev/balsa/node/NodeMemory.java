@@ -7,7 +7,9 @@ import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.backend.HeapLimits;
+import dev.balsa.proxy.frontend.Frontend;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** Compares the memory of a node's replicas with its limits. Thread-safe. */
 final class NodeMemory implements ReplySpool.Memory {
@@ -20,6 +22,7 @@ final class NodeMemory implements ReplySpool.Memory {
     private final long machineLimitBytes = MachineMemory.ofThisProcess().dataLimitBytes();
     private final AtomicLong replyBytes = new AtomicLong();
     private volatile long maxMemoryBytes;
+    private volatile LongSupplier clientHeapBytes = () -> 0;
 
     NodeMemory(ReplicaRegistry groups) {
         this.groups = groups;
@@ -27,6 +30,11 @@ final class NodeMemory implements ReplySpool.Memory {
 
     void maxMemory(long bytes) {
         maxMemoryBytes = bytes;
+    }
+
+    void shareHeapWith(Frontend frontend) {
+        clientHeapBytes = frontend::heapBytes;
+        frontend.dataHeapBytes(() -> heapBytes(false));
     }
 
     /** See {@link GroupEnvironment#overMemoryBytes}. */
@@ -67,10 +75,9 @@ final class NodeMemory implements ReplySpool.Memory {
         replyBytes.addAndGet(-bytes);
     }
 
-    private long overHeapShareBytes() {
-        // This runs for each write. Far from the limit, a slightly stale value is sufficient.
-        boolean near = heapBytes(false) > HeapShare.MAX_BYTES / 4 * 3;
-        return near ? heapBytes(true) - HeapShare.MAX_BYTES : 0;
+    /** Sums the exact figures, because a few entries can add much more than the published ones show. */
+    long overHeapShareBytes() {
+        return heapBytes(true) + clientHeapBytes.getAsLong() - HeapLimits.LASTING_BYTES;
     }
 
     private long heapBytes(boolean exactly) {

@@ -5,7 +5,7 @@ package dev.balsa.proto.log;
  * each entry, so that all replicas refuse the same commands.
  *
  * @param dataBytes for all results and temporary data outside the heap
- * @param heapBytes for each temporary structure on the heap
+ * @param heapBytes for each temporary structure on the heap; new streams and similar objects may keep half of it
  */
 public record MemoryBudget(long dataBytes, long heapBytes) {
     public static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE, Long.MAX_VALUE);

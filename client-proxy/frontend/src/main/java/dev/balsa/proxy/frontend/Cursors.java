@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -22,9 +24,17 @@ import java.util.function.Predicate;
  */
 public final class Cursors {
     private static final long MAX_BYTES = 2 * Math.min(HeapBudget.MAX_BYTES, HeapLimits.WORKING_BYTES);
+    /** Available even if the data fills its share of the heap. */
+    private static final long GRANTED_BYTES = MAX_BYTES / 4;
 
+    private final LongSupplier freeHeapBytes;
     private final Map<Long, Cursor> open = new HashMap<>();
     private final SecureRandom ids = new SecureRandom();
+    private final AtomicLong heapBytes = new AtomicLong();
+
+    public Cursors(LongSupplier freeHeapBytes) {
+        this.freeHeapBytes = freeHeapBytes;
+    }
 
     /** @param mayRead whether the user's rules still allow the aggregation */
     public record Owner(String name, Predicate<User> mayRead) {}
@@ -37,21 +47,32 @@ public final class Cursors {
 
     /** Replies with the first rows of a result, and keeps the others. */
     public synchronized void open(SearchResult result, Owner owner, RespWriter out) {
-        open.values().removeIf(Cursor::hasExpired);
+        removeExpired();
         long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
-        SearchException.require(bytes + open.values().stream().mapToLong(Cursor::bytes).sum() <= MAX_BYTES,
-                "ERR the open cursors would exceed " + (MAX_BYTES >> 20) + " MB: read or delete some");
+        long most = Math.clamp(heapBytes() + freeHeapBytes.getAsLong(), GRANTED_BYTES, MAX_BYTES);
+        SearchException.require(heapBytes() + bytes <= most,
+                "ERR the open cursors would exceed " + (most >> 20) + " MB: read or delete some");
         read(ids.nextLong(1, 1L << 53), new Cursor(result, owner, 0, bytes, 0), result.request().cursorCount(), out);
     }
 
     public synchronized int count() {
-        open.values().removeIf(Cursor::hasExpired);
+        removeExpired();
         return open.size();
+    }
+
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
+    public synchronized void removeExpired() {
+        if (open.values().removeIf(Cursor::hasExpired)) {
+            heapBytes.set(open.values().stream().mapToLong(Cursor::bytes).sum());
+        }
     }
 
     /** Executes FT.CURSOR. */
     public synchronized void execute(List<String> command, User user, RespWriter out) {
-        open.values().removeIf(Cursor::hasExpired);
+        removeExpired();
         Words words = new Words(command, 3);
         long id = words.integer("the cursor", 0, Long.MAX_VALUE);
         long count = words.take("COUNT") ? words.integer("COUNT", 1, Integer.MAX_VALUE) : 0;
@@ -64,6 +85,7 @@ public final class Cursors {
         }
         SearchException.require(deletes || cursor.owner.mayRead.test(user), IndexAccess.DENIED);
         open.remove(id);
+        heapBytes.addAndGet(-cursor.bytes);
         if (deletes) {
             out.ok();
         } else {
@@ -78,6 +100,7 @@ public final class Cursors {
         boolean full = end - cursor.position == count;
         if (full) {
             open.put(id, new Cursor(cursor.result, cursor.owner, end, cursor.bytes, System.nanoTime()));
+            heapBytes.addAndGet(cursor.bytes);
         }
         out.array(2);
         cursor.result.page(cursor.position, end).reply(out);

@@ -13,6 +13,7 @@ import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.ReplyMemory;
 import dev.balsa.proxy.buffer.RequestMemory;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,7 @@ public final class Frontend {
     private final Sentinel sentinel;
     private final FrontendStats stats = new FrontendStats(this);
     private final Broker broker;
-    private final Cursors cursors = new Cursors();
+    private final Cursors cursors = new Cursors(this::freeHeapBytes);
     private final Invalidations invalidations = new Invalidations();
     private final Users users;
     private final AclLog aclLog = new AclLog();
@@ -57,6 +59,7 @@ public final class Frontend {
     private final ConcurrentHashMap<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
     private final AtomicInteger scriptFlushes = new AtomicInteger();
     private volatile Predicate<SocketAddress> members = _ -> false;
+    private volatile LongSupplier dataHeapBytes = () -> 0;
     private volatile Backend plainAdmin;
     private volatile CommandIndex commands;
     private volatile CommandClock clock = CommandClock.NONE;
@@ -103,6 +106,21 @@ public final class Frontend {
 
     public Cursors cursors() {
         return cursors;
+    }
+
+    /** Returns the heap that subscriptions and cursors take. */
+    public long heapBytes() {
+        return channels().heapBytes() + cursors.heapBytes();
+    }
+
+    /** Sets the source of the heap that the data of this process takes. */
+    public void dataHeapBytes(LongSupplier bytes) {
+        dataHeapBytes = bytes;
+    }
+
+    /** Returns what subscriptions, cursors and data have left of {@link HeapLimits#LASTING_BYTES}. */
+    public long freeHeapBytes() {
+        return HeapLimits.LASTING_BYTES - heapBytes() - dataHeapBytes.getAsLong();
     }
 
     public Broker broker() {

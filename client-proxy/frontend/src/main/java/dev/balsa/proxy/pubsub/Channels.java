@@ -28,6 +28,8 @@ public final class Channels {
     /** The heap of a subscription without its name, if it is the only one of that name. */
     private static final int SUBSCRIPTION_BYTES = 340;
     private static final long MAX_BYTES = HeapLimits.AVAILABLE_BYTES / 5 * 2;
+    /** Available even if the data fills its share of the heap, as that of a cache always may. */
+    private static final long GRANTED_BYTES = HeapLimits.AVAILABLE_BYTES / 20;
     private static final Count NOBODY = new Count(0, 0);
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
@@ -62,21 +64,26 @@ public final class Channels {
 
     // -- subscriptions ------------------------------------------------------------------------------------------
 
-    /** Returns the error for subscriptions that exceed the limit of the process, or an empty string. */
-    public String refusal(Collection<ChannelName> names) {
-        return names.isEmpty() || heapBytes.get() + names.stream().mapToLong(Channels::heapBytes).sum() <= MAX_BYTES
-                ? "" : "OOM the subscriptions of this process would exceed " + (MAX_BYTES >> 20)
+    /** Returns the error for subscriptions that exceed the limit of the process or the free heap, or "". */
+    public String refusal(Collection<ChannelName> names, long freeHeapBytes) {
+        long most = Math.min(MAX_BYTES, Math.max(GRANTED_BYTES, heapBytes() + freeHeapBytes));
+        return names.isEmpty() || heapBytes() + names.stream().mapToLong(Channels::bytesOf).sum() <= most
+                ? "" : "OOM the subscriptions of this process would exceed " + (most >> 20)
                         + " MB: unsubscribe, connect to another node or proxy, or raise -Xmx";
     }
 
-    private static long heapBytes(ChannelName name) {
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private static long bytesOf(ChannelName name) {
         return (long) SUBSCRIPTION_BYTES + name.bytes().length;
     }
 
     /** Announces a subscription that {@link #add} makes effective when it is established everywhere. */
     public void want(ChannelKind kind, ChannelName name, boolean frontend) {
         subscriptions.incrementAndGet();
-        heapBytes.addAndGet(heapBytes(name));
+        heapBytes.addAndGet(bytesOf(name));
         of(kind).compute(name, (_, count) -> {
             Count now = count == null ? NOBODY : count;
             if (!frontend) {
@@ -89,7 +96,7 @@ public final class Channels {
     /** Reverts {@link #want}. */
     public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
         subscriptions.decrementAndGet();
-        heapBytes.addAndGet(-heapBytes(name));
+        heapBytes.addAndGet(-bytesOf(name));
         of(kind).computeIfPresent(name, (_, count) -> {
             if (!frontend) {
                 source.counted(kind, name, count.clients - 1);

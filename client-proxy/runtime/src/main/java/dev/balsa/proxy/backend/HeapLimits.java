@@ -1,11 +1,16 @@
 package dev.balsa.proxy.backend;
 
-/** The shares of this process's heap that one command may take. Stateless. */
+/** The shares of this process's heap. Stateless. */
 public final class HeapLimits {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /** The heap without what an idle node needs. */
     public static final long AVAILABLE_BYTES = HEAP_BYTES - Math.min(48 << 20, HEAP_BYTES / 3 * 2);
+    /**
+     * For the metadata of values, subscriptions and search cursors together. The remainder is for requests, replies,
+     * scripts and the garbage collector.
+     */
+    public static final long LASTING_BYTES = AVAILABLE_BYTES / 10 * 7;
     /** For a temporary structure. A command may have several, and copies of them. */
     public static final long WORKING_BYTES = Math.min(HEAP_BYTES / 8, AVAILABLE_BYTES / 5);
     /** For a reply that cannot be streamed. While an array grows, the old and the new one coexist. */

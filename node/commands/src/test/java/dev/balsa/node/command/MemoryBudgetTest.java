@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A logged command takes about as much memory as its entry allows, or is refused alike on every replica. */
 class MemoryBudgetTest {
-    private static final MemoryBudget SMALL = new MemoryBudget(1 << 20, 1 << 20);
+    private static final MemoryBudget SMALLEST = new MemoryBudget(1 << 20, 1 << 20);
+    private static final MemoryBudget SMALL = new MemoryBudget(1 << 20, 2 << 20);
     private static final int COUNT = 2_000;
     private static final int WIDTH = 2_000;
 
@@ -76,6 +77,33 @@ class MemoryBudgetTest {
         leader.apply(entry("DEL k"));
 
         assertThat(leader.apply(entry(line), SMALL)).startsWith("-OOM").contains("the 1 MB that are available");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'XADD', 'n' .. i, '*', 'f', 'v'", "'XGROUP', 'CREATE', 'k', 'n' .. i, 0",
+        "'XGROUP', 'CREATECONSUMER', 'k', 'g', i", "'XREADGROUP', 'GROUP', 'g', i, 'STREAMS', 'k', 0",
+        "'XCLAIM', 'k', 'g', i, 0, 1", "'XAUTOCLAIM', 'k', 'g', i, 0, 0", "'VADD', 'n' .. i, 'VALUES', 1, 1, 'e'",
+        "'COPY', 'k', 'n' .. i", "'RESTORE', 'n' .. i, 0, dump"})
+    void an_entry_creates_only_as_many_heap_objects_as_its_budget_allows(String command) {
+        MemoryBudget budget = new MemoryBudget(1 << 30, 3 << 20);
+        leader.apply(entry("XGROUP CREATE k g 0 MKSTREAM"));
+        String script = "local dump = redis.call('DUMP', 'k') for i = 1, ARGV[1] do redis.call(" + command + ") end";
+
+        assertThat(leader.apply(entry(List.of("EVAL", script, "0", "9000")), budget)).startsWith("-OOM")
+                .contains("Java heap");
+        assertThat(leader.state().keyspace().space().heapBytes()).isBetween(200_000L, 1L << 20);
+        assertThat(leader.apply(entry("XADD next * f v"), budget)).startsWith("$");
+    }
+
+    @Test
+    void the_smallest_budget_allows_no_new_stream_and_keeps_the_existing_ones_usable() {
+        leader.apply(entry("XGROUP CREATE k g 0 MKSTREAM"));
+        leader.apply(entry("XGROUP CREATECONSUMER k g c"));
+
+        assertThat(leader.apply(entry("XADD new * f v"), SMALLEST)).startsWith("-OOM");
+        assertThat(leader.apply(entry("XADD k * f v"), SMALLEST)).startsWith("$");
+        assertThat(leader.apply(entry("XREADGROUP GROUP g new STREAMS k >"), SMALLEST)).startsWith("-OOM");
+        assertThat(leader.apply(entry("XREADGROUP GROUP g c STREAMS k >"), SMALLEST)).startsWith("*1");
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.balsa.node.engine.module.ModuleOutput;
 import dev.balsa.node.engine.module.ModuleView;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeValue;
+import dev.balsa.node.engine.value.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -33,6 +34,19 @@ public final class ContentSize implements LargeValue.Content, ModuleOutput {
             db.large(ref).content(size);
         }
         return size.total < MEASURED_FROM_BYTES ? SMALL_BYTES : size.total;
+    }
+
+    /** Returns the number of heap objects that a copy of the value is charged for. */
+    public static long objects(Database db, long ref) {
+        if (db.type(ref) != ValueType.STREAM) {
+            return db.type(ref) == ValueType.MODULE ? 1 : 0;
+        }
+        Stream stream = Streams.at(db, ref);
+        long objects = 1;
+        for (int i = 0; i < stream.groups(); i++) {
+            objects += 1 + stream.group(i).consumers();
+        }
+        return objects;
     }
 
     private void add(ModuleView value) {

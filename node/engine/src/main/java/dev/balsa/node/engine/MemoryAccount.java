@@ -11,6 +11,9 @@ public final class MemoryAccount {
     /** The charge for an element of a collection, in addition to its length. */
     public static final int ELEMENT_BYTES = 48;
 
+    /** The charge for a stream, a consumer group, a consumer or a vector set, whose roots are on the heap. */
+    private static final int OBJECT_BYTES = 400;
+
     /** Every budget allows this much, so most commands need not ask for theirs. */
     private static final long GRANTED_BYTES = 1 << 20;
 
@@ -19,6 +22,7 @@ public final class MemoryAccount {
     private long dataBytes;
     private boolean asked;
     private long charged;
+    private long objectBytes;
 
     /** Refuses a command, which must not have changed anything. The message is the error reply. */
     public static final class ExceededException extends RuntimeException {
@@ -46,6 +50,7 @@ public final class MemoryAccount {
     public MemoryAccount reset() {
         asked = false;
         charged = 0;
+        objectBytes = 0;
         return this;
     }
 
@@ -72,6 +77,21 @@ public final class MemoryAccount {
 
     public long charged() {
         return charged;
+    }
+
+    /**
+     * Charges objects that stay on the heap, or throws {@link ExceededException}. They may take half of the heap budget
+     * above the smallest one, so a leader whose heap is full can refuse all of them.
+     *
+     * @param moreBytes the size of their names and arrays
+     */
+    public void chargeObjects(long count, long moreBytes) {
+        long bytes = objectBytes + count * OBJECT_BYTES + moreBytes;
+        if (bytes > (heapBytes() - GRANTED_BYTES) / 2) {
+            throw new ExceededException("OOM command not allowed when new streams, consumers or vector sets exceed the"
+                    + " available Java heap: create fewer at once, delete some, or raise -Xmx");
+        }
+        objectBytes = bytes;
     }
 
     /** Throws {@link ExceededException} unless a temporary structure of this size may be on the heap. */

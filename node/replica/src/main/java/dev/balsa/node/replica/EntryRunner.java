@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryRunner {
     /** Limit for a discarded reply. The reply of a transaction could otherwise exceed the heap. */
-    static final int UNREAD_MAX_BYTES = 1 << 20;
+    private static final int UNREAD_MAX_BYTES = 1 << 20;
     /** The limit of the expiry work at the end of an entry: a few milliseconds. */
     private static final int EXPIRY_SLICES = 8;
 
@@ -46,8 +46,8 @@ public final class EntryRunner {
     final GroupTimes times = new GroupTimes();
     private final Args args = new Args();
     private final RespWriter reply = new RespWriter(16 * 1024);
-    private final WaitingRequests waitingRequests = new WaitingRequests(this::answered);
-    private final WaitingRequests waitingReads = new WaitingRequests(this::answered);
+    private final WaitingRequests waitingRequests = new WaitingRequests(this::answered, this::unreadMaxBytes);
+    private final WaitingRequests waitingReads = new WaitingRequests(this::answered, this::unreadMaxBytes);
     private final ScriptReach reach;
     private final Scripting scripting;
     private final FollowerSink followerSink = new FollowerSink();
@@ -242,12 +242,16 @@ public final class EntryRunner {
         beginEntry(term, data);
         boolean tracked = tracked();
         note(listeners.events().wanted(), tracked);
-        // Some effects are derived from the reply, and must be those of the leader.
-        reply.limit(scripting.recorder() == null ? UNREAD_MAX_BYTES : HeapLimits.STREAMED_FROM_BYTES).spoolTo(null, 0);
+        reply.limit(unreadMaxBytes()).spoolTo(null, 0);
         reach.answers(null, true);
         call.touches(true);
         applier.apply(followerSink);
         endOfEntry(index, tracked);
+    }
+
+    /** Returns the limit for a reply that no local client awaits. Recorded effects may be derived from it. */
+    private int unreadMaxBytes() {
+        return scripting.recorder() == null ? UNREAD_MAX_BYTES : HeapLimits.STREAMED_FROM_BYTES;
     }
 
     /** Returns whether this replica must send invalidations to tracking clients. */

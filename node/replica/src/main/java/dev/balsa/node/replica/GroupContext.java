@@ -65,11 +65,14 @@ final class GroupContext {
         return Objects.requireNonNull(raft, "the group is not open");
     }
 
-    /** Returns the budget of a read or an entry. It shares half of the free memory with the entries before it. */
+    /**
+     * Returns the budget of a read or an entry. It shares half of the free memory with the entries before it. The heap
+     * budget shrinks by what the writes that were admitted before the heap became full have added.
+     */
     MemoryBudget budget(int entriesInFlight) {
         long free = Math.min(environment.freeMemoryBytes(), runner.keyspace().freeBytes());
         return new MemoryBudget(Math.max(MemoryBudget.UNIT_BYTES, free / 2 / (1 + entriesInFlight)),
-                HeapLimits.WORKING_BYTES);
+                Math.max(MemoryBudget.UNIT_BYTES, HeapLimits.WORKING_BYTES - Math.max(0, environment.overHeapBytes())));
     }
 
     /** Returns whether an open snapshot of this group retains so much that the data must not grow until it closes. */

@@ -22,6 +22,11 @@ public interface GroupEnvironment extends ScriptSettings {
      */
     long overMemoryBytes();
 
+    /** Returns the part of {@link #overMemoryBytes} that concerns the heap. */
+    default long overHeapBytes() {
+        return 0;
+    }
+
     /**
      * Asks the other groups of this node to evict, on behalf of a group that has no evictable key.
      *

@@ -60,6 +60,7 @@ public final class Replica implements AutoCloseable {
     private SlotStates.Listener slotsListener = slots -> {};
     private int heldVersion;
     private volatile BitSet held;
+    private volatile boolean waitsForSnapshot;
     private volatile ClusterMetadata cluster = ClusterMetadata.NONE;
 
     /**
@@ -264,6 +265,11 @@ public final class Replica implements AutoCloseable {
             held = state().slots().held();
         }
         census.changed();
+        boolean waited = waitsForSnapshot;
+        waitsForSnapshot = slots.context().isShortOfMemory();
+        if (waitsForSnapshot && !waited) {
+            LOG.warn("group {}: writes wait for a snapshot that retains too much memory", slots.name());
+        }
         if (!cluster.equals(state().cluster())) {
             cluster = state().cluster();
             metadataWatchers.forEach(watcher -> watcher.accept(cluster));
@@ -322,6 +328,11 @@ public final class Replica implements AutoCloseable {
     /** Returns whether committed entries have long been waiting to be applied, as after a restart. */
     public boolean isBehind() {
         return machine.isBehind();
+    }
+
+    /** Returns whether writes wait until a snapshot releases its memory. Slightly stale. */
+    public boolean waitsForSnapshot() {
+        return waitsForSnapshot;
     }
 
     /** Returns the client load on this replica. */
@@ -455,6 +466,7 @@ public final class Replica implements AutoCloseable {
             loop().execute(() -> {
                 view.close();
                 views.closed();
+                slots.housekeeping().changed();
             });
         }
     }

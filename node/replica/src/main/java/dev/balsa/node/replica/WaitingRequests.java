@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
     private final IdentityHashMap<Request, Long> ids = new IdentityHashMap<>();
 
     private final Ends ends;
+    private final IntSupplier unreadMaxBytes;
 
     /**
      * A blocked request.
@@ -42,8 +44,10 @@ final class WaitingRequests implements ReadyKeys.Listener {
         void answered(Waiting waiting, boolean served);
     }
 
-    WaitingRequests(Ends ends) {
+    /** @param unreadMaxBytes the limit for the reply to a client of another replica */
+    WaitingRequests(Ends ends, IntSupplier unreadMaxBytes) {
         this.ends = ends;
+        this.unreadMaxBytes = unreadMaxBytes;
     }
 
     /** Registers the request of a waiter. */
@@ -70,7 +74,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
     /** A blocked command runs on every replica, so its reply is limited to protect each replica's heap. */
     @Override
     public void begins(long id, RespWriter reply) {
-        reply.limit(requests.containsKey(id) ? HeapLimits.REPLY_BYTES : EntryRunner.UNREAD_MAX_BYTES);
+        reply.limit(requests.containsKey(id) ? HeapLimits.REPLY_BYTES : unreadMaxBytes.getAsInt());
     }
 
     @Override

@@ -2,6 +2,9 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
+import dev.balsa.node.command.call.Command;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
@@ -67,6 +70,40 @@ class UnreadRepliesTest {
         assertThat(state.waiters().isEmpty()).isTrue();
         assertThat(state.keyspace().database(0).size()).isEqualTo(1);
         assertThat(done()).isEqualTo(1);
+        state.close();
+    }
+
+    @Test
+    void the_dump_for_a_migration_tool_is_limited() {
+        apply("SETRANGE", "big", "" + (500 << 20), "x");
+        apply("BALSA", "FOLLOW", "big", "VALUE", "0");
+        apply("INCR", "done");
+        assertThat(done()).isEqualTo(1);
+        state.close();
+    }
+
+    @Test
+    void a_recorder_sees_the_long_reply_of_an_unblocked_command() {
+        List<String> whole = new ArrayList<>();
+        class Recorder implements ApplyListener, ChangeRecorder {
+            @Override
+            public void run(Command command, Call call) {
+                command.body().run(call);
+                if (call.reply().isInArray() && call.reply().length() > 2 << 20) {
+                    whole.add(command.word());
+                }
+            }
+        }
+        runner.listeners().add(new Recorder());
+        EntryWriter entry = new EntryWriter();
+        entry.reset();
+        entry.append(Args.of("BLPOP", "queue", "0"), 0);
+        entry.waits();
+        runner.apply(++index, 1, entry.finish(1, 1));
+
+        apply("RPUSH", "queue", "x".repeat(2 << 20));
+
+        assertThat(whole).containsExactly("BLPOP");
         state.close();
     }
 

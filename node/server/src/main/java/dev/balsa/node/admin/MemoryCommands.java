@@ -2,8 +2,8 @@ package dev.balsa.node.admin;
 
 import dev.balsa.node.metrics.NodeSample;
 import dev.balsa.node.replica.GroupStats;
-import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.metrics.InfoText;
 import dev.balsa.proxy.metrics.Jvm;
 import java.util.List;
@@ -42,9 +42,9 @@ record MemoryCommands(Supplier<NodeSample> readings) {
                     .append(InfoText.human(machine)).append(".\n");
         }
         long tables = now.sum(GroupStats::heapBytes);
-        if (tables > HeapShare.MAX_BYTES * 9 / 10) {
+        if (tables > HeapLimits.LASTING_BYTES * 9 / 10) {
             text.append("* The metadata of values takes ").append(InfoText.human(tables))
-                    .append(" of the Java heap: at ").append(InfoText.human(HeapShare.MAX_BYTES))
+                    .append(" of the Java heap: at ").append(InfoText.human(HeapLimits.LASTING_BYTES))
                     .append(", memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
         }
         if (jvm.heapUsedBytes() > jvm.heapMaxBytes() * 9 / 10) {

@@ -185,7 +185,7 @@ public final class Health {
         }
         long used = node.status.number("used-bytes");
         long limit = facts.memoryLimitBytes();
-        String usage = name + " uses " + Units.size(used) + " of maxmemory " + Units.size(limit);
+        String usage = name + " uses " + Units.size(used) + " of its limit of " + Units.size(limit);
         if (limit > 0 && used + EMPTY_BYTES > limit) {
             add(Check.OUT_OF_MEMORY, name, usage + " and cannot evict: writes get OOM");
         } else if (limit > 0 && used > limit / 10 * 9) {

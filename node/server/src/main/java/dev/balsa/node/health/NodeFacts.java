@@ -8,7 +8,7 @@ import java.util.List;
  * The facts about one node that the health checks need beyond its replicas. They are the field {@code health} of BALSA
  * STATUS. Times are durations by the node's own clock. A node of an older release reports none, which reads as healthy.
  *
- * @param memoryLimitBytes {@code maxmemory}, or 0 if there is no limit or the node can evict
+ * @param memoryLimitBytes {@code maxmemory} or the machine's limit; 0 if the node can evict
  * @param pausedMillis the rest of a CLIENT PAUSE
  * @param backupEveryMillis 0 if the node has no {@code backup-to}
  * @param backupAgeMillis the age of the newest full backup; 0 if this node knows of none

@@ -252,6 +252,20 @@ public final class Call {
         return bytes <= 0 || withinBudget(() -> keyspace.account().charge(bytes));
     }
 
+    /** Charges new objects on the heap, and their names. Returns false after an OOM reply. */
+    public boolean reserveObjects(long count, long nameBytes) {
+        return count == 0 || withinBudget(() -> keyspace.account().chargeObjects(count, nameBytes));
+    }
+
+    /** Replies with a DUMP payload, which is null if it has exceeded {@link RespWriter#most}. */
+    public void replyPayload(byte @Nullable [] payload) {
+        if (payload == null) {
+            reply.lose();
+        } else {
+            reply.bulk(payload);
+        }
+    }
+
     public RespWriter reply() {
         return reply;
     }

@@ -272,7 +272,8 @@ public final class KeyCommands {
         boolean copies = ref != MISSING
                 && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
         if (copies) {
-            if (!call.reserve(ContentSize.of(call.db(), ref))) {
+            if (!call.reserve(ContentSize.of(call.db(), ref))
+                    || !call.reserveObjects(ContentSize.objects(call.db(), ref), 0)) {
                 return;
             }
             call.db().copy(ref, target, args.array(), args.offset(2), args.length(2));
@@ -308,13 +309,8 @@ public final class KeyCommands {
             return;
         }
         int most = call.reply().most();
-        byte[] payload = call.supports(Feature.LOSSLESS_COPIES) ? HintedPayload.dump(call.db(), ref, most)
-                : DumpPayload.dump(call.db(), ref, most);
-        if (payload == null) {
-            call.reply().lose();
-        } else {
-            call.reply().bulk(payload);
-        }
+        call.replyPayload(call.supports(Feature.LOSSLESS_COPIES) ? HintedPayload.dump(call.db(), ref, most)
+                : DumpPayload.dump(call.db(), ref, most));
     }
 
     // RESTORE key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency] [INPLACE]
@@ -335,9 +331,13 @@ public final class KeyCommands {
             call.reply().error(CommandError.expireTime("restore"));
             return;
         }
+        Args args = call.args();
+        if (args.length(3) > 0 && DumpPayload.isObject(args.array(), args.offset(3)) && !call.reserveObjects(1, 0)) {
+            return;
+        }
         long deadline = ttl == 0 || options.absoluteTtl() ? ttl : ttl + call.nowMillis();
         boolean past = deadline != 0 && call.isPast(deadline);
-        switch (options.inPlace() ? ModulePayload.restoreInPlace(call.db(), call.args().copy(1), past ? 0 : deadline)
+        switch (options.inPlace() ? ModulePayload.restoreInPlace(call.db(), args.copy(1), past ? 0 : deadline)
                 : restore(call, past ? 0 : deadline)) {
             case DONE -> {
                 if (past) {

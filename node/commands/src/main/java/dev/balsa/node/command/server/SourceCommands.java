@@ -146,7 +146,7 @@ public final class SourceCommands {
             call.reply().nil();
             call.reply().integer(0);
         } else {
-            call.reply().bulk(DumpPayload.dump(database, ref));
+            call.replyPayload(DumpPayload.dump(database, ref, call.reply().most()));
             call.reply().integer(database.expireAtMillis(ref));
         }
         call.keyspace().time(now, now);

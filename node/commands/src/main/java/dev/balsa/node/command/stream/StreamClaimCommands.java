@@ -71,7 +71,7 @@ public final class StreamClaimCommands {
         for (StreamId id = strictId(call, options); id != null; id = strictId(call, ++options)) {
             ids.add(id);
         }
-        if (!readsOptions(call, options, claim)) {
+        if (!readsOptions(call, options, claim) || !StreamGroupCommands.reserveConsumer(call, ref, 2, 3)) {
             return;
         }
         Stream stream = Streams.forWrite(call.db(), ref);
@@ -202,7 +202,7 @@ public final class StreamClaimCommands {
             return;
         }
         int found = findGroup(call, ref);
-        if (found >= 0) {
+        if (found >= 0 && StreamGroupCommands.reserveConsumer(call, ref, 2, 3)) {
             Stream stream = Streams.forWrite(call.db(), ref);
             try (StreamIdList claimed = new StreamIdList(call); StreamIdList gone = new StreamIdList(call)) {
                 autoclaim(call, stream, stream.groupForWrite(found), minIdleMillis, start, count, justId, claimed,

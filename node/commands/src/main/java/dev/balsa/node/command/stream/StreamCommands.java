@@ -104,6 +104,9 @@ public final class StreamCommands {
             call.reply().error(error == null ? StreamError.ID_TOO_LOW : error);
             return;
         }
+        if (ref == MISSING && !call.reserveObjects(1, 0)) {
+            return;
+        }
         Stream stream = ref == MISSING
                 ? Streams.create(call.keyspace(), call.db(), args.array(), args.offset(1), args.length(1))
                 : Streams.forWrite(call.db(), ref);

@@ -114,6 +114,9 @@ public final class StreamGroupCommands {
             call.reply().error(StreamError.BUSY_GROUP);
             return;
         }
+        if (!call.reserveObjects(ref == MISSING ? 2 : 1, args.length(3))) {
+            return;
+        }
         Stream stream = ref == MISSING
                 ? Streams.create(call.keyspace(), call.db(), args.array(), args.offset(2), args.length(2))
                 : Streams.forWrite(call.db(), ref);
@@ -123,7 +126,7 @@ public final class StreamGroupCommands {
 
     // XGROUP CREATECONSUMER key group consumer
     private static void createConsumer(Call call) {
-        StreamGroup group = groupForWrite(call);
+        StreamGroup group = call.reserveObjects(1, call.args().length(4)) ? groupForWrite(call) : null;
         if (group == null) {
             return;
         }
@@ -425,6 +428,15 @@ public final class StreamGroupCommands {
             reply.integer(group.deliveries(pending));
         }
         reply.arrayLength(mark, shown);
+    }
+
+    /** Charges a consumer that an existing group lacks. Returns false after an OOM reply. */
+    static boolean reserveConsumer(Call call, long ref, int groupAt, int nameAt) {
+        Args args = call.args();
+        Stream stream = Streams.at(call.db(), ref);
+        StreamGroup group = stream.group(findGroup(args, stream, groupAt));
+        return group.findConsumer(args.array(), args.offset(nameAt), args.length(nameAt)) >= 0
+                || call.reserveObjects(1, args.length(nameAt));
     }
 
     /**

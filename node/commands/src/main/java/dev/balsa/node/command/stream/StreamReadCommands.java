@@ -100,6 +100,11 @@ public final class StreamReadCommands {
             if (after == null || minIdleMillis >= 0 && !call.withinBudget(this::requireHeapToClaim)) {
                 return;
             }
+            for (int i = 0; grouped && i < streams; i++) {
+                if (!StreamGroupCommands.reserveConsumer(call, call.peek(streamsAt + i), groupAt, groupAt + 1)) {
+                    return;
+                }
+            }
             RespWriter reply = call.reply();
             int mark = reply.arrayLater();
             int served = 0;

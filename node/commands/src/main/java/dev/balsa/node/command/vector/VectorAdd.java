@@ -69,6 +69,7 @@ final class VectorAdd {
     private boolean create(ModuleKey key, VectorSet.Label label, float[] values) {
         ModuleRows.require((long) reduced * values.length <= Projection.ELEMENTS_MAX,
                 "ERR the projection matrix can have " + Projection.ELEMENTS_MAX + " elements");
+        key.account().chargeObjects(1, (long) reduced * values.length * Float.BYTES);
         Projection projection = reduced > 0 ? Projection.of(values.length, reduced) : Projection.NONE;
         Nodes.Shape shape = new Nodes.Shape(metric, reduced > 0 ? reduced : values.length, m);
         byte[] vector = VectorArgument.encode(reduced > 0 ? projection.apply(values) : values, shape);

@@ -158,6 +158,11 @@ public final class DumpPayload {
         return payload[offset] == RdbFormat.TYPE_STREAM_5;
     }
 
+    /** Returns whether the payload is that of a stream or a module type, whose root may be on the heap. */
+    public static boolean isObject(byte[] payload, int offset) {
+        return StreamFormat.isKnown(payload[offset]) || payload[offset] == RdbFormat.TYPE_MODULE;
+    }
+
     /**
      * Sets {@code key} (the whole array) to the payload's value, replacing any existing value. Nothing has changed
      * unless the result is DONE.

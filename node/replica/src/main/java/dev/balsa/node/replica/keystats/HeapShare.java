@@ -5,15 +5,12 @@ import dev.balsa.proxy.backend.HeapLimits;
 
 /**
  * Streams, long lists, indexes and large module values have metadata on the Java heap, and a full heap terminates the
- * process. Its share of the heap is therefore a second limit, in addition to {@code maxmemory}. Stateless.
+ * process. {@link HeapLimits#LASTING_BYTES} is therefore a second limit, in addition to {@code maxmemory}. Stateless.
  */
 public final class HeapShare {
-    /** The remainder is for requests, replies, scripts and the garbage collector. */
-    public static final long MAX_BYTES = HeapLimits.AVAILABLE_BYTES / 10 * 7;
-
     /** The error for a write when the share is exhausted. */
-    public static final String USED_UP = "OOM command not allowed when the metadata of values fills the Java heap:"
-            + " delete keys, or start the nodes with a larger -Xmx in BALSA_JAVA_OPTS";
+    public static final String USED_UP = "OOM command not allowed when the metadata of values, subscriptions and"
+            + " cursors fill the Java heap: delete keys, or start the nodes with a larger -Xmx in BALSA_JAVA_OPTS";
 
     private HeapShare() {}
 
