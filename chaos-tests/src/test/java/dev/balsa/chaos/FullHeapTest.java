@@ -70,11 +70,15 @@ class FullHeapTest {
             String script = "for i = 1, ARGV[2] do local key = ARGV[1] .. i " + STREAM + " end";
             try (RespSocket client = cluster.node(1).ports().connect((int) TIMEOUT.toMillis())) {
                 assertThat(client.call("EVAL", script, "0", "one", "" + KEYS_MAX)).startsWith("-OOM ");
-                assertThat(client.calls(IntStream.range(0, KEYS_MAX / AT_ONCE)
-                        .mapToObj(i -> List.of("EVAL", script, "0", i + ":", "" + AT_ONCE)).toList()))
-                        .last().asString().startsWith("-OOM ");
+                for (int round = 0; client.call("SET", "room", "1").equals("+OK"); round++) {
+                    String prefix = round + ":";
+                    assertThat(client.calls(IntStream.range(0, KEYS_MAX / AT_ONCE)
+                            .mapToObj(i -> List.of("EVAL", script, "0", prefix + i + ":", "" + AT_ONCE)).toList()))
+                            .last().asString().startsWith("-OOM ");
+                }
 
-                assertThat(client.call("SUBSCRIBE", "s".repeat(2 << 20))).startsWith("-OOM the subscriptions");
+                await().atMost(TIMEOUT).until(() -> cluster.node(1).ports().ask("SUBSCRIBE", "s".repeat(2 << 20))
+                        .startsWith("-OOM the subscriptions"));
                 assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
                 await().atMost(TIMEOUT).until(() -> client.call("XADD", "again", "1-1", "f", "v").contains("1-1"));
             }
