@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /*
- * A leaf is a block outside the heap with up to 2 KiB of entries in the order of their keys (prefix compression):
+ * A leaf is a block outside the heap with one entry and up to 2 KiB more, sorted by key (prefix compression):
  *
  *     shared  rest  the last `rest` bytes of the key  value         shared, rest and value are varints
  *
@@ -77,7 +77,7 @@ public final class OrderedMap {
         }
         splice(leaf, old.bytes, old.start, middle, tail);
         if (leaf.length > LEAF_BYTES) {
-            split(leaf);
+            splitIfFull(leaf);
         }
     }
 
@@ -190,14 +190,16 @@ public final class OrderedMap {
                 length);
     }
 
-    private void split(Leaf leaf) {
+    /** The first key does not count, because long keys with a common prefix would otherwise get a leaf each. */
+    private void splitIfFull(Leaf leaf) {
         Reader old = new Reader(load(leaf));
-        byte[] key = LOWEST;
-        while (old.end < old.bytes.length && old.start < old.bytes.length / 2 && old.next()) {
-            key = old.key(key);
+        if (!old.next() || old.bytes.length - old.end <= LEAF_BYTES) {
+            return;
         }
-        if (old.start == 0) {
-            return; // A single long key.
+        byte[] key = old.key(LOWEST);
+        int middle = (old.end + old.bytes.length) / 2;
+        while (old.end < old.bytes.length && old.start < middle && old.next()) {
+            key = old.key(key);
         }
         int length = old.shared + old.rest;
         ByteBuffer first = ByteBuffer.allocate(length + 2 * VARINT_MAX_BYTES);

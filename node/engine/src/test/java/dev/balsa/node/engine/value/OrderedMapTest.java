@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.testkit.Seed;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
@@ -20,6 +21,18 @@ class OrderedMapTest {
             key[i] = (byte) (random.nextInt(3) * 127);
         }
         return key;
+    }
+
+    @Test
+    void long_keys_with_a_common_prefix_share_their_leaves() {
+        try (Keyspace keyspace = new Keyspace(1, 1 << 28, true)) {
+            OrderedMap map = new OrderedMap(keyspace.space());
+            for (int i = 0; i < 5_000; i++) {
+                map.put(("k".repeat(1_500) + (10_000 + i)).getBytes(StandardCharsets.US_ASCII), i);
+            }
+
+            assertThat(keyspace.space().heapBytes()).isLessThan(5_000 * 20);
+        }
     }
 
     @Test
