@@ -463,11 +463,7 @@ public final class Replica implements AutoCloseable {
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
         } finally {
-            loop().execute(() -> {
-                view.close();
-                views.closed();
-                slots.housekeeping().changed();
-            });
+            machine.release(view);
         }
     }
 
@@ -487,11 +483,7 @@ public final class Replica implements AutoCloseable {
             StateSnapshot data = state().snapshot();
             moment.run();
             BooleanSupplier urgent = slots.context().environment::holdsTooMuch;
-            result.complete(new View(spec.id(), data, state().usedBytes(), urgent, () -> loop().execute(() -> {
-                data.close();
-                views.closed();
-                slots.housekeeping().changed();
-            })));
+            result.complete(new View(spec.id(), data, state().usedBytes(), urgent, () -> machine.release(data)));
         });
         return result;
     }

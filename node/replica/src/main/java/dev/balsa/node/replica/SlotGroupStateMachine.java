@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -234,12 +235,22 @@ public final class SlotGroupStateMachine implements StateMachine {
             if (!ok) {
                 saved.written(System.currentTimeMillis(), false);
             }
+            release(view);
+        }
+    }
+
+    /** Closes the open view. Its reader, which may outlive the loop during a shutdown, calls this when it is done. */
+    void release(StateSnapshot view) {
+        try {
             group.loop().execute(() -> {
                 saving = false;
                 view.close();
                 views.closed();
                 group.housekeeping().changed();
             });
+        } catch (RejectedExecutionException _) {
+            view.close();
+            views.closed();
         }
     }
 

@@ -3,9 +3,11 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SlotGroupStateMachineTest extends LoopSteps {
@@ -42,6 +44,17 @@ class SlotGroupStateMachineTest extends LoopSteps {
         });
 
         assertThat(answers).containsExactly("successor", "applied 0");
+    }
+
+    @Test
+    void a_view_that_outlives_the_loop_is_released() {
+        StateSnapshot view = group.state().snapshot();
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+
+        machine.release(view);
+
+        assertThat(group.keyspace().snapshotOpen()).isFalse();
+        machine.close();
     }
 
     private static ReplicaState emptyState() {
