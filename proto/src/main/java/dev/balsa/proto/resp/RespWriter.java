@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +74,10 @@ public final class RespWriter {
      * @param memory null to keep the output in the array
      */
     public void spoolTo(ReplySpool.@Nullable Memory memory, int fromBytes) {
-        spoolMemory = memory;
+        // This runs for each reply, and the collector's barrier makes a store cost more than the comparison.
+        if (!Objects.equals(spoolMemory, memory)) {
+            spoolMemory = memory;
+        }
         spoolFrom = fromBytes;
     }
 

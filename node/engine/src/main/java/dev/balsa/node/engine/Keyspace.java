@@ -408,7 +408,10 @@ public final class Keyspace implements AutoCloseable {
     }
 
     public void account(MemoryAccount charged) {
-        account = charged;
+        // This runs for each command, and the collector's barrier makes a store cost more than the comparison.
+        if (!account.equals(charged)) {
+            account = charged;
+        }
     }
 
     /** Runs commands that another server has accepted, and that therefore must not be refused for their size. */
