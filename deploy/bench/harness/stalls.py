@@ -6,6 +6,7 @@ import time
 from argparse import Namespace
 from collections.abc import Callable
 from multiprocessing.connection import Connection
+from multiprocessing.synchronize import Lock
 from pathlib import Path
 from typing import Any, TextIO
 
@@ -14,8 +15,7 @@ from harness.resp import Client
 from harness.targets import BalsaServer, RedisTarget, Target
 
 INTERVAL_SECONDS = 0.001
-# INFO competes with the probe.
-POLL_SECONDS = 1
+POLL_SECONDS = 0.25
 COMPACTION_SECONDS_MAX = 30
 STEP_SECONDS_MAX = 900
 
@@ -38,6 +38,8 @@ class Phases:
         self.target = target
         self.keys = keys
         self.fill_seconds = 0.0
+        # Keeps the probe from waiting for the INFO calls of this program.
+        self.turn = multiprocessing.Lock()
 
     def client(self) -> Client:
         return Client(self.target.load_port(), timeout=120)
@@ -73,18 +75,24 @@ class Phases:
             if time.time() > due:
                 raise TimeoutError("the keys expired before all had their TTL")
             time.sleep(due - time.time())
-            return self.probed(lambda: wait_until(lambda: int(client.info("stats")["expired_keys"]) >= self.keys // 2))
+            return self.probed(lambda: wait_until(lambda: self.statistic(client, "stats", "expired_keys") >= self.keys // 2))
 
     def compaction(self) -> dict[str, float]:
         end = time.monotonic() + COMPACTION_SECONDS_MAX
         with self.client() as client:
-            is_compacted(client)  # The first call is slow in a JVM, and is not what this phase measures.
+            hits = self.statistic(client, "stats", "active_defrag_hits")
             client.call("CONFIG", "SET", "activedefrag", "yes")
-            return self.probed(lambda: wait_until(lambda: time.monotonic() > end or is_compacted(client)))
+            result = self.probed(lambda: wait_until(lambda: time.monotonic() > end or (
+                self.statistic(client, "memory", "active_defrag_running") == 0 and self.statistic(client, "stats", "active_defrag_hits") > hits)))
+            return {**result, "moved": self.statistic(client, "stats", "active_defrag_hits") - hits}
+
+    def statistic(self, client: Client, section: str, name: str) -> int:
+        with self.turn:
+            return int(client.info(section)[name])
 
     def probed(self, work: Callable[[], object]) -> dict[str, float]:
         ours, theirs = multiprocessing.Pipe()
-        multiprocessing.Process(target=probe, args=(self.target.load_port(), theirs), daemon=True).start()
+        multiprocessing.Process(target=probe, args=(self.target.load_port(), theirs, self.turn), daemon=True).start()
         theirs.close()
         ours.recv()
         began = time.monotonic()
@@ -95,16 +103,17 @@ class Phases:
         return {"seconds": seconds, "p50_ms": times[len(times) // 2] * 1e3, "p999_ms": times[len(times) * 999 // 1000] * 1e3, "worst_ms": times[-1] * 1e3}
 
 
-def probe(port: int, parent: Connection) -> None:
+def probe(port: int, parent: Connection, turn: Lock) -> None:
     """Sends a GET every millisecond. A slow reply also counts for the requests that it has prevented, as in HdrHistogram."""
     times = []
     with Client(port, timeout=120) as client:
         client.call("PING")
         parent.send("ready")
         while not parent.poll(INTERVAL_SECONDS):
-            began = time.monotonic()
-            client.call("GET", "probe")
-            took = time.monotonic() - began
+            with turn:
+                began = time.monotonic()
+                client.call("GET", "probe")
+                took = time.monotonic() - began
             times += [took - missed * INTERVAL_SECONDS for missed in range(max(1, int(took / INTERVAL_SECONDS)))]
     parent.send(times)
 
@@ -119,10 +128,6 @@ def is_saving(client: Client) -> bool:
     return "1" in (info["aof_rewrite_in_progress"], info["rdb_bgsave_in_progress"])
 
 
-def is_compacted(client: Client) -> bool:
-    return client.info("memory")["active_defrag_running"] == "0" and int(client.info("stats")["active_defrag_hits"]) > 0
-
-
 def wait_until(condition: Callable[[], bool]) -> None:
     time.sleep(POLL_SECONDS)
     deadline = time.monotonic() + STEP_SECONDS_MAX
@@ -133,7 +138,8 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 
 def line(row: dict[str, Any]) -> str:
-    return f"{row['phase']:<12}{row['server']:<8}" + "".join(f"{row[name]:>12.2f}" for name in ("seconds", "p50_ms", "p999_ms", "worst_ms") if name in row)
+    figures = "".join(f"{row[name]:>12.2f}" for name in ("seconds", "p50_ms", "p999_ms", "worst_ms") if name in row)
+    return f"{row['phase']:<12}{row['server']:<8}{figures}" + (f"  {row['moved']:,} allocations moved" if "moved" in row else "")
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
