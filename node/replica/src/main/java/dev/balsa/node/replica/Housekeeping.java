@@ -31,7 +31,7 @@ final class Housekeeping {
         background.add(BackgroundWork.of(this::hasExpiredKeys, this::removeExpiredKeys));
         background.add(indexing);
         background.add(BackgroundWork.of(() -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
-        background.add(BackgroundWork.of(() -> runner.keyspace().compaction().hasWork(),
+        background.add(BackgroundWork.paced(() -> runner.keyspace().compaction().hasWork(),
                 () -> runner.keyspace().compaction().step(STEP)));
     }
 

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 final class WorkScheduler {
     private static final long SLICE_MIN_NANOS = 100_000;
     private static final long SLICE_MAX_NANOS = 1_000_000;
+    /** The pause before a slice of paced work. A loop that never sleeps delays other threads on its core. */
+    private static final long REST_NANOS = 300_000;
     /** Ends a slice even if the clock does not advance. */
     private static final int STEPS_MAX = 512;
 
@@ -20,7 +22,7 @@ final class WorkScheduler {
     private final Runnable slice = this::slice;
     private Runnable onSlice = () -> {};
     private int next;
-    private long wokenNanos;
+    private long dueNanos;
     private boolean scheduled;
     private boolean closed;
 
@@ -40,10 +42,20 @@ final class WorkScheduler {
     void wake() {
         if (!scheduled && mayRun() && findWork()) {
             scheduled = true;
-            wokenNanos = group.runner.nanos();
+            long restNanos = hasUnpacedWork() ? 0 : REST_NANOS;
+            dueNanos = group.runner.nanos() + restNanos;
             // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
-            var _ = group.loop.schedule(slice, 0, TimeUnit.NANOSECONDS);
+            var _ = group.loop.schedule(slice, restNanos, TimeUnit.NANOSECONDS);
         }
+    }
+
+    private boolean hasUnpacedWork() {
+        for (BackgroundWork work : works) {
+            if (!work.isPaced() && work.hasWork()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean mayRun() {
@@ -68,7 +80,7 @@ final class WorkScheduler {
         EntryRunner runner = group.runner;
         runner.keyspace().time(runner.logMillis(), runner.logMillis());
         long now = runner.nanos();
-        long end = now + Math.clamp(now - wokenNanos, SLICE_MIN_NANOS, SLICE_MAX_NANOS);
+        long end = now + Math.clamp(now - dueNanos, SLICE_MIN_NANOS, SLICE_MAX_NANOS);
         for (int steps = 0; steps < STEPS_MAX && now - end < 0 && findWork(); steps++, now = runner.nanos()) {
             works.get(next).step();
             next = (next + 1) % works.size();
