@@ -51,6 +51,7 @@ public final class TestCommands {
         specs.add(ofAll("scan", -2, READONLY));
         specs.add(ofAll("randomkey", 1, READONLY));
         specs.add(plain("swapdb", 3, WRITE.bit()));
+        specs.add(plain("ft.search", -3, READONLY.bit()));
         for (String name : List.of("info", "command", "shutdown", "lastsave", "time")) {
             specs.add(plain(name, -1, 0));
         }
@@ -59,7 +60,7 @@ public final class TestCommands {
                 sub("config|rewrite", 2), sub("config|resetstat", 2))));
         specs.add(container("balsa", List.of(sub("balsa|map", 2), sub("balsa|status", 2), sub("balsa|users", -2),
                 sub("balsa|at", -4), sub("balsa|group", -4), sub("balsa|track", -2),
-                sub("balsa|peer", -3))));
+                sub("balsa|peer", -3), sub("balsa|search", -5))));
         specs.add(container("debug", List.of(sub("debug|sleep", 3), keyed("debug|object", 3, READONLY, 2, 2, 1))));
         specs.addAll(session());
         specs.addAll(pubSub());

@@ -66,7 +66,7 @@ public final class Channels {
 
     /** Returns the error for subscriptions that exceed the limit of the process or the free heap, or "". */
     public String refusal(Collection<ChannelName> names, long freeHeapBytes) {
-        long most = Math.min(MAX_BYTES, Math.max(GRANTED_BYTES, heapBytes() + freeHeapBytes));
+        long most = Math.clamp(heapBytes() + freeHeapBytes, GRANTED_BYTES, MAX_BYTES);
         return names.isEmpty() || heapBytes() + names.stream().mapToLong(Channels::bytesOf).sum() <= most
                 ? "" : "OOM the subscriptions of this process would exceed " + (most >> 20)
                         + " MB: unsubscribe, connect to another node or proxy, or raise -Xmx";

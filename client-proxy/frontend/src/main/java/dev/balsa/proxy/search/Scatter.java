@@ -76,6 +76,8 @@ final class Scatter {
     /** One request to each group. */
     private final class Round {
         final int[] groups = call.groups();
+        /** Read before the requests, because a later map may show a migration that followed an answer. */
+        private final SlotMap map = router.slots();
         private final List<byte[]> request = InternalCommand.SEARCH.words(
                 Long.toHexString(ThreadLocalRandom.current().nextLong()), statistics, SearchCall.bytes(command));
         private final Partial[] parts = new Partial[groups.length];
@@ -113,7 +115,7 @@ final class Scatter {
                 budget.spend(part.heapBytes());
                 parts[at] = part;
                 if (--unanswered == 0) {
-                    onParts(groups, List.of(parts));
+                    onParts(groups, map, List.of(parts));
                 }
             }
         }
@@ -125,17 +127,17 @@ final class Scatter {
         }
     }
 
-    private void onParts(int[] groups, List<Partial> parts) {
+    private void onParts(int[] groups, SlotMap map, List<Partial> parts) {
         int[] behind = IntStream.range(0, groups.length)
                 .filter(i -> !parts.get(i).catalog().equals(parts.getFirst().catalog())).map(i -> groups[i]).toArray();
         if (behind.length > 0) {
             call.copyCatalog(behind, () -> retry("TRYAGAIN the definitions of the indexes are changing", this::start));
         } else {
-            onAnswers(groups, parts);
+            onAnswers(groups, map, parts);
         }
     }
 
-    private void onAnswers(int[] groups, List<Partial> parts) {
+    private void onAnswers(int[] groups, SlotMap map, List<Partial> parts) {
         call.requireAccess(parts.getFirst().prefixes());
         for (Partial part : parts) {
             if (part.outcome() instanceof Partial.Refused(String line)) {
@@ -144,7 +146,7 @@ final class Scatter {
         }
         boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO")
                 && !command.getFirst().equalsIgnoreCase("FT.TAGVALS");
-        if (!coverEachSlotOnce(groups, parts)) {
+        if (!coverEachSlotOnce(groups, map, parts)) {
             retry(OwnedSlots.MIGRATING, this::start);
         } else if (ranks && parts.stream().anyMatch(part -> part.outcome() instanceof Partial.Counts)) {
             rank(parts);
@@ -166,8 +168,7 @@ final class Scatter {
     }
 
     /** The slots of a group that has never migrated any are those of the map. */
-    private boolean coverEachSlotOnce(int[] groups, List<Partial> parts) {
-        SlotMap map = router.slots();
+    private static boolean coverEachSlotOnce(int[] groups, SlotMap map, List<Partial> parts) {
         BitSet covered = new BitSet();
         long count = 0;
         for (int i = 0; i < groups.length; i++) {

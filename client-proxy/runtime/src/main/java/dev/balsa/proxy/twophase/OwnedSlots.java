@@ -10,7 +10,10 @@ public final class OwnedSlots {
 
     private OwnedSlots() {}
 
-    /** Returns how many slots a group owns. The map supplies it for a group whose slots have never migrated. */
+    /**
+     * Returns how many slots a group owns. The map supplies it for a group whose slots have never migrated, so the
+     * caller must prevent or detect a migration between the reply and the reading of the map.
+     */
     public static long count(byte[] reply, int group, SlotMap map) {
         return reply[0] == '*' && ReplyBytes.number(reply, 0) > 0
                 ? ReplyBytes.number(reply, ReplyBytes.lineEnd(reply, 0))

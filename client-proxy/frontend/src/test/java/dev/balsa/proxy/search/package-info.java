@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.balsa.proxy.search;
+
+import org.jspecify.annotations.NullMarked;
