@@ -38,8 +38,9 @@ final class MigrationAttempt {
     private static final int OWN_MILLIS = 1_000;
     /** The maximum amount left to send while clients wait. */
     private static final long LAST_BYTES = 256 << 10;
-    /** After this many rounds without progress, a larger remainder is allowed so that the migration can finish. */
+    /** The number of rounds without progress after which the copy ends. */
     private static final int ROUNDS_IN_VAIN = 32;
+    /** The largest remainder that is allowed because rounds have made no progress. */
     private static final long LAST_BYTES_IN_VAIN = 2 << 20;
     private static final long LAST_BYTES_OF_ONE_SLOT = 64L << 20;
     private static final long VIEW_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -144,16 +145,21 @@ final class MigrationAttempt {
     /** Sends changes until the remainder is small enough for clients to wait for it. Returns false if that fails. */
     private boolean catchUp() throws IOException, InterruptedException {
         long least = Long.MAX_VALUE;
+        long sentAtProgress = Long.MAX_VALUE;
         for (int inVain = 0; inVain < ROUNDS_IN_VAIN; inVain++) {
             copyLarge();
             pieces.commands(read(slots -> slots.large().behind()));
             pieces.keys(read(SlotCopy::changes));
-            if (isLeft(LAST_BYTES)) {
+            // If as much as the remainder has been sent without progress, more rounds would only load the target.
+            if (isLeft(Math.clamp(pieces.sentBytes() - sentAtProgress, LAST_BYTES, LAST_BYTES_IN_VAIN))) {
                 return true;
             }
             long left = read(SlotCopy::changedBytes);
-            inVain = left < least ? 0 : inVain;
-            least = Math.min(least, left);
+            if (left < least) {
+                least = left;
+                sentAtProgress = pieces.sentBytes();
+                inVain = 0;
+            }
         }
         boolean one = next.slots().cardinality() == 1;
         if (isLeft(one ? LAST_BYTES_OF_ONE_SLOT : LAST_BYTES_IN_VAIN)) {
