@@ -27,6 +27,9 @@ class JourneyTest {
     private static final int SECONDS = Integer.getInteger("balsa.journey.seconds", 900);
     private static final List<String> WORKLOADS = List.of("register", "counter", "append", "bank", "set", "queue",
             "stream", "append-groups", "bank-groups", "pair-groups");
+    /** Five nodes saturate two cores, and a contended transaction may then need two seconds without any fault. */
+    private static final List<String> SLOW_MACHINE =
+            List.of("election-timeout-millis 1000", "route-timeout-millis 10000");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -36,7 +39,7 @@ class JourneyTest {
         Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
         Plan plan = new Plan(3, 3, SECONDS, WORKLOADS, List.of(), false, 0, 5, 4, 1,
                 Seed.of(JourneyTest.class) & 0xffffffffL, "", directory.resolve("run"),
-                List.of("election-timeout-millis 1000"), new Plan.Travel(buildReleased()), null);
+                SLOW_MACHINE, new Plan.Travel(buildReleased()), null);
         Result result = new Runner(plan, System.out::println).run();
         result.parts().forEach(part ->
                 assertThat(part.verdict().valid()).as("%s: %s", part.workload(), part.verdict()).isTrue());

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Clients {
     private static final long INSIST_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** A timeout fails a journey, so its clients wait longer than the proxy does for a leader. */
+    private static final int JOURNEY_TIMEOUT_MILLIS = 15_000;
 
     private final Workloads.Row kind;
     private final Workload workload;
@@ -227,7 +229,8 @@ final class Clients {
     private Client connect() throws IOException {
         List<ProxyProcess> proxies = cluster.proxies();
         if (!proxies.isEmpty() && (plan.travel() != null || randomInt(3) == 0)) {
-            return Client.connect(proxies.get(randomInt(proxies.size())).address(), true, workload.timeoutMillis());
+            return Client.connect(proxies.get(randomInt(proxies.size())).address(), true,
+                    Math.max(workload.timeoutMillis(), plan.travel() == null ? 0 : JOURNEY_TIMEOUT_MILLIS));
         }
         NodeProcess.Ports ports = anyNode();
         return Client.connect(new InetSocketAddress(ports.host(), ports.plain()), false, workload.timeoutMillis());

@@ -39,6 +39,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes a {@link Plan}. Owned by one thread. */
@@ -142,7 +143,8 @@ public final class Runner {
     private Result run(TestCluster cluster, @Nullable Namespaces network, List<BlockDisk> disks)
             throws IOException, InterruptedException {
         try {
-            List<String> shared = ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' ').toList();
+            List<String> shared = Stream.concat(Stream.of("route-timeout-millis "),
+                    ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' ')).toList();
             ProxyProcess _ = cluster.addProxy(plan.directives().stream()
                     .filter(line -> shared.stream().anyMatch(line::startsWith)).toArray(String[]::new));
             if (plan.workloads().contains("large")) {
