@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,27 +28,33 @@ class ScatterTest {
     @ParameterizedTest(name = "group {0} answers before the migration")
     @ValueSource(ints = {SOURCE, TARGET})
     void a_document_that_migrates_between_two_answers_is_found_once(int early) throws Exception {
-        Map<Integer, List<Request>> asked =
-                Map.of(SOURCE, new CopyOnWriteArrayList<>(), TARGET, new CopyOnWriteArrayList<>());
         int late = early == SOURCE ? TARGET : SOURCE;
         try (FakeCluster cluster = new FakeCluster(2, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             cluster.settings.routeTimeoutMillis(60_000);
-            asked.forEach((group, held) -> cluster.groups.get(group - 1).refuse = (request, _) -> held.add(request));
+            CompletableFuture<Request> ofEarly = holdFirstRequest(cluster, early);
+            CompletableFuture<Request> ofLate = holdFirstRequest(cluster, late);
             client.send("FT.SEARCH i * NOCONTENT\r\n".getBytes(StandardCharsets.US_ASCII));
-            await().until(() -> asked.values().stream().noneMatch(List::isEmpty));
+            await().until(() -> ofEarly.isDone() && ofLate.isDone());
 
-            // Later rounds see the state after the migration.
-            asked.keySet().forEach(group -> cluster.groups.get(group - 1).refuse = (request, _) -> {
-                reply(request, afterMigration(group));
-                return true;
-            });
-            reply(asked.get(early).getFirst(), new Partial("", null, List.of(), rows(early == SOURCE)));
+            reply(ofEarly.get(), new Partial("", null, List.of(), rows(early == SOURCE)));
             cluster.assignAllSlots(TARGET);
-            reply(asked.get(late).getFirst(), afterMigration(late));
+            reply(ofLate.get(), afterMigration(late));
 
             assertThat(client.reply()).isEqualTo("*2 :1 $3 doc");
         }
+    }
+
+    /** The group answers later requests as it does after the migration. */
+    private static CompletableFuture<Request> holdFirstRequest(FakeCluster cluster, int group) {
+        CompletableFuture<Request> first = new CompletableFuture<>();
+        cluster.groups.get(group - 1).refuse = (request, _) -> {
+            if (!first.complete(request)) {
+                reply(request, afterMigration(group));
+            }
+            return true;
+        };
+        return first;
     }
 
     private static Partial afterMigration(int group) {
