@@ -124,10 +124,20 @@ final class DifferentialLoad extends Sessions {
             if (last.getFirst().equals("SPOP") && result instanceof List<?> members) {
                 removePopped(expected, last.get(1), members);
             } else if (!refused && !aborted) {
-                compare(unit, result, Session.plain(expected.call(unit).getLast()));
+                Object right = Session.plain(expected.call(unit).getLast());
+                if (last.getFirst().equals("XREADGROUP") && lacksLastStreams(result, right)) {
+                    return false;
+                }
+                compare(unit, result, right);
             }
         }
         return true;
+    }
+
+    /** If a group refuses its part of XREADGROUP, the reply has the entries that the groups before it delivered. */
+    private static boolean lacksLastStreams(Object actual, Object expected) {
+        return actual instanceof List<?> some && expected instanceof List<?> all && !some.isEmpty()
+                && some.size() < all.size() && some.equals(all.subList(0, some.size()));
     }
 
     /** Within a transaction, a SORT or a script may fail because its keys were not known in advance. */
