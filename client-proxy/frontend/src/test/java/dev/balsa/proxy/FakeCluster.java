@@ -110,7 +110,8 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
 
     @Override
     public @Nullable Backend local(int group) {
-        return leadsHere(group) ? groups.get(group - 1) : null;
+        FakeGroup replica = groups.get(group - 1);
+        return leadsHere(group) || replica.lacksLeader ? replica : null;
     }
 
     @Override

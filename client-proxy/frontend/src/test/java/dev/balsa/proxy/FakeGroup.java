@@ -33,6 +33,7 @@ public final class FakeGroup implements Backend {
     public volatile int served;
     /** Whether this replica is a follower with a lease. */
     public volatile boolean leased;
+    public volatile boolean lacksLeader;
 
     private record Submitted(Request request, Args args) {}
 
@@ -59,6 +60,11 @@ public final class FakeGroup implements Backend {
         boolean inOrder = request.spec().isWrite() || request.followsWrite();
         (inOrder ? ordered : free).add(new Submitted(request, RequestBytes.copy(args)));
         schedule(request);
+    }
+
+    @Override
+    public boolean lacksLeader() {
+        return lacksLeader;
     }
 
     @Override

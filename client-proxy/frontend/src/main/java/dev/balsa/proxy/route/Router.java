@@ -320,7 +320,7 @@ public final class Router {
                     return false;
                 }
                 String leader = named.isEmpty() ? view.leaderAddress(pending.group()) : named;
-                if (!ofFrontend && (leader.isEmpty() || view.isHere(leader))) {
+                if (!ofFrontend && (!isElsewhere(leader) || named.isEmpty() && lacksLeader(pending.group()))) {
                     awaitLeader(pending);
                     return false;
                 }
@@ -333,10 +333,20 @@ public final class Router {
         return true;
     }
 
+    private boolean isElsewhere(String leader) {
+        return !leader.isEmpty() && !view.isHere(leader);
+    }
+
+    /** During an election, the view still names the former leader. */
+    private boolean lacksLeader(int group) {
+        Backend replica = view.local(group);
+        return replica != null && replica.lacksLeader();
+    }
+
     /**
      * Makes a cluster-aware client wait during a leader change, in which this node may be the old or the new leader.
-     * The client would report CLUSTERDOWN as an error, and MOVED to this same node would immediately use up its few
-     * retries.
+     * The client would report CLUSTERDOWN as an error. MOVED to this same node, or to a former leader that redirects
+     * back, would immediately use up its few retries.
      */
     private void awaitLeader(Pending pending) {
         if (pending.deadlineNanos() == 0) {
@@ -394,8 +404,13 @@ public final class Router {
     }
 
     public void giveUp(Pending pending, Refusal refusal) {
-        boolean unled = mode == Mode.CLUSTER && refusal instanceof Refusal.NotLeader;
-        fail(pending, unled ? SlotMap.NOT_SERVED : refusal.errorLine());
+        if (mode != Mode.CLUSTER || !(refusal instanceof Refusal.NotLeader)) {
+            fail(pending, refusal.errorLine());
+            return;
+        }
+        // The local replica may be the only one that has lost its leader.
+        String last = pending.slot() == SlotMap.NONE ? "" : view.leaderAddress(pending.group());
+        fail(pending, isElsewhere(last) ? "MOVED " + pending.slot() + " " + last : SlotMap.NOT_SERVED);
     }
 
     private void moved(Pending pending, String leader, Args args) {

@@ -212,6 +212,37 @@ class RoutingTest {
     }
 
     @Test
+    void a_candidate_does_not_send_a_cluster_client_back_to_the_former_leader() throws IOException {
+        AtomicInteger refusals = new AtomicInteger();
+        cluster.leaders.set(0, "10.0.0.7:7379");
+        group(1).lacksLeader = true;
+        group(1).refuse = (request, args) -> {
+            boolean refused = refusals.incrementAndGet() <= 2;
+            if (refused) {
+                request.notExecuted(NOBODY_LEADS, args);
+            }
+            return refused;
+        };
+        try (RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(client.call("SET b 1")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void a_replica_that_stays_without_leader_names_the_last_one_that_it_knew() throws IOException {
+        cluster.settings.routeTimeoutMillis(50);
+        cluster.leaders.set(0, "10.0.0.7:7379");
+        group(1).lacksLeader = true;
+        group(1).refuse = (request, args) -> {
+            request.notExecuted(NOBODY_LEADS, args);
+            return true;
+        };
+        try (RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(client.call("SET b 1")).isEqualTo("-MOVED 3300 10.0.0.7:7379");
+        }
+    }
+
+    @Test
     void cluster_clients_see_the_keys_of_the_groups_led_here() throws IOException {
         try (RawClient plain = connect(Mode.PLAIN); RawClient client = connect(Mode.CLUSTER)) {
             plain.call("MSET a 1 b 2 c 3");

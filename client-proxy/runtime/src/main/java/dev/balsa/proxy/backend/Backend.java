@@ -30,6 +30,11 @@ public interface Backend {
         return false;
     }
 
+    /** True for a local replica that knows no leader, as during an election. Cheap and thread-safe. */
+    default boolean lacksLeader() {
+        return false;
+    }
+
     default ReadQuorum readQuorum() {
         return ReadQuorum.NONE;
     }

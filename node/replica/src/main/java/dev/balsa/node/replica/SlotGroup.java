@@ -144,6 +144,12 @@ public final class SlotGroup implements Backend {
     }
 
     @Override
+    public boolean lacksLeader() {
+        RaftGroup raft = group.raft;
+        return raft != null && raft.leadership().leader() == null;
+    }
+
+    @Override
     public boolean isFull() {
         return eviction.isFull();
     }

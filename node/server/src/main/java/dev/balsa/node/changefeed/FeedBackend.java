@@ -190,6 +190,11 @@ final class FeedBackend implements Backend {
     }
 
     @Override
+    public boolean lacksLeader() {
+        return group.backend().lacksLeader();
+    }
+
+    @Override
     public boolean isFull() {
         return group.backend().isFull();
     }
