@@ -32,6 +32,10 @@ class CrashLoopTest {
             cluster.startAll();
             Until.allServe(cluster);
             try (RespSocket client = Until.oneLeads(cluster).ports().connect((int) TIMEOUT.toMillis())) {
+                // With little data, one second in the script would trigger a snapshot, and nothing would be replayed.
+                for (int i = 0; i < 32; i++) {
+                    assertThat(client.call("SETRANGE", "ballast:" + i, "3999999", "x")).isEqualTo(":4000000");
+                }
                 assertThat(client.calls(List.of(List.of("RPUSH", "k", "before"),
                         List.of("EVAL", "return redis.call('RPUSH', 'k', #('x'):rep(1e3):rep(7e4))", "1", "k"),
                         List.of("RPUSH", "k", "after")))).containsExactly(":1", ":2", ":3");
