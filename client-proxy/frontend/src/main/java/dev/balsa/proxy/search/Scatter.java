@@ -115,9 +115,21 @@ final class Scatter {
                 budget.spend(part.heapBytes());
                 parts[at] = part;
                 if (--unanswered == 0) {
-                    onParts(groups, map, List.of(parts));
+                    onParts(this, List.of(parts));
                 }
             }
+        }
+
+        /** The slots of a group that has never migrated any are those of the map. */
+        boolean coversEachSlotOnce() {
+            BitSet covered = new BitSet();
+            long count = 0;
+            for (int i = 0; i < groups.length; i++) {
+                BitSet slots = parts[i].slots();
+                count += slots == null ? map.size(groups[i]) : slots.cardinality();
+                covered.or(slots == null ? map.slotsOf(groups[i]) : slots);
+            }
+            return count == Slots.COUNT && covered.cardinality() == Slots.COUNT;
         }
 
         void guarded(Runnable step) {
@@ -127,17 +139,18 @@ final class Scatter {
         }
     }
 
-    private void onParts(int[] groups, SlotMap map, List<Partial> parts) {
+    private void onParts(Round answered, List<Partial> parts) {
+        int[] groups = answered.groups;
         int[] behind = IntStream.range(0, groups.length)
                 .filter(i -> !parts.get(i).catalog().equals(parts.getFirst().catalog())).map(i -> groups[i]).toArray();
         if (behind.length > 0) {
             call.copyCatalog(behind, () -> retry("TRYAGAIN the definitions of the indexes are changing", this::start));
         } else {
-            onAnswers(groups, map, parts);
+            onAnswers(answered, parts);
         }
     }
 
-    private void onAnswers(int[] groups, SlotMap map, List<Partial> parts) {
+    private void onAnswers(Round answered, List<Partial> parts) {
         call.requireAccess(parts.getFirst().prefixes());
         for (Partial part : parts) {
             if (part.outcome() instanceof Partial.Refused(String line)) {
@@ -146,7 +159,7 @@ final class Scatter {
         }
         boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO")
                 && !command.getFirst().equalsIgnoreCase("FT.TAGVALS");
-        if (!coverEachSlotOnce(groups, map, parts)) {
+        if (!answered.coversEachSlotOnce()) {
             retry(OwnedSlots.MIGRATING, this::start);
         } else if (ranks && parts.stream().anyMatch(part -> part.outcome() instanceof Partial.Counts)) {
             rank(parts);
@@ -165,18 +178,6 @@ final class Scatter {
         Partial.Counts sums = Partial.Counts.sum(parts.stream().map(part -> (Partial.Counts) part.outcome()).toList());
         statistics = new Partial("", null, List.of(), sums).toBytes();
         start();
-    }
-
-    /** The slots of a group that has never migrated any are those of the map. */
-    private static boolean coverEachSlotOnce(int[] groups, SlotMap map, List<Partial> parts) {
-        BitSet covered = new BitSet();
-        long count = 0;
-        for (int i = 0; i < groups.length; i++) {
-            BitSet slots = parts.get(i).slots();
-            count += slots == null ? map.size(groups[i]) : slots.cardinality();
-            covered.or(slots == null ? map.slotsOf(groups[i]) : slots);
-        }
-        return count == Slots.COUNT && covered.cardinality() == Slots.COUNT;
     }
 
     private void retry(String error, Runnable step) {
