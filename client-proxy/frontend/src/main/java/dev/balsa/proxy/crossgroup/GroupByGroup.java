@@ -97,7 +97,7 @@ abstract class GroupByGroup {
         if (why instanceof Refusal.Migrating && System.nanoTime() - movingUntilNanos < 0) {
             var _ = whole.loop().schedule(this::start, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-            router.giveUp(whole, why);
+            router.giveUp(whole, why, args);
         }
     }
 

@@ -291,7 +291,7 @@ public final class Submissions implements Split.Owner {
         if (late || overtaken) {
             order.submitted(pending);
             if (!router.tryRedirectFromFollower(pending, why, args)) {
-                router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why);
+                router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why, args);
             }
         } else if (why instanceof Refusal.Migrating moving) {
             resubmit(pending, args, moving);

@@ -403,14 +403,14 @@ public final class Router {
         return atFollower;
     }
 
-    public void giveUp(Pending pending, Refusal refusal) {
+    public void giveUp(Pending pending, Refusal refusal, Args args) {
         if (mode != Mode.CLUSTER || !(refusal instanceof Refusal.NotLeader)) {
             fail(pending, refusal.errorLine());
             return;
         }
         // The local replica may be the only one that has lost its leader.
-        String last = pending.slot() == SlotMap.NONE ? "" : view.leaderAddress(pending.group());
-        fail(pending, isElsewhere(last) ? "MOVED " + pending.slot() + " " + last : SlotMap.NOT_SERVED);
+        String last = view.leaderAddress(pending.group());
+        moved(pending, isElsewhere(last) ? last : "", args);
     }
 
     private void moved(Pending pending, String leader, Args args) {

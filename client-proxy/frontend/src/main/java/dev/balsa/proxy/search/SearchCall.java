@@ -189,7 +189,7 @@ public final class SearchCall {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' -> whole.reply(reply, 0, reply.length);
                 case Response.Reply(byte[] reply) -> guarded(() -> then.accept(reply));
-                case Response.Refused(Request.Refusal why, _) -> router.giveUp(whole, why);
+                case Response.Refused(Request.Refusal why, _) -> router.giveUp(whole, why, args);
                 case Response.Unknown(String reason) -> whole.outcomeUnknown(reason);
             }
         });

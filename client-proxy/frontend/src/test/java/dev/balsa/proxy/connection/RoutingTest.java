@@ -213,32 +213,31 @@ class RoutingTest {
 
     @Test
     void a_candidate_does_not_send_a_cluster_client_back_to_the_former_leader() throws IOException {
-        AtomicInteger refusals = new AtomicInteger();
-        cluster.leaders.set(0, "10.0.0.7:7379");
-        group(1).lacksLeader = true;
-        group(1).refuse = (request, args) -> {
-            boolean refused = refusals.incrementAndGet() <= 2;
-            if (refused) {
-                request.notExecuted(NOBODY_LEADS, args);
-            }
-            return refused;
-        };
+        cluster.leaders.set(2, "10.0.0.7:7379");
+        group(3).lacksLeader = true;
+        AtomicInteger requests = refuseFirst(2);
         try (RawClient client = connect(Mode.CLUSTER)) {
-            assertThat(client.call("SET b 1")).isEqualTo("+OK");
+            assertThat(client.call("SET a 1")).isEqualTo("+OK");
+            assertThat(requests).hasValue(3);
         }
     }
 
-    @Test
-    void a_replica_that_stays_without_leader_names_the_last_one_that_it_knew() throws IOException {
-        cluster.settings.routeTimeoutMillis(50);
-        cluster.leaders.set(0, "10.0.0.7:7379");
-        group(1).lacksLeader = true;
-        group(1).refuse = (request, args) -> {
-            request.notExecuted(NOBODY_LEADS, args);
-            return true;
-        };
-        try (RawClient client = connect(Mode.CLUSTER)) {
-            assertThat(client.call("SET b 1")).isEqualTo("-MOVED 3300 10.0.0.7:7379");
+    /** With one group, a request is routed without computing its slot. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void a_replica_that_stays_without_leader_names_the_last_one_that_it_knew(int groups) throws IOException {
+        try (FakeCluster leaderless = new FakeCluster(groups, null)) {
+            leaderless.settings.routeTimeoutMillis(50);
+            leaderless.leaders.set(0, "10.0.0.7:7379");
+            FakeGroup first = leaderless.groups.getFirst();
+            first.lacksLeader = true;
+            first.refuse = (request, args) -> {
+                request.notExecuted(NOBODY_LEADS, args);
+                return true;
+            };
+            try (RawClient client = new RawClient(leaderless.listen(Mode.CLUSTER))) {
+                assertThat(client.call("SET b 1")).isEqualTo("-MOVED 3300 10.0.0.7:7379");
+            }
         }
     }
 
