@@ -41,8 +41,7 @@ final class BugSearch {
                     List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);
             case "recovery-resends-all", "recovery-off-by-one" -> List.of(REPLICATED, PIPELINES, LOST_LINK, SLOW);
             case "release-before-commit" -> List.of(GROUPS, TRANSACTIONS);
-            case "unknown-commit-aborts" ->
-                    List.of(REPLICATED, GROUPS, TRANSACTIONS, "kill ", SLOW, "write-recovery-timeout-millis 0");
+            case "unknown-commit-aborts" -> List.of(REPLICATED, "lose-replies ");
             case "abort-not-recorded" -> List.of(GROUPS, TRANSACTIONS, SLOW,
                     "(isolate|deafen|mute|pause|cut-links) .*for \\d{4,} ms");
             case "no-transaction-recovery" -> List.of(GROUPS, TRANSACTIONS, SLOW, "(kill|power-off)");

@@ -62,7 +62,8 @@ enum Fault {
     DRAIN(t -> t.operate("drain", t.anyHost(), "--undo=" + (t.random.nextInt(3) == 0))),
     LEAD(t -> t.operate("lead", t.random.nextInt(2), t.anyHost())),
     BALANCE(t -> t.operate("balance", t.any(List.of("now", "now", "on", "off")))),
-    FINALIZE_UPGRADE(t -> t.operate("finalize-upgrade"));
+    FINALIZE_UPGRADE(t -> t.operate("finalize-upgrade")),
+    LOSE_REPLIES(Fault::loseReplies);
 
     /** The faults that a process or the network can have. */
     static final List<Fault> FAILURES = List.copyOf(EnumSet.range(KILL, WIPE));
@@ -78,6 +79,8 @@ enum Fault {
     private static final int START_MILLIS = 6_000;
     /** The time in which a node without a leader probes the other members. */
     private static final int PROBE_MILLIS = 4_000;
+    /** The time in which a write is committed, also on the slowest network and disk. */
+    private static final int COMMIT_MILLIS = 60;
 
     private final Action action;
 
@@ -130,6 +133,13 @@ enum Fault {
                 deafenFor(target, victim, PROBE_MILLIS, joined.machine()::equals);
             }
         }
+    }
+
+    /** The requests that the victim has just sent take effect, but their replies never arrive. */
+    private static void loseReplies(Target target) throws InterruptedException {
+        Server victim = target.victim();
+        deafenFor(target, victim, COMMIT_MILLIS, Cluster::isServer);
+        target.cluster.network().reset(victim.machine(), 1);
     }
 
     private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)

@@ -246,6 +246,9 @@ final class Scenario {
         for (int at : random.ints(3, 0, 2 * millis).sorted().toArray()) {
             inject(at, null, Fault.KILL);
         }
+        for (int at : random.ints(3, 0, millis).sorted().toArray()) {
+            inject(at, RareState.TRANSACTION_COMMITTING, Fault.LOSE_REPLIES);
+        }
     }
 
     private void inject(int atMillis, @Nullable RareState trigger, Fault fault) {
