@@ -143,7 +143,7 @@ public final class Runner {
     private Result run(TestCluster cluster, @Nullable Namespaces network, List<BlockDisk> disks)
             throws IOException, InterruptedException {
         try {
-            List<String> shared = Stream.concat(Stream.of("route-timeout-millis "),
+            List<String> shared = Stream.concat(Stream.of("route-timeout-millis ", "busy-wait-millis "),
                     ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' ')).toList();
             ProxyProcess _ = cluster.addProxy(plan.directives().stream()
                     .filter(line -> shared.stream().anyMatch(line::startsWith)).toArray(String[]::new));

@@ -79,7 +79,7 @@ enum Fault {
     private static final int START_MILLIS = 6_000;
     /** The time in which a node without a leader probes the other members. */
     private static final int PROBE_MILLIS = 4_000;
-    /** The time in which a write is committed, also on the slowest network and disk. */
+    /** An estimate of the time in which a write is committed on a slow network and disk. */
     private static final int COMMIT_MILLIS = 60;
 
     private final Action action;

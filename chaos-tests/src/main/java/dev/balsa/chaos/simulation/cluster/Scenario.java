@@ -243,11 +243,13 @@ final class Scenario {
     /** A frontend has to query the outcome of a commit only if session recovery does not supply it. */
     private void loseCommitReplies() {
         chooseSettings(rows("write-recovery-timeout-millis 0"), 1);
-        for (int at : random.ints(3, 0, 2 * millis).sorted().toArray()) {
-            inject(at, null, Fault.KILL);
-        }
-        for (int at : random.ints(3, 0, millis).sorted().toArray()) {
-            inject(at, RareState.TRANSACTION_COMMITTING, Fault.LOSE_REPLIES);
+        injectThrice(2 * millis, null, Fault.KILL);
+        injectThrice(millis, RareState.TRANSACTION_COMMITTING, Fault.LOSE_REPLIES);
+    }
+
+    private void injectThrice(int withinMillis, @Nullable RareState trigger, Fault fault) {
+        for (int at : random.ints(3, 0, withinMillis).sorted().toArray()) {
+            inject(at, trigger, fault);
         }
     }
 

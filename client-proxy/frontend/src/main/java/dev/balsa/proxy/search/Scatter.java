@@ -115,13 +115,42 @@ final class Scatter {
                 budget.spend(part.heapBytes());
                 parts[at] = part;
                 if (--unanswered == 0) {
-                    onParts(this, List.of(parts));
+                    checkCatalogs();
                 }
             }
         }
 
+        private void checkCatalogs() {
+            int[] behind = IntStream.range(0, groups.length)
+                    .filter(i -> !parts[i].catalog().equals(parts[0].catalog())).map(i -> groups[i]).toArray();
+            if (behind.length > 0) {
+                call.copyCatalog(behind,
+                        () -> retry("TRYAGAIN the definitions of the indexes are changing", Scatter.this::start));
+            } else {
+                onAnswers();
+            }
+        }
+
+        private void onAnswers() {
+            call.requireAccess(parts[0].prefixes());
+            for (Partial part : parts) {
+                if (part.outcome() instanceof Partial.Refused(String line)) {
+                    throw new SearchException(line);
+                }
+            }
+            boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO")
+                    && !command.getFirst().equalsIgnoreCase("FT.TAGVALS");
+            if (!coversEachSlotOnce()) {
+                retry(OwnedSlots.MIGRATING, Scatter.this::start);
+            } else if (ranks && Arrays.stream(parts).anyMatch(part -> part.outcome() instanceof Partial.Counts)) {
+                rank(List.of(parts));
+            } else {
+                then.accept(List.of(parts));
+            }
+        }
+
         /** The slots of a group that has never migrated any are those of the map. */
-        boolean coversEachSlotOnce() {
+        private boolean coversEachSlotOnce() {
             BitSet covered = new BitSet();
             long count = 0;
             for (int i = 0; i < groups.length; i++) {
@@ -136,35 +165,6 @@ final class Scatter {
             if (equals(round) && !call.guarded(step)) {
                 round = null;
             }
-        }
-    }
-
-    private void onParts(Round answered, List<Partial> parts) {
-        int[] groups = answered.groups;
-        int[] behind = IntStream.range(0, groups.length)
-                .filter(i -> !parts.get(i).catalog().equals(parts.getFirst().catalog())).map(i -> groups[i]).toArray();
-        if (behind.length > 0) {
-            call.copyCatalog(behind, () -> retry("TRYAGAIN the definitions of the indexes are changing", this::start));
-        } else {
-            onAnswers(answered, parts);
-        }
-    }
-
-    private void onAnswers(Round answered, List<Partial> parts) {
-        call.requireAccess(parts.getFirst().prefixes());
-        for (Partial part : parts) {
-            if (part.outcome() instanceof Partial.Refused(String line)) {
-                throw new SearchException(line);
-            }
-        }
-        boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO")
-                && !command.getFirst().equalsIgnoreCase("FT.TAGVALS");
-        if (!answered.coversEachSlotOnce()) {
-            retry(OwnedSlots.MIGRATING, this::start);
-        } else if (ranks && parts.stream().anyMatch(part -> part.outcome() instanceof Partial.Counts)) {
-            rank(parts);
-        } else {
-            then.accept(parts);
         }
     }
 

@@ -30,8 +30,8 @@ final class GroupContext {
     final ScriptWatch scripts;
     final WorkScheduler background;
 
-    /** Null until the log has been opened. */
-    @Nullable RaftGroup raft;
+    /** Null until the log has been opened. Other threads read it to learn the leadership. */
+    volatile @Nullable RaftGroup raft;
     private Role role = Role.FOLLOWER;
 
     GroupContext(String name, SlotGroupConfig config, EventLoop loop, GroupEnvironment environment, EntryRunner runner,

@@ -3,12 +3,14 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
+import dev.balsa.raft.Leadership;
 import dev.balsa.raft.RaftFailure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ class SlotGroupTest extends LoopSteps {
     private final List<Long> tookNanos = new ArrayList<>();
     private Request.@Nullable Rest rest;
     private long maxMemoryBytes;
+    private boolean holdsTooMuch;
     private EvictionSettings eviction = EvictionSettings.DEFAULT;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private SlotGroup group;
@@ -91,6 +94,42 @@ class SlotGroupTest extends LoopSteps {
         assertThat(raft.rounds).isEmpty();
         commit();
         assertThat(answers).containsExactly("+OK", "$1 1", "+OK");
+    }
+
+    @Test
+    void a_replica_lacks_a_leader_only_while_it_knows_none() {
+        assertThat(group.lacksLeader()).isFalse();
+        raft.leadership = new Leadership(2, null, false);
+        assertThat(group.lacksLeader()).isTrue();
+        raft.leadership = new Leadership(2, "127.0.0.1:2", false);
+        assertThat(group.lacksLeader()).isFalse();
+    }
+
+    @Test
+    void writes_that_need_memory_wait_for_a_snapshot_that_retains_too_much() {
+        for (int i = 0; i < 400; i++) {
+            String key = "k" + i;
+            onLoop(() -> write("SETRANGE", key, "50000", "x"));
+            commit();
+        }
+        Snapshot snapshot = loop.submit(state.keyspace()::snapshot).syncUninterruptibly().getNow();
+        onLoop(() -> write("FLUSHALL"));
+        commit();
+        answers.clear();
+        onLoop(() -> {
+            holdsTooMuch = true;
+            write("SET", "a", "1");
+            write("DEL", "a");
+        });
+        commit();
+        assertThat(answers).containsExactly("not executed " + Args.of("SET", "a", "1"), ":0");
+
+        onLoop(() -> {
+            snapshot.close();
+            write("SET", "a", "1");
+        });
+        commit();
+        assertThat(answers).endsWith("+OK");
     }
 
     @Test
@@ -562,6 +601,11 @@ class SlotGroupTest extends LoopSteps {
         public long overMemoryBytes() {
             return maxMemoryBytes == 0 ? 0 : state.keyspace().usedBytes() - state.keyspace()
                     .leavingBytes() - maxMemoryBytes;
+        }
+
+        @Override
+        public boolean holdsTooMuch() {
+            return holdsTooMuch;
         }
 
         @Override

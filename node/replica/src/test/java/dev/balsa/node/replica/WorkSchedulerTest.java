@@ -1,0 +1,93 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.state.ReplicaState;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The slices of background work, on a loop whose time the test controls. */
+class WorkSchedulerTest {
+    private static final long STEP_MICROS = 50;
+
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final ReplicaState state = new ReplicaState(1, 1 << 30);
+    /** For each slice, the names of its steps. */
+    private final List<StringBuilder> slices = new ArrayList<>();
+    private long micros;
+    private WorkScheduler scheduler;
+
+    @BeforeEach
+    void start() {
+        channel.freezeTime();
+        SlotGroupConfig config = new SlotGroupConfig(1, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20,
+                () -> 1 << 30, 1 << 30, false);
+        EntryRunner runner = new EntryRunner(state, new LongReplies(channel.eventLoop()), (_, _, _) -> {},
+                () -> TimeUnit.MICROSECONDS.toNanos(micros));
+        scheduler = new GroupContext("g0", config, channel.eventLoop(), new LoopSteps.Surroundings(() -> 1), runner, 1)
+                .background;
+        scheduler.onSlice(() -> slices.add(new StringBuilder()));
+    }
+
+    @AfterEach
+    void close() {
+        channel.close().syncUninterruptibly();
+        state.close();
+    }
+
+    @Test
+    void works_take_turns_in_short_slices() {
+        add('a', 3, false);
+        add('b', 2, false);
+        scheduler.wake();
+        assertThat(runAfter(0)).containsExactly("ab", "ab", "a");
+    }
+
+    @Test
+    void a_slice_takes_as_long_as_the_clients_have_delayed_it_up_to_a_millisecond() {
+        add('a', 8, false);
+        scheduler.wake();
+        assertThat(runAfter(300)).containsExactly("a".repeat(6), "aa");
+
+        add('b', 22, false);
+        scheduler.wake();
+        assertThat(runAfter(50_000)).containsExactly("b".repeat(20), "bb");
+    }
+
+    @Test
+    void the_loop_rests_between_slices_only_if_all_pending_work_is_paced() {
+        add('p', 5, true);
+        add('a', 2, false);
+        scheduler.wake();
+        assertThat(runAfter(0)).containsExactly("pa", "pa");
+        assertThat(runAfter(299)).isEmpty();
+        assertThat(runAfter(1)).containsExactly("pp");
+        assertThat(runAfter(300)).containsExactly("p");
+        assertThat(channel.hasPendingTasks()).isFalse();
+    }
+
+    private void add(char name, int steps, boolean paced) {
+        int[] left = {steps};
+        Runnable step = () -> {
+            left[0]--;
+            micros += STEP_MICROS;
+            slices.getLast().append(name);
+        };
+        scheduler.add(paced ? BackgroundWork.paced(() -> left[0] > 0, step)
+                : BackgroundWork.of(() -> left[0] > 0, step));
+    }
+
+    /** Lets the time pass, and returns the slices that are due then. */
+    private List<String> runAfter(long passedMicros) {
+        micros += passedMicros;
+        channel.advanceTimeBy(passedMicros, TimeUnit.MICROSECONDS);
+        slices.clear();
+        channel.runPendingTasks();
+        return slices.stream().map(StringBuilder::toString).toList();
+    }
+}
