@@ -53,6 +53,7 @@ class Phases:
     def snapshot(self) -> dict[str, float]:
         with self.client() as client:
             wait_until(lambda: not is_saving(client))
+            client.call("SET", "changed", 1)  # Balsa writes no second snapshot of the same state.
             return self.probed(lambda: save(client))
 
     def restart(self) -> dict[str, float]:

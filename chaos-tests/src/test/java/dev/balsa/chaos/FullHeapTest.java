@@ -77,7 +77,7 @@ class FullHeapTest {
                             .last().asString().startsWith("-OOM ");
                 }
 
-                await().atMost(TIMEOUT).until(() -> cluster.node(1).ports().ask("SUBSCRIBE", "s".repeat(2 << 20))
+                await().atMost(TIMEOUT).until(() -> cluster.node(1).ports().ask("SUBSCRIBE", "s".repeat(256 << 10))
                         .startsWith("-OOM the subscriptions"));
                 assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
                 await().atMost(TIMEOUT).until(() -> client.call("XADD", "again", "1-1", "f", "v").contains("1-1"));

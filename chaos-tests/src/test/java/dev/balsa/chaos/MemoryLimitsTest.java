@@ -88,6 +88,30 @@ class MemoryLimitsTest {
     }
 
     @Test
+    void a_node_serves_a_proxy_whose_subscriptions_exceed_its_heap() throws Exception {
+        try (TestCluster cluster = create(1, 1)) {
+            ProxyProcess proxy = cluster.addProxy();
+            proxy.jvmOptions(List.of("-Xmx2g"));
+            try (RespSocket publisher = connect(cluster)) {
+                await().atMost(TIMEOUT).ignoreExceptions().until(() -> askProxy(proxy, "DEL k"), ":0"::equals);
+                String name = "n".repeat(100_000);
+                try (RespSocket subscriber = RespSocket.connect(proxy.address().getHostString(),
+                        proxy.address().getPort(), (int) TIMEOUT.toMillis())) {
+                    for (int i = 1; i <= 800; i++) {
+                        assertThat(subscriber.call("SUBSCRIBE", name + i)).endsWith(" :" + i);
+                    }
+
+                    assertThat(publisher.call("PUBLISH", name + 1, "counted")).isEqualTo(":1");
+                    assertThat(publisher.call("PUBLISH", name + 800, "uncounted")).isEqualTo(":0");
+                    assertThat(subscriber.call("PING")).endsWith("$counted");
+                    assertThat(subscriber.call("PING")).endsWith("$uncounted");
+                    assertThat(cluster.logs()).contains("count too few subscribers");
+                }
+            }
+        }
+    }
+
+    @Test
     void a_proxy_forwards_replies_that_exceed_its_heap() throws Exception {
         try (TestCluster cluster = TestCluster.create(directory, 1, 1)) {
             ProxyProcess proxy = cluster.addProxy();

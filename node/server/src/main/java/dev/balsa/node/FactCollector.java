@@ -38,7 +38,7 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
                 config.dir().toFile().getUsableSpace(),
                 config.diskReserveBytes(),
                 evicts ? 0 : maxMemory == 0 ? MachineMemory.ofThisProcess().dataLimitBytes() : maxMemory,
-                !evicts && frontend.get().freeHeapBytes() < 0,
+                !evicts && frontend.get().heap().freeBytes() < 0,
                 groups.stream().anyMatch(group -> group.backend().isBusy()),
                 frontend.get().pause().millisLeft(true, false),
                 groups.stream().anyMatch(group -> group.stats().followsSource()),

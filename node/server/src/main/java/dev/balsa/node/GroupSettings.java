@@ -13,9 +13,9 @@ import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.ReplySpool;
+import dev.balsa.proxy.buffer.ClientHeap;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.frontend.Frontend;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -95,9 +95,9 @@ final class GroupSettings implements GroupEnvironment {
         return syncEachBatch;
     }
 
-    /** Makes the data and the frontend's subscriptions and cursors take from one share of the heap. */
-    void shareHeapWith(Frontend frontend) {
-        memory.shareHeapWith(frontend);
+    /** Makes the data and the state of clients take from one share of the heap. */
+    void shareHeapWith(ClientHeap clients) {
+        memory.shareHeapWith(clients);
     }
 
     /** Returns the log size that triggers a snapshot. */

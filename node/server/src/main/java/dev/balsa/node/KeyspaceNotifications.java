@@ -23,10 +23,11 @@ final class KeyspaceNotifications {
     private volatile String classes = "";
     private volatile boolean wanted;
     private volatile boolean missesWanted;
-    private volatile Invalidations invalidations = new Invalidations();
+    private volatile Invalidations invalidations;
 
     KeyspaceNotifications(Broker broker) {
         this.broker = broker;
+        invalidations = new Invalidations(broker.heap().trackedKeys);
     }
 
     /** Called when the frontend has been created. */

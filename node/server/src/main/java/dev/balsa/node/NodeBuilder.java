@@ -218,7 +218,7 @@ final class NodeBuilder {
         node.onClose(administration::close);
         settings.follow("loglevel", logLevel);
         Frontend clients = startFrontend(routing, administration);
-        replicas.settings.shareHeapWith(clients);
+        replicas.settings.shareHeapWith(clients.heap());
         startTasks(replicas, services, controllers);
         Listeners listeners = new Listeners(config.bind(), clients, loops, tls);
         node.onClose(listeners::close);

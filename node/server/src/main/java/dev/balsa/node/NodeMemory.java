@@ -7,9 +7,8 @@ import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.backend.HeapLimits;
-import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.buffer.ClientHeap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /** Compares the memory of a node's replicas with its limits. Thread-safe. */
 final class NodeMemory implements ReplySpool.Memory {
@@ -22,7 +21,7 @@ final class NodeMemory implements ReplySpool.Memory {
     private final long machineLimitBytes = MachineMemory.ofThisProcess().dataLimitBytes();
     private final AtomicLong replyBytes = new AtomicLong();
     private volatile long maxMemoryBytes;
-    private volatile LongSupplier clientHeapBytes = () -> 0;
+    private volatile ClientHeap clients = new ClientHeap();
 
     NodeMemory(ReplicaRegistry groups) {
         this.groups = groups;
@@ -32,9 +31,9 @@ final class NodeMemory implements ReplySpool.Memory {
         maxMemoryBytes = bytes;
     }
 
-    void shareHeapWith(Frontend frontend) {
-        clientHeapBytes = frontend::heapBytes;
-        frontend.dataHeapBytes(() -> heapBytes(false));
+    void shareHeapWith(ClientHeap heap) {
+        clients = heap;
+        heap.shareWith(() -> heapBytes(false));
     }
 
     /** See {@link GroupEnvironment#overMemoryBytes}. */
@@ -77,7 +76,7 @@ final class NodeMemory implements ReplySpool.Memory {
 
     /** Sums the exact figures, because a few entries can add much more than the published ones show. */
     long overHeapShareBytes() {
-        return heapBytes(true) + clientHeapBytes.getAsLong() - HeapLimits.LASTING_BYTES;
+        return heapBytes(true) + clients.bytes() - HeapLimits.LASTING_BYTES;
     }
 
     private long heapBytes(boolean exactly) {

@@ -13,16 +13,28 @@ public final class Args {
     /** The number of digits that always fits in a long. */
     private static final int SHORT_DIGITS = 18;
     private static final int FIRST = 16;
+    /** The most that the encoding adds to an argument. */
+    private static final int HEADER_MAX_BYTES = 16;
     /** Capacity for more arguments than this is released after a request that did not need it. */
     private static final int KEPT_MAX = 4096;
 
-    private byte[] array = new byte[0];
-    private int[] offsets = new int[FIRST];
-    private int[] lengths = new int[FIRST];
+    private byte[] array;
+    private int[] offsets;
+    private int[] lengths;
     private int count;
     private int start;
     private int end;
     private boolean lasting;
+
+    public Args() {
+        this(new byte[0], FIRST);
+    }
+
+    private Args(byte[] array, int capacity) {
+        this.array = array;
+        offsets = new int[Math.max(1, capacity)];
+        lengths = new int[offsets.length];
+    }
 
     /** The array that contains all arguments. */
     public byte[] array() {
@@ -150,8 +162,7 @@ public final class Args {
         if (!lasting) {
             return copy();
         }
-        Args same = new Args();
-        same.reset(array);
+        Args same = new Args(array, count);
         for (int i = 0; i < count; i++) {
             same.add(offset(i), length(i));
         }
@@ -188,15 +199,18 @@ public final class Args {
 
     /** Creates a request from byte arguments, encoded as a RESP array. */
     public static Args of(byte[]... arguments) {
-        RespWriter writer = new RespWriter(64);
+        long bytes = HEADER_MAX_BYTES;
+        for (byte[] argument : arguments) {
+            bytes += argument.length + HEADER_MAX_BYTES;
+        }
+        RespWriter writer = new RespWriter(Math.toIntExact(bytes + 2 * HEADER_MAX_BYTES));
         writer.array(arguments.length);
-        Args args = new Args();
         int[] at = new int[arguments.length];
         for (int i = 0; i < arguments.length; i++) {
             writer.bulk(arguments[i], 0, arguments[i].length);
             at[i] = writer.length() - 2 - arguments[i].length;
         }
-        args.reset(writer.copy());
+        Args args = new Args(writer.copy(), arguments.length);
         for (int i = 0; i < arguments.length; i++) {
             args.add(at[i], arguments[i].length);
         }
@@ -206,8 +220,7 @@ public final class Args {
 
     /** Returns a deep copy of the request, for another thread or later use. */
     public Args copy() {
-        Args own = new Args();
-        own.reset(Arrays.copyOfRange(array, start, end));
+        Args own = new Args(Arrays.copyOfRange(array, start, end), count);
         for (int i = 0; i < count; i++) {
             own.add(offset(i) - start, length(i));
         }

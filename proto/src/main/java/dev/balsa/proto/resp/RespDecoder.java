@@ -18,8 +18,8 @@ public final class RespDecoder {
     /** The result of {@link #decode} after a protocol error; see {@link #error()}. */
     public static final int ERROR = -1;
 
-    /** The initial capacity for the arguments of an unfinished request; it grows by doubling. */
     private static final String TOO_BIG = "too big request";
+    /** The initial capacity for the arguments of an unfinished request; it grows by doubling. */
     private static final int PENDING_FIRST = 16;
     /** A copy buffer larger than this is not kept. */
     private static final int COPY_KEPT_BYTES = 16 << 10;
@@ -82,6 +82,11 @@ public final class RespDecoder {
      */
     public int needed() {
         return Math.max(needed, 1);
+    }
+
+    /** After {@link #decode} returned 0: the number of arguments that the request has announced, or 0. */
+    public int announcedArguments() {
+        return count + argumentsLeft;
     }
 
     /** After {@link #ERROR}: the error line, without the minus, to send before closing the connection. */

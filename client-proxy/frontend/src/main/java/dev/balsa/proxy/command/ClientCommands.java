@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /** CLIENT and its subcommands. Stateless; runs on the connection's loop. */
 final class ClientCommands {
-    static final String BAD_NAME = "ERR Client names cannot contain spaces, newlines or special characters.";
+    private static final int NAME_MAX_BYTES = 4096;
 
     private static final List<String> HELP = List.of(
             "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
@@ -109,11 +109,16 @@ final class ClientCommands {
         }
     }
 
-    /** Returns whether every byte of the argument is printable and not a space. */
-    static boolean isPrintable(Args args, int i) {
+    /** Returns false after an error reply if the argument cannot be a field of CLIENT LIST. */
+    static boolean checkName(String subject, Args args, int i, RespWriter reply) {
+        if (args.length(i) > NAME_MAX_BYTES) {
+            reply.error("ERR " + subject + " cannot be longer than " + NAME_MAX_BYTES + " bytes.");
+            return false;
+        }
         for (int k = 0; k < args.length(i); k++) {
             byte b = args.array()[args.offset(i) + k];
             if (b < '!' || b > '~') {
+                reply.error("ERR " + subject + " cannot contain spaces, newlines or special characters.");
                 return false;
             }
         }
@@ -121,11 +126,9 @@ final class ClientCommands {
     }
 
     private static void setName(Session session, Args args, RespWriter reply) {
-        if (isPrintable(args, 2)) {
+        if (checkName("Client names", args, 2, reply)) {
             session.name(args.text(2));
             reply.ok();
-        } else {
-            reply.error(BAD_NAME);
         }
     }
 
@@ -133,9 +136,7 @@ final class ClientCommands {
         boolean name = args.is(2, "LIB-NAME");
         if (!name && !args.is(2, "LIB-VER")) {
             reply.error("ERR Unrecognized option '" + args.cText(2) + "'");
-        } else if (!isPrintable(args, 3)) {
-            reply.error("ERR " + args.text(2) + " cannot contain spaces, newlines or special characters.");
-        } else {
+        } else if (checkName(args.text(2), args, 3, reply)) {
             if (name) {
                 session.libName(args.text(3));
             } else {

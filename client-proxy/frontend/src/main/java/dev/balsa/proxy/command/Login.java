@@ -116,8 +116,7 @@ final class Login {
             } else if (args.is(i, "SETNAME") && left >= 1) {
                 nameAt = i + 1;
                 i++;
-                if (!ClientCommands.isPrintable(args, nameAt)) {
-                    reply.error(ClientCommands.BAD_NAME);
+                if (!ClientCommands.checkName("Client names", args, nameAt, reply)) {
                     return;
                 }
             } else {

@@ -157,7 +157,7 @@ public final class Subscriptions implements Subscriber {
         if (refusal.isEmpty() && !client.session().isFrontend() && total() + fresh.size() > max) {
             refusal = "ERR a client may have at most " + max + " subscriptions (client-subscriptions-max)";
         } else if (refusal.isEmpty() && !client.session().isFrontend()) {
-            refusal = channels.refusal(fresh, client.frontend().freeHeapBytes());
+            refusal = channels.refusal(fresh);
         }
         if (!refusal.isEmpty()) {
             String line = refusal;

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's CLIENT TRACKING state. Owned by its event loop; CLIENT LIST reads the flags on other threads. */
 public final class Tracking implements Tracker {
+    /** The heap of a prefix without its name. */
+    private static final int PREFIX_BYTES = 400;
+
     /** The modes that a client may ask for. */
     public record Options(boolean bcast, boolean optin, boolean optout, boolean noloop, long redirect) {
         static final Options OFF = new Options(false, false, false, false, 0);
@@ -168,14 +171,20 @@ public final class Tracking implements Tracker {
         for (byte[] prefix : all) {
             if (prefixes.add(prefix)) {
                 table.broadcast(this, prefix);
+                client.frontend().heap().trackedPrefixes.add(bytesOf(prefix));
             }
         }
+    }
+
+    static long bytesOf(byte[] prefix) {
+        return (long) PREFIX_BYTES + prefix.length;
     }
 
     /** Called for CLIENT TRACKING OFF and when the connection closes. */
     public void stop() {
         if (on) {
             prefixes.forEach(prefix -> table.unbroadcast(this, prefix));
+            client.frontend().heap().trackedPrefixes.add(-prefixes.stream().mapToLong(Tracking::bytesOf).sum());
             prefixes.clear();
             if (remembers()) {
                 table.unwantReads();

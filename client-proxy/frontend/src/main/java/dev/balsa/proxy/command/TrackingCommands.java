@@ -2,6 +2,7 @@ package dev.balsa.proxy.command;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.buffer.ClientHeap;
 import dev.balsa.proxy.frontend.ClientRegistry;
 import dev.balsa.proxy.route.Pending;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR. Stateless; runs on the connection's loop. */
 final class TrackingCommands {
+    /** Each prefix is compared with all others. */
+    private static final int PREFIXES_MAX = 10_000;
     private static final String SWITCHED_BCAST = "ERR You can't switch BCAST mode on/off before disabling tracking for"
             + " this client, and then re-enabling it with a different mode.";
     private static final String NO_TARGET = "ERR The client ID you want redirect to does not exist";
@@ -43,6 +46,11 @@ final class TrackingCommands {
         boolean off = problem == null && args.is(2, "OFF");
         if (problem == null && !off) {
             problem = args.is(2, "ON") ? conflict(client.trackingOrNull(), request) : SessionCommands.SYNTAX_ERROR;
+            ClientHeap.Account heap = client.frontend().heap().trackedPrefixes;
+            if (problem == null && !request.prefixes.isEmpty()
+                    && !heap.fits(request.prefixes.stream().mapToLong(Tracking::bytesOf).sum())) {
+                problem = heap.refusal("tracked prefixes", "use fewer");
+            }
         }
         if (problem != null) {
             reply.error(problem);
@@ -95,6 +103,9 @@ final class TrackingCommands {
             } else if (args.is(i, "NOLOOP")) {
                 request.noloop = true;
             } else if (args.is(i, "PREFIX") && more) {
+                if (request.prefixes.size() == PREFIXES_MAX) {
+                    return "ERR a command may have at most " + PREFIXES_MAX + " prefixes";
+                }
                 request.prefixes.add(args.copy(++i));
             } else {
                 return SessionCommands.SYNTAX_ERROR;

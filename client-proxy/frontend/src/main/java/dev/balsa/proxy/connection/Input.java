@@ -2,6 +2,7 @@ package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.buffer.ByteQueue;
 import dev.balsa.proxy.buffer.RequestMemory;
 import dev.balsa.proxy.buffer.RequestShare;
@@ -123,7 +124,7 @@ final class Input {
         while (at < to && !stopped()) {
             int length = decoder.decode(array, at, to, args);
             if (length == 0) {
-                return mayArrive((long) to - at + decoder.needed()) ? at : to;
+                return mayHave(decoder.announcedArguments()) && mayArrive((long) to - at + decoder.needed()) ? at : to;
             }
             if (length == RespDecoder.ERROR) {
                 loop.stats().requestsTooBig += decoder.isTooBig() ? 1 : 0;
@@ -131,6 +132,9 @@ final class Input {
                 return to;
             }
             if (length > RequestShare.SHORT_MAX_BYTES) {
+                if (!mayHave(args.count())) {
+                    return to;
+                }
                 share.arrived();
                 if (at + length == to && !queue.isEmpty()) {
                     // The request is the last one in the queue, so the queue will release the array instead of reusing
@@ -141,6 +145,9 @@ final class Input {
             if (args.count() > 0 && !execution.execute(args)) {
                 mustWait = true;
                 return at;
+            }
+            if (length > RequestShare.SHORT_MAX_BYTES) {
+                args.reset(new byte[0]); // The loop may be idle for a long time.
             }
             at += length;
         }
@@ -160,6 +167,23 @@ final class Input {
 
     // -- memory for large requests ------------------------------------------------------------------------------
 
+    /** Returns false if the request was rejected. A link may send more, because it wraps whole transactions. */
+    private boolean mayHave(int arguments) {
+        if (arguments <= HeapLimits.ARGUMENTS_MAX || client.session().isFrontend()) {
+            return true;
+        }
+        refuseRest("ERR Protocol error: invalid multibulk length: " + arguments
+                + " arguments, but the heap size (-Xmx) limits a command to " + HeapLimits.ARGUMENTS_MAX);
+        return false;
+    }
+
+    /** Rejects a request whose rest the client will keep sending. */
+    private void refuseRest(String error) {
+        client.talksOn();
+        share.end();
+        refuse(error);
+    }
+
     /**
      * Reserves memory for a request of the size known so far, or schedules a retry if none is available. Returns false
      * if the request was rejected.
@@ -167,10 +191,7 @@ final class Input {
     private boolean mayArrive(long bytes) {
         long max = longestBytes();
         if (bytes > max || share.isHopeless()) {
-            // The client will keep sending the rest of this request.
-            client.talksOn();
-            share.end();
-            refuse(bytes > max ? "ERR Protocol error: invalid bulk length: " + bytes
+            refuseRest(bytes > max ? "ERR Protocol error: invalid bulk length: " + bytes
                     + " bytes, but the heap size (-Xmx) limits a request to " + max
                     : "ERR buffer for large requests is full; retry, or raise -Xmx");
             return false;

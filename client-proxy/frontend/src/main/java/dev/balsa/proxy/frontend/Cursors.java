@@ -3,19 +3,16 @@ package dev.balsa.proxy.frontend;
 import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchResult;
 import dev.balsa.proto.search.Words;
-import dev.balsa.proxy.backend.HeapLimits;
+import dev.balsa.proxy.buffer.ClientHeap;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -23,17 +20,12 @@ import java.util.function.Predicate;
  * user who opened it. Thread-safe (synchronized).
  */
 public final class Cursors {
-    private static final long MAX_BYTES = 2 * Math.min(HeapBudget.MAX_BYTES, HeapLimits.WORKING_BYTES);
-    /** Available even if the data fills its share of the heap. */
-    private static final long GRANTED_BYTES = MAX_BYTES / 4;
-
-    private final LongSupplier freeHeapBytes;
+    private final ClientHeap.Account heap;
     private final Map<Long, Cursor> open = new HashMap<>();
     private final SecureRandom ids = new SecureRandom();
-    private final AtomicLong heapBytes = new AtomicLong();
 
-    public Cursors(LongSupplier freeHeapBytes) {
-        this.freeHeapBytes = freeHeapBytes;
+    public Cursors(ClientHeap.Account heap) {
+        this.heap = heap;
     }
 
     /** @param mayRead whether the user's rules still allow the aggregation */
@@ -49,9 +41,8 @@ public final class Cursors {
     public synchronized void open(SearchResult result, Owner owner, RespWriter out) {
         removeExpired();
         long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
-        long most = Math.clamp(heapBytes() + freeHeapBytes.getAsLong(), GRANTED_BYTES, MAX_BYTES);
-        SearchException.require(heapBytes() + bytes <= most,
-                "ERR the open cursors would exceed " + (most >> 20) + " MB: read or delete some");
+        SearchException.require(heap.fits(bytes),
+                "ERR the open cursors would exceed " + (heap.limitBytes() >> 20) + " MB: read or delete some");
         read(ids.nextLong(1, 1L << 53), new Cursor(result, owner, 0, bytes, 0), result.request().cursorCount(), out);
     }
 
@@ -60,13 +51,9 @@ public final class Cursors {
         return open.size();
     }
 
-    long heapBytes() {
-        return heapBytes.get();
-    }
-
     public synchronized void removeExpired() {
         if (open.values().removeIf(Cursor::hasExpired)) {
-            heapBytes.set(open.values().stream().mapToLong(Cursor::bytes).sum());
+            heap.add(open.values().stream().mapToLong(Cursor::bytes).sum() - heap.bytes());
         }
     }
 
@@ -85,7 +72,7 @@ public final class Cursors {
         }
         SearchException.require(deletes || cursor.owner.mayRead.test(user), IndexAccess.DENIED);
         open.remove(id);
-        heapBytes.addAndGet(-cursor.bytes);
+        heap.add(-cursor.bytes);
         if (deletes) {
             out.ok();
         } else {
@@ -100,7 +87,7 @@ public final class Cursors {
         boolean full = end - cursor.position == count;
         if (full) {
             open.put(id, new Cursor(cursor.result, cursor.owner, end, cursor.bytes, System.nanoTime()));
-            heapBytes.addAndGet(cursor.bytes);
+            heap.add(cursor.bytes);
         }
         out.array(2);
         cursor.result.page(cursor.position, end).reply(out);

@@ -13,8 +13,8 @@ import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
-import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.buffer.ClientHeap;
 import dev.balsa.proxy.buffer.ReplyMemory;
 import dev.balsa.proxy.buffer.RequestMemory;
 import dev.balsa.proxy.crossgroup.CrossGroupRouter;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +45,8 @@ public final class Frontend {
     private final Sentinel sentinel;
     private final FrontendStats stats = new FrontendStats(this);
     private final Broker broker;
-    private final Cursors cursors = new Cursors(this::freeHeapBytes);
-    private final Invalidations invalidations = new Invalidations();
+    private final Cursors cursors;
+    private final Invalidations invalidations;
     private final Users users;
     private final AclLog aclLog = new AclLog();
     private final Pause pause = new Pause();
@@ -59,7 +58,6 @@ public final class Frontend {
     private final ConcurrentHashMap<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
     private final AtomicInteger scriptFlushes = new AtomicInteger();
     private volatile Predicate<SocketAddress> members = _ -> false;
-    private volatile LongSupplier dataHeapBytes = () -> 0;
     private volatile Backend plainAdmin;
     private volatile CommandIndex commands;
     private volatile CommandClock clock = CommandClock.NONE;
@@ -72,6 +70,8 @@ public final class Frontend {
     public Frontend(FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin,
             Broker broker) {
         this.broker = broker;
+        this.cursors = new Cursors(broker.heap().cursors);
+        this.invalidations = new Invalidations(broker.heap().trackedKeys);
         this.settings = settings;
         this.clientMemory = new ClientMemory(settings);
         this.commands = new CommandIndex(commands);
@@ -108,19 +108,8 @@ public final class Frontend {
         return cursors;
     }
 
-    /** Returns the heap that subscriptions and cursors take. */
-    public long heapBytes() {
-        return channels().heapBytes() + cursors.heapBytes();
-    }
-
-    /** Sets the source of the heap that the data of this process takes. */
-    public void dataHeapBytes(LongSupplier bytes) {
-        dataHeapBytes = bytes;
-    }
-
-    /** Returns what subscriptions, cursors and data have left of {@link HeapLimits#LASTING_BYTES}. */
-    public long freeHeapBytes() {
-        return HeapLimits.LASTING_BYTES - heapBytes() - dataHeapBytes.getAsLong();
+    public ClientHeap heap() {
+        return broker.heap();
     }
 
     public Broker broker() {

@@ -4,7 +4,9 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +34,10 @@ public final class Rejections {
     /** Redis' error text; Redis treats a monitor as a kind of replica. */
     private static final String MONITORS = "ERR Replica can't interact with the keyspace";
     private static final int SHOWN_BYTES = 128;
+    private static final int COPIED_ARGUMENTS_MAX = HeapLimits.ARGUMENTS_MAX / 16;
+    private static final long COPIED_BYTES_MAX = HeapLimits.WORKING_BYTES / 8;
+    /** A request of this size is within all limits. */
+    private static final int SMALL_BYTES = 16 << 10;
 
     private Rejections() {}
 
@@ -50,6 +56,12 @@ public final class Rejections {
         if (!entry.spec().accepts(args.count())) {
             return "ERR wrong number of arguments for '" + entry.name() + "' command";
         }
+        if (args.end() - args.start() > SMALL_BYTES && !session.isFrontend()) {
+            String refusal = checkSize(entry, args);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
         if (session.isUsual()) {
             return null;
         }
@@ -57,6 +69,19 @@ public final class Rejections {
             return NOAUTH;
         }
         return session.monitors() && isOfKeyspace(entry) ? MONITORS : null;
+    }
+
+    /** Commands that groups execute read their arguments in place. The others make objects and copies of them. */
+    private static @Nullable String checkSize(CommandEntry entry, Args args) {
+        boolean tooMany = args.count() > COPIED_ARGUMENTS_MAX;
+        boolean tooLong = args.end() - args.start() > COPIED_BYTES_MAX;
+        boolean refused = switch (entry.kind()) {
+            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, TRANSACTION -> false;
+            case SESSION, PUBSUB, ADMIN -> tooMany && !InternalCommand.isInternal(entry.name());
+            case USERS, SEARCH -> tooMany || tooLong;
+        };
+        return !refused ? null : "ERR the heap size (-Xmx) limits '" + entry.name() + "' to "
+                + (tooMany ? COPIED_ARGUMENTS_MAX + " arguments" : COPIED_BYTES_MAX + " bytes");
     }
 
     private static boolean isOfKeyspace(CommandEntry entry) {

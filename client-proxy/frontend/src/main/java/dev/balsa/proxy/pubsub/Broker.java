@@ -2,6 +2,7 @@ package dev.balsa.proxy.pubsub;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.buffer.ClientHeap;
 import dev.balsa.proxy.pubsub.PeerProtocol.Event;
 import dev.balsa.proxy.pubsub.PeerProtocol.Verb;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class Broker {
         public static final Run NONE = new Run(0, 0, 0, 0);
     }
 
+    private final ClientHeap heap = new ClientHeap();
     private final Channels channels;
     private final Inbox inbox;
     private final Queries queries = new Queries(this);
@@ -80,7 +82,7 @@ public final class Broker {
 
     /** @param run null if the process has no cluster port */
     public Broker(@Nullable Run run, LongSupplier nanos) {
-        this.channels = new Channels();
+        this.channels = new Channels(heap.subscriptions);
         this.inbox = new Inbox(channels);
         this.run = run;
         this.nanos = nanos;
@@ -102,6 +104,11 @@ public final class Broker {
 
     public @Nullable Run run() {
         return run;
+    }
+
+    /** Returns the accounts of the process, which the frontend of this broker uses too. */
+    public ClientHeap heap() {
+        return heap;
     }
 
     // -- the node's stream ------------------------------------------------------------------------------------------
@@ -147,12 +154,13 @@ public final class Broker {
             for (int i = 0; i < peers.size(); i++) {
                 Peer peer = peers.get(i);
                 int theirs = messages.isEmpty() ? 0 : peer.interest.receivers(messages.getFirst());
-                if (theirs > 0 || messages.isEmpty()) {
+                boolean wanted = theirs > 0 || peer.interest.isPartial();
+                if (wanted || messages.isEmpty()) {
                     peer.published(entry, mayBurst);
                     receivers += peer.linked ? theirs : 0;
                     retained = true;
                 }
-                if (theirs > 0 && peer.mustConfirm() && peer.hasLease(nanos.getAsLong())) {
+                if (wanted && peer.mustConfirm() && peer.hasLease(nanos.getAsLong())) {
                     waiting = waiting == null ? new Peer.Unconfirmed(end, reply) : waiting;
                     peer.await(waiting);
                 }
@@ -259,12 +267,7 @@ public final class Broker {
 
     private synchronized void count(Peer peer, Args args) {
         idle = false;
-        for (int at = 3; at + 2 < args.count(); at += 3) {
-            ChannelKind kind = PeerProtocol.find(ChannelKind.values(), args, at);
-            if (kind != null) {
-                peer.interest.set(kind, ChannelName.of(args, at + 1), (int) args.number(at + 2));
-            }
-        }
+        peer.count(args);
     }
 
     private synchronized void open(Peer peer, Args args, List<Peer.Unconfirmed> done) {
@@ -282,7 +285,7 @@ public final class Broker {
                 known |= earlier.interest.covers(peer.interest);
                 peer.succeed(earlier);
                 earlier.close();
-                peers.remove(earlier);
+                remove(earlier);
             }
         }
         peers.add(peer);
@@ -292,13 +295,18 @@ public final class Broker {
         boolean complete = from >= log.start() && (from >= skipped || known);
         peer.send(Event.OPENED, 0, own.id, own.previous, own.tlsPort, own.sentinelPort, PeerProtocol.flag(complete));
         for (MessageLog.Entry entry : log.after(from)) {
-            if (entry.messages().isEmpty() || peer.interest.receivers(entry.messages().getFirst()) > 0) {
+            if (entry.messages().isEmpty() || peer.interest.wants(entry.messages().getFirst())) {
                 peer.published(entry, false);
             }
         }
         groups.values().stream().filter(stream -> stream.leads).forEach(stream -> resume(stream, peer));
         peer.confirm(from, nanos.getAsLong(), done);
         synced(peer);
+    }
+
+    private void remove(Peer peer) {
+        peers.remove(peer);
+        peer.interest.clear();
     }
 
     private synchronized void confirm(Peer peer, Args args, boolean reports, List<Peer.Unconfirmed> done) {
@@ -359,6 +367,9 @@ public final class Broker {
         synchronized (this) {
             peer.linked = false;
             peer.endBurst(false);
+            if (!peers.contains(peer)) {
+                peer.interest.clear();
+            }
             retainsAll = true;
             idle = false;
         }
@@ -393,8 +404,10 @@ public final class Broker {
                 if (!peer.hasLease(now)) {
                     peer.release(Long.MAX_VALUE, done);
                 }
+                peer.recountIfPossible();
             }
-            peers.removeIf(peer -> !peer.linked && peer.silentNanos(now) > RETURN_NANOS);
+            peers.stream().filter(peer -> !peer.linked && peer.silentNanos(now) > RETURN_NANOS).toList()
+                    .forEach(this::remove);
             retainsAll = now - startedNanos < RETURN_NANOS
                     || peers.stream().anyMatch(peer -> !peer.linked || !peer.hasLease(now));
             idle = !retainsAll && peers.stream().allMatch(peer -> peer.interest.isEmpty());

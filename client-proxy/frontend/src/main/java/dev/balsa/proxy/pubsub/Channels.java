@@ -1,6 +1,6 @@
 package dev.balsa.proxy.pubsub;
 
-import dev.balsa.proxy.backend.HeapLimits;
+import dev.balsa.proxy.buffer.ClientHeap;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -27,19 +26,19 @@ public final class Channels {
 
     /** The heap of a subscription without its name, if it is the only one of that name. */
     private static final int SUBSCRIPTION_BYTES = 340;
-    private static final long MAX_BYTES = HeapLimits.AVAILABLE_BYTES / 5 * 2;
-    /** Available even if the data fills its share of the heap, as that of a cache always may. */
-    private static final long GRANTED_BYTES = HeapLimits.AVAILABLE_BYTES / 20;
+    /** A link that reconnects copies all names into buffers, so a long name counts this many times. */
+    private static final int NAME_COPIES = 8;
     private static final Count NOBODY = new Count(0, 0);
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
     private final AtomicInteger subscriptions = new AtomicInteger();
-    private final AtomicLong heapBytes = new AtomicLong();
+    private final ClientHeap.Account heap;
     private final LongAdder gaps = new LongAdder();
     private volatile MessageSource source = MessageSource.NONE;
 
-    Channels() {
+    Channels(ClientHeap.Account heap) {
+        this.heap = heap;
         for (ChannelKind kind : ChannelKind.values()) {
             counts.put(kind, new ConcurrentHashMap<>());
         }
@@ -65,25 +64,19 @@ public final class Channels {
     // -- subscriptions ------------------------------------------------------------------------------------------
 
     /** Returns the error for subscriptions that exceed the limit of the process or the free heap, or "". */
-    public String refusal(Collection<ChannelName> names, long freeHeapBytes) {
-        long most = Math.clamp(heapBytes() + freeHeapBytes, GRANTED_BYTES, MAX_BYTES);
-        return names.isEmpty() || heapBytes() + names.stream().mapToLong(Channels::bytesOf).sum() <= most
-                ? "" : "OOM the subscriptions of this process would exceed " + (most >> 20)
-                        + " MB: unsubscribe, connect to another node or proxy, or raise -Xmx";
-    }
-
-    public long heapBytes() {
-        return heapBytes.get();
+    public String refusal(Collection<ChannelName> names) {
+        return names.isEmpty() || heap.fits(names.stream().mapToLong(Channels::bytesOf).sum()) ? ""
+                : heap.refusal("subscriptions", "unsubscribe");
     }
 
     private static long bytesOf(ChannelName name) {
-        return (long) SUBSCRIPTION_BYTES + name.bytes().length;
+        return Math.max((long) SUBSCRIPTION_BYTES + name.bytes().length, (long) NAME_COPIES * name.bytes().length);
     }
 
     /** Announces a subscription that {@link #add} makes effective when it is established everywhere. */
     public void want(ChannelKind kind, ChannelName name, boolean frontend) {
         subscriptions.incrementAndGet();
-        heapBytes.addAndGet(bytesOf(name));
+        heap.add(bytesOf(name));
         of(kind).compute(name, (_, count) -> {
             Count now = count == null ? NOBODY : count;
             if (!frontend) {
@@ -96,7 +89,7 @@ public final class Channels {
     /** Reverts {@link #want}. */
     public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
         subscriptions.decrementAndGet();
-        heapBytes.addAndGet(-bytesOf(name));
+        heap.add(-bytesOf(name));
         of(kind).computeIfPresent(name, (_, count) -> {
             if (!frontend) {
                 source.counted(kind, name, count.clients - 1);

@@ -9,6 +9,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's end of the link from another process; see {@link PeerProtocol}. Guarded by its {@link Broker}.
@@ -18,6 +20,7 @@ import java.util.function.IntConsumer;
  * waits, and the process must assume a gap if the node then fails.
  */
 public final class Peer {
+    private static final Logger log = LoggerFactory.getLogger(Peer.class);
     /** The number of messages between two ticks of the broker that starts a burst: 1,000 per second. */
     private static final int BURST_MESSAGES = Broker.TICK_MILLIS;
     private static final int BUFFER_BYTES = 1024;
@@ -51,7 +54,7 @@ public final class Peer {
         }
     }
 
-    final Interest interest = new Interest();
+    final Interest interest;
     /** The index that the process has last reported for each group. */
     Map<Integer, Long> positions = Map.of();
     long process;
@@ -71,6 +74,7 @@ public final class Peer {
     Peer(Broker broker, Link link) {
         this.broker = broker;
         this.link = link;
+        interest = new Interest(broker.heap().remoteSubscriptions);
     }
 
     private static RespWriter buffer() {
@@ -88,6 +92,28 @@ public final class Peer {
             flush();
         }
         return wellFormed;
+    }
+
+    /** Records the counts of a COUNT message. */
+    void count(Args args) {
+        boolean wasPartial = interest.isPartial();
+        for (int at = 3; at + 2 < args.count(); at += 3) {
+            ChannelKind kind = PeerProtocol.find(ChannelKind.values(), args, at);
+            if (kind != null) {
+                interest.set(kind, ChannelName.of(args, at + 1), (int) args.number(at + 2));
+            }
+        }
+        if (interest.isPartial() && !wasPartial) {
+            log.warn("the subscriptions of other nodes and proxies do not fit in the heap: all messages are delivered,"
+                    + " but PUBLISH and PUBSUB count too few subscribers until clients unsubscribe or -Xmx is raised");
+        }
+    }
+
+    /** Makes the process reconnect, and thereby report all counts, if those that were omitted may fit now. */
+    void recountIfPossible() {
+        if (linked && interest.isPartial() && interest.hasRoomAgain()) {
+            close();
+        }
     }
 
     /** Called when the connection is closed. */
@@ -142,7 +168,7 @@ public final class Peer {
     /** Sends those messages of a group's entry that have subscribers in the process. */
     void applied(int group, long index, List<Publication> messages, boolean exact) {
         List<Publication> wanted = interest.isEmpty() ? List.of()
-                : messages.stream().filter(message -> interest.receivers(message) > 0).toList();
+                : messages.stream().filter(interest::wants).toList();
         if (linked && (!wanted.isEmpty() || !exact)) {
             long words = (long) Publication.WORDS * wanted.size();
             RespWriter event = send(Event.APPLIED, words, group, index, PeerProtocol.flag(exact));

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.tracking;
 
+import dev.balsa.proxy.buffer.ClientHeap;
 import io.netty.channel.EventLoop;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,11 @@ import java.util.function.Consumer;
 /** The clients of a process that use client-side caching. Thread-safe: each event loop owns its own table. */
 public final class Invalidations {
     private static final byte[] EVERYTHING = {};
+    /** With more prefixes, or longer ones, a process asks the nodes for all changes. */
+    private static final int SENT_PREFIXES_MAX = 100;
+    private static final int SENT_PREFIX_BYTES_MAX = 1024;
 
+    private final ClientHeap.Account heap;
     private final ConcurrentHashMap<EventLoop, LoopTable> loops = new ConcurrentHashMap<>();
     /** The number of local clients that track each prefix. */
     private final Map<byte[], Integer> prefixes = new TreeMap<>(Arrays::compareUnsigned);
@@ -44,6 +49,10 @@ public final class Invalidations {
     private final AtomicLong items = new AtomicLong();
     private volatile long keysMax = 1_000_000;
     private volatile KeyChangeSource source = KeyChangeSource.NONE;
+
+    public Invalidations(ClientHeap.Account heap) {
+        this.heap = heap;
+    }
 
     /** Sets the source of changes from other processes. Must be called before there are clients. */
     public void source(KeyChangeSource from) {
@@ -63,10 +72,11 @@ public final class Invalidations {
         });
     }
 
-    /** Returns whether an event loop's table exceeds its share of the maximum number of tracked keys. */
-    boolean isFull(long remembered) {
+    /** Returns whether an event loop's table exceeds its share of the maximum number of keys, or of their heap. */
+    boolean isFull(long remembered, long bytes) {
         long max = keysMax;
-        return max > 0 && remembered > Math.max(1, max / Math.max(1, loops.size()));
+        int tables = Math.max(1, loops.size());
+        return max > 0 && remembered > Math.max(1, max / tables) || bytes > heap.limitBytes() / tables;
     }
 
     /** True if any local client or any link is subscribed to changes. */
@@ -92,7 +102,8 @@ public final class Invalidations {
         listeners.addAndGet(more);
     }
 
-    void count(long moreKeys, long moreItems) {
+    void count(long moreKeys, long moreItems, long moreBytes) {
+        heap.add(moreBytes);
         keys.addAndGet(moreKeys);
         items.addAndGet(moreItems);
     }
@@ -116,7 +127,9 @@ public final class Invalidations {
     }
 
     private void notifySource() {
-        source.wanted(prefixes.containsKey(EVERYTHING) ? List.of(EVERYTHING) : List.copyOf(prefixes.keySet()));
+        boolean all = prefixes.containsKey(EVERYTHING) || prefixes.size() > SENT_PREFIXES_MAX
+                || prefixes.keySet().stream().anyMatch(prefix -> prefix.length > SENT_PREFIX_BYTES_MAX);
+        source.wanted(all ? List.of(EVERYTHING) : List.copyOf(prefixes.keySet()));
     }
 
     // -- changes ------------------------------------------------------------------------------------------------

@@ -17,6 +17,10 @@ import java.util.TreeMap;
  * disconnected reader is removed only when the key changes. Owned by the event loop, except for {@link #prefixes}.
  */
 public final class LoopTable {
+    /** The heap of a tracked key without its name, and of each of its readers. */
+    private static final int KEY_BYTES = 160;
+    private static final int READER_BYTES = 16;
+
     private final EventLoop loop;
     private final Invalidations owner;
     private final Map<Long, Tracker> trackers = new HashMap<>();
@@ -26,6 +30,7 @@ public final class LoopTable {
     /** Copy-on-write, because notifying a link may close its connection. */
     private List<Frontend> frontends = List.of();
     private final Set<Tracker> told = new LinkedHashSet<>();
+    private long bytes;
     private volatile int prefixes;
     private boolean sendScheduled;
 
@@ -172,7 +177,7 @@ public final class LoopTable {
 
     /** Evicts the oldest keys while there are too many, and notifies their readers. */
     void trim() {
-        while (owner.isFull(readers.size())) {
+        while (owner.isFull(readers.size(), bytes)) {
             invalidate(readers.firstEntry().getValue().key, 0, Long.MAX_VALUE);
         }
     }
@@ -189,12 +194,18 @@ public final class LoopTable {
         if (of == null) {
             of = new Readers(key);
             readers.put(name, of);
-            owner.count(1, 0);
+            count(of, 1, 0);
         }
         of.readNanos = System.nanoTime();
         if (of.add(tracker.id())) {
-            owner.count(0, 1);
+            count(of, 0, 1);
         }
+    }
+
+    private void count(Readers of, long moreKeys, long moreReaders) {
+        long moreBytes = moreKeys * (KEY_BYTES + of.key.length) + moreReaders * READER_BYTES;
+        bytes += moreBytes;
+        owner.count(moreKeys, moreReaders, moreBytes);
     }
 
     /**
@@ -204,7 +215,7 @@ public final class LoopTable {
      *     be notified of the next one
      */
     public void answered(Tracker tracker, byte[] key, boolean told) {
-        if (readers.containsKey(ByteBuffer.wrap(key)) || told && !owner.isFull(readers.size() + 1L)) {
+        if (readers.containsKey(ByteBuffer.wrap(key)) || told && !owner.isFull(readers.size() + 1L, bytes + key.length)) {
             add(tracker, key);
         }
     }
@@ -244,7 +255,7 @@ public final class LoopTable {
         }
         if (sinceNanos == Long.MAX_VALUE || sinceNanos - of.readNanos > 0) {
             readers.remove(ByteBuffer.wrap(key));
-            owner.count(-1, -of.count);
+            count(of, -1, -of.count);
         }
         invalidate(of, origin);
     }
@@ -309,11 +320,7 @@ public final class LoopTable {
     }
 
     private void forgetReaders() {
-        long items = 0;
-        for (Readers of : readers.values()) {
-            items += of.count;
-        }
-        owner.count(-readers.size(), -items);
+        readers.values().forEach(of -> count(of, -1, -of.count));
         readers.clear();
     }
 

@@ -11,6 +11,7 @@ import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.KeyNames;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Mode;
@@ -58,6 +59,9 @@ public final class Transactions implements ReplySink {
             "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
     /** An upper bound on the overhead that EXEC adds to each command. */
     private static final int EACH_BYTES = 64;
+    /** During EXEC, a short command takes about 600 bytes of the heap. */
+    private static final long COMMANDS_MAX = HeapLimits.AVAILABLE_BYTES / 1000;
+    private static final long ARGUMENTS_MAX = 2L * HeapLimits.ARGUMENTS_MAX;
     /** The whole queue must fit into one array. */
     private static final long QUEUED_MAX_BYTES = 1 << 30;
 
@@ -72,7 +76,7 @@ public final class Transactions implements ReplySink {
     private final List<Queued> queue = new ArrayList<>();
     /** Scripts that the group is assumed to have. */
     private final List<Long> scripts = new ArrayList<>();
-    private final WatchedKeys watched = new WatchedKeys();
+    private final WatchedKeys watched;
     /** The number of queued commands whose scripts EXEC has searched for. EXEC is retried after each search. */
     private int searched;
     private boolean aborted;
@@ -83,6 +87,7 @@ public final class Transactions implements ReplySink {
     private int group = SlotMap.NONE;
     private int slot = SlotMap.NONE;
     private long queuedBytes;
+    private long queuedArguments;
     private Awaited awaited = Awaited.NOTHING;
 
     public Transactions(Caller client, Requests requests, ScriptCalls calls, CrossGroupRouter crossGroupRouter) {
@@ -92,6 +97,7 @@ public final class Transactions implements ReplySink {
         this.calls = calls;
         this.crossGroupRouter = crossGroupRouter;
         this.router = crossGroupRouter.router();
+        this.watched = new WatchedKeys(client.frontend().heap().watchedKeys);
     }
 
     /** True if the connection must wait for a reply before it executes anything else. */
@@ -225,6 +231,10 @@ public final class Transactions implements ReplySink {
         if (problem.isEmpty() && queuedBytes + LongCommands.bytes(args) + EACH_BYTES > max) {
             problem = "ERR more than " + max + " bytes are queued";
         }
+        if (problem.isEmpty() && (queue.size() >= COMMANDS_MAX || queuedArguments + args.count() > ARGUMENTS_MAX)) {
+            problem = "ERR the heap size (-Xmx) limits a transaction to " + COMMANDS_MAX + " commands and "
+                    + ARGUMENTS_MAX + " arguments";
+        }
         if (!problem.isEmpty()) {
             aborted = true;
             refuse(entry, problem);
@@ -237,6 +247,7 @@ public final class Transactions implements ReplySink {
         Args kept = RequestBytes.copy(args);
         queue.add(new Queued(entry, kept, database, session.account().user(), own, ""));
         queuedBytes += LongCommands.bytes(kept) + EACH_BYTES;
+        queuedArguments += kept.count();
         if (entry.name().equals("select")) {
             long index = args.number(1);
             boolean good = index >= 0 && index < client.frontend().settings().databases();
@@ -462,9 +473,10 @@ public final class Transactions implements ReplySink {
         }
         int found = router.groupInTransaction(entry, args);
         boolean apart = found < 0 || others(found);
-        if (found == SlotMap.NONE || apart && !router.spansGroups() || !watched.hasCapacityFor(args.count())) {
-            refuse(entry, found == SlotMap.NONE ? SlotMap.NOT_SERVED
-                    : apart && !router.spansGroups() ? Router.CROSSSLOT : "ERR too many keys are watched");
+        String refusal = found == SlotMap.NONE ? SlotMap.NOT_SERVED
+                : apart && !router.spansGroups() ? Router.CROSSSLOT : watched.refusal(args);
+        if (!refusal.isEmpty()) {
+            refuse(entry, refusal);
             return true;
         }
         if (found < 0 || args.count() > 2 && router.spansGroups()) {
@@ -581,6 +593,7 @@ public final class Transactions implements ReplySink {
         scripts.clear();
         searched = 0;
         queuedBytes = 0;
+        queuedArguments = 0;
         aborted = false;
         crossGroup = false;
         group = SlotMap.NONE;

@@ -5,6 +5,7 @@ import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.buffer.ClientHeap;
 import dev.balsa.proxy.route.GroupCall;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -22,13 +23,20 @@ import org.jspecify.annotations.Nullable;
 /** The keys that a client watches, each with its group and the ID of its mark there. Owned by the client's loop. */
 final class WatchedKeys {
     private static final int MAX = 65_536;
+    /** The heap of a mark without its key. */
+    private static final int MARK_BYTES = 120;
     private static final Comparator<Mark> BY_KEY =
             Comparator.comparingInt(Mark::database).thenComparing(Mark::key, Arrays::compare);
 
     private final List<Mark> marks = new ArrayList<>();
     private final Set<Mark> byKey = new TreeSet<>(BY_KEY);
     private final SortedSet<Integer> groups = new TreeSet<>();
+    private final ClientHeap.Account heap;
     private List<Mark> asked = List.of();
+
+    WatchedKeys(ClientHeap.Account heap) {
+        this.heap = heap;
+    }
 
     /** A key and the ID of its mark. ID 0 means no mark, for example during a slot migration, and counts as changed. */
     @SuppressWarnings("ArrayRecordComponent") // BY_KEY compares the bytes.
@@ -56,8 +64,21 @@ final class WatchedKeys {
         return marks.isEmpty();
     }
 
-    boolean hasCapacityFor(int more) {
-        return marks.size() + more <= MAX;
+    /** Returns the error for a WATCH that exceeds the limit of the client or of the process, or an empty string. */
+    String refusal(Args watch) {
+        if (marks.size() + watch.count() > MAX) {
+            return "ERR too many keys are watched";
+        }
+        return heap.fits((long) MARK_BYTES * watch.count() + watch.end() - watch.start()) ? ""
+                : heap.refusal("watched keys", "watch fewer");
+    }
+
+    private static long bytesOf(List<Mark> all) {
+        long bytes = 0;
+        for (Mark mark : all) {
+            bytes += MARK_BYTES + mark.key.length;
+        }
+        return bytes;
     }
 
     /** Returns the request that makes a group mark the keys of WATCH, or null if all are already watched. */
@@ -73,6 +94,7 @@ final class WatchedKeys {
         if (wanted.isEmpty()) {
             return null;
         }
+        heap.add(bytesOf(wanted) - bytesOf(asked));
         asked = wanted;
         RequestBuilder words = new RequestBuilder();
         wanted.forEach(one -> words.add(one.key));
@@ -132,6 +154,10 @@ final class WatchedKeys {
     }
 
     void clear() {
+        if (!marks.isEmpty() || !asked.isEmpty()) {
+            heap.add(-bytesOf(marks) - bytesOf(asked));
+        }
+        asked = List.of();
         marks.clear();
         byKey.clear();
         groups.clear();

@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.pubsub.PeerProtocol.Event;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -73,6 +74,7 @@ class MessageStreamsTest {
         final ByteArrayOutputStream inTransit = new ByteArrayOutputStream();
         Broker broker = new Broker(new Broker.Run(1, 0, 0, 0), () -> now);
         Peer peer = new Peer(broker, this);
+        boolean closed;
 
         @Override
         public EventLoop loop() {
@@ -85,7 +87,9 @@ class MessageStreamsTest {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            closed = true;
+        }
 
         void link(String... moreChannels) {
             peer = new Peer(broker, this);
@@ -135,6 +139,22 @@ class MessageStreamsTest {
 
         void relay(Object... arguments) {
             peer.execute(InternalCommand.PEER.args("RELAY", PROXY, List.of(arguments)));
+        }
+
+        /** Lets another process subscribe to names until the node has no room for the shortest. Returns its link. */
+        Peer fill() {
+            broker.heap().shareWith(() -> HeapLimits.LASTING_BYTES);
+            Peer other = new Peer(broker, this);
+            int names = 0;
+            for (int length = 1 << 20; length > 0; length /= 2) {
+                long before;
+                do {
+                    before = broker.heap().bytes();
+                    other.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "x".repeat(length) + names++, 1));
+                    assertThat(broker.heap().bytes()).isLessThan(HeapLimits.AVAILABLE_BYTES / 20);
+                } while (broker.heap().bytes() > before);
+            }
+            return other;
         }
 
         void burst() {
@@ -264,6 +284,46 @@ class MessageStreamsTest {
         first.link();
         assertThat(first.broker.trySkip()).isFalse();
         assertThat(disconnected).isTrue();
+    }
+
+    @Test
+    void a_subscription_that_the_node_has_no_room_for_receives_its_messages_and_is_counted_once_there_is_room() {
+        first.peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "news", 0));
+        Peer other = first.fill();
+        first.peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "news", 1));
+        GroupStream group = first.broker.group(0);
+        group.leads(true);
+        first.broker.tick();
+        first.publish("uncounted");
+        group.applied(1, message("event"), true);
+        assertThat(first.replies).as("before the confirmation").isEmpty();
+        first.transfer();
+        assertThat(first.closed).isFalse();
+
+        other.disconnected();
+        first.broker.tick();
+        first.cut();
+        assertThat(first.closed).isTrue();
+        first.publish("meanwhile");
+        first.link();
+        first.publish("counted");
+        first.transfer();
+        assertThat(received).containsExactly("uncounted", "event", "meanwhile", "counted");
+        assertThat(first.replies).containsExactly(0, 0, 1);
+        assertThat(disconnected).isFalse();
+    }
+
+    @Test
+    void the_subscriptions_of_a_process_take_heap_once_and_only_until_it_is_given_up() {
+        long bytes = first.broker.heap().bytes();
+        assertThat(bytes).isPositive();
+        first.cut();
+        first.link();
+        assertThat(first.broker.heap().bytes()).isEqualTo(bytes);
+        first.cut();
+        now += TimeUnit.MINUTES.toNanos(1);
+        first.broker.tick();
+        assertThat(first.broker.heap().bytes()).isZero();
     }
 
     @Test

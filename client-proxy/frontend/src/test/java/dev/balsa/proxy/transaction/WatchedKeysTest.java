@@ -3,6 +3,7 @@ package dev.balsa.proxy.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.buffer.ClientHeap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Timeout;
 class WatchedKeysTest {
     private static final int MANY = 65_000;
 
-    private final WatchedKeys watched = new WatchedKeys();
+    private final ClientHeap heap = new ClientHeap();
+    private final WatchedKeys watched = new WatchedKeys(heap.watchedKeys);
 
     /** The timeout separates a fraction of a second from the minutes of a quadratic search. */
     @Test
@@ -31,6 +33,20 @@ class WatchedKeysTest {
         assertThat(watched.size()).isEqualTo(MANY + 1);
         assertThat(watched.anyOutside(1)).isTrue();
         assertThat(watched.group()).isEqualTo(1);
+    }
+
+    @Test
+    void watched_keys_take_heap_from_the_request_until_they_are_cleared() {
+        watch(0, 0, "a", "b");
+        long marked = heap.bytes();
+        assertThat(watched.ask(0, Args.of("WATCH", "b", "c"), 0)).isNotNull();
+        assertThat(heap.bytes()).isPositive().isEqualTo(marked / 2 * 3);
+
+        heap.watchedKeys.add(heap.watchedKeys.limitBytes());
+        assertThat(watched.refusal(Args.of("WATCH", "d"))).startsWith("OOM the watched keys of this process");
+        long full = heap.bytes();
+        watched.clear();
+        assertThat(full - heap.bytes()).isEqualTo(marked / 2 * 3);
     }
 
     private void watch(int database, int group, String... keys) {

@@ -7,8 +7,8 @@ public final class HeapLimits {
     /** The heap without what an idle node needs. */
     public static final long AVAILABLE_BYTES = HEAP_BYTES - Math.min(48 << 20, HEAP_BYTES / 3 * 2);
     /**
-     * For the metadata of values, subscriptions and search cursors together. The remainder is for requests, replies,
-     * scripts and the garbage collector.
+     * For the metadata of values, stored scripts and the state of clients together. The remainder is for requests,
+     * replies, running scripts and the garbage collector.
      */
     public static final long LASTING_BYTES = AVAILABLE_BYTES / 10 * 7;
     /** For a temporary structure. A command may have several, and copies of them. */
@@ -17,6 +17,9 @@ public final class HeapLimits {
     public static final long REPLY_BYTES = AVAILABLE_BYTES / 4;
     /** A reply that can be streamed leaves the heap at this size. */
     public static final int STREAMED_FROM_BYTES = (int) Math.min(32 << 20, HEAP_BYTES / 32);
+
+    /** The arguments of a client's command. Some commands create an object for each. */
+    public static final int ARGUMENTS_MAX = Math.clamp(HEAP_BYTES / 512, 1 << 16, 1 << 28);
 
     public static final String REPLY_TOO_LONG =
             "ERR the reply is too long for the available memory: request the data in parts";

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaState implements AutoCloseable {
     private final Keyspace keyspace;
-    private final WatchMarks marks = new WatchMarks();
+    private final WatchMarks marks;
     private final Waiters waiters = new Waiters();
     private final Waiters readers = new Waiters();
     private final SlotStates slots = new SlotStates();
@@ -35,6 +35,7 @@ public final class ReplicaState implements AutoCloseable {
     /** Takes ownership of the keyspace, which must not belong to another state. */
     public ReplicaState(Keyspace keyspace) {
         this.keyspace = keyspace;
+        marks = new WatchMarks(bytes -> keyspace.account().fitsHeap(bytes));
         scripts = new Scripts(keyspace.libraries());
         longCommand = new LongCommand(keyspace.slabs());
         indexes = new Indexes(keyspace, slots);
@@ -150,6 +151,12 @@ public final class ReplicaState implements AutoCloseable {
     /** Returns the bytes of keys, values, tables, scripts, functions and indexes. */
     public long usedBytes() {
         return keyspace.usedBytes() + scripts.bytes() + indexes.heapBytes();
+    }
+
+    /** Returns the part of the Java heap that grows with the state. */
+    public long heapBytes() {
+        return keyspace.space().heapBytes() + indexes.heapBytes() + scripts.heapBytes() + marks.heapBytes()
+                + waiters.heapBytes() + readers.heapBytes();
     }
 
     /** Opens a view of the whole state; see {@link Keyspace#snapshot}. */

@@ -1,12 +1,11 @@
 package dev.balsa.node.state;
 
 import dev.balsa.node.engine.FunctionLibraries;
+import dev.balsa.node.engine.MemoryAccount;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -26,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * limits define. Only uses that go through the log affect the LRU order.
  */
 public final class Scripts {
+    /** The heap that compiled code takes at most, for each byte of its source. */
+    public static final int COMPILED_FACTOR = 32;
     private static final int OVERHEAD_BYTES = 160;
 
     private final LinkedHashMap<String, Script> loaded = new LinkedHashMap<>();
@@ -33,7 +34,9 @@ public final class Scripts {
     private final LinkedHashMap<String, Script> evaluated = new LinkedHashMap<>();
     private final FunctionLibraries libraries;
     private ScriptLimits limits = ScriptLimits.DEFAULT;
-    private long bytes;
+    private long loadedBytes;
+    private long evaluatedBytes;
+    private long compiledSourceBytes;
     private long evicted;
 
     Scripts(FunctionLibraries libraries) {
@@ -91,18 +94,25 @@ public final class Scripts {
         return script == null ? evaluated.get(sha) : script;
     }
 
-    /** Stores a script permanently. */
-    public void load(Script script) {
-        Script old = evaluated.remove(script.sha);
-        if (old != null) {
-            loaded.put(script.sha, old);
-        } else if (!loaded.containsKey(script.sha)) {
-            put(loaded, script);
+    /** Stores a script permanently. Returns false if the loaded scripts would exceed a quarter of the heap budget. */
+    public boolean tryLoad(Script script, MemoryAccount account) {
+        if (loaded.containsKey(script.sha)) {
+            return true;
         }
+        if (!account.fitsHeap(4 * (loadedBytes + script.bytes()))) {
+            return false;
+        }
+        Script old = evaluated.remove(script.sha);
+        evaluatedBytes -= old == null ? 0 : old.bytes();
+        loadedBytes += put(loaded, old == null ? script : old);
+        return true;
     }
 
-    /** Adds an evaluated script to the LRU cache, or marks it as most recently used. */
-    public void evaluated(Script script) {
+    /**
+     * Adds an evaluated script to the LRU cache, or marks it as most recently used. Older scripts are evicted beyond
+     * an eighth of the heap budget.
+     */
+    public void evaluated(Script script, MemoryAccount account) {
         if (loaded.containsKey(script.sha) || !evaluated.isEmpty() && evaluated.lastEntry().getValue() == script) {
             return;
         }
@@ -110,22 +120,28 @@ public final class Scripts {
         if (known != null) {
             evaluated.put(script.sha, known);
         } else {
-            put(evaluated, script);
+            evaluatedBytes += put(evaluated, script);
             forgetOld();
+            while (evaluated.size() > 1 && !account.fitsHeap(8 * evaluatedBytes)) {
+                evictOldest();
+            }
         }
     }
 
-    private void put(Map<String, Script> into, Script script) {
+    private static long put(Map<String, Script> into, Script script) {
         into.put(script.sha(), script);
-        bytes += script.bytes();
+        return script.bytes();
     }
 
     private void forgetOld() {
         while (evaluated.size() > limits.evaluatedMax()) {
-            Script oldest = evaluated.pollFirstEntry().getValue();
-            bytes -= oldest.bytes();
-            evicted++;
+            evictOldest();
         }
+    }
+
+    private void evictOldest() {
+        evaluatedBytes -= evaluated.pollFirstEntry().getValue().bytes();
+        evicted++;
     }
 
     /** Returns the number of scripts that the LRU cache has evicted. The count is not replicated. */
@@ -141,7 +157,8 @@ public final class Scripts {
     public void flush() {
         loaded.clear();
         evaluated.clear();
-        bytes = 0;
+        loadedBytes = 0;
+        evaluatedBytes = 0;
     }
 
     /** The texts of all scripts, which must not be modified. */
@@ -158,7 +175,17 @@ public final class Scripts {
 
     /** Returns an estimate of the memory that the scripts use, without the libraries. */
     public long bytes() {
-        return bytes;
+        return loadedBytes + evaluatedBytes;
+    }
+
+    /** Sets the size of the scripts whose compiled code this replica caches, which is not replicated. */
+    public void compiledSourceBytes(long bytes) {
+        compiledSourceBytes = bytes;
+    }
+
+    /** Estimates the heap of scripts, libraries and their compiled code, which is typically half of its maximum. */
+    long heapBytes() {
+        return bytes() + (libraries.bytes() + compiledSourceBytes) * COMPILED_FACTOR / 2;
     }
 
     /** See {@link FunctionLibraries#byName}. */
@@ -178,33 +205,32 @@ public final class Scripts {
     }
 
     private static byte[] encode(List<List<Script>> kinds) {
-        ByteArrayOutputStream bytesOut = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytesOut)) {
-            for (List<Script> kind : kinds) {
-                out.writeInt(kind.size());
-                for (Script script : kind) {
-                    out.writeInt(script.body.length);
-                    out.write(script.body);
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("in-memory write failed", e);
+        long size = kinds.stream().flatMap(List::stream).mapToLong(script -> Integer.BYTES + script.body.length).sum();
+        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size + (long) Integer.BYTES * kinds.size()));
+        for (List<Script> kind : kinds) {
+            out.putInt(kind.size());
+            kind.forEach(script -> out.putInt(script.body.length).put(script.body));
         }
-        return bytesOut.toByteArray();
+        return out.array();
     }
 
     /** @throws IllegalArgumentException if the bytes were not produced by {@link #capture} */
     public void restore(byte[] all) {
         flush();
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(all))) {
-            for (LinkedHashMap<String, Script> kind : List.of(loaded, evaluated)) {
-                for (int left = in.readInt(); left > 0; left--) {
-                    byte[] body = in.readNBytes(in.readInt());
-                    put(kind, new Script(shaOf(body, 0, body.length), body));
-                }
-            }
+            loadedBytes = restore(in, loaded);
+            evaluatedBytes = restore(in, evaluated);
         } catch (IOException e) {
             throw new IllegalArgumentException("malformed script cache in snapshot", e);
         }
+    }
+
+    private static long restore(DataInputStream in, Map<String, Script> into) throws IOException {
+        long bytes = 0;
+        for (int left = in.readInt(); left > 0; left--) {
+            byte[] body = in.readNBytes(in.readInt());
+            bytes += put(into, new Script(shaOf(body, 0, body.length), body));
+        }
+        return bytes;
     }
 }

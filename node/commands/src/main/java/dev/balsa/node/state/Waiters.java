@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /** The commands that are blocked on keys. Owned by the engine thread. */
 public final class Waiters {
     private static final int NO_GROUP = -1;
+    /** The heap of a waiter, and of each of its keys if it is the only waiter there. */
+    private static final int WAITER_BYTES = 240;
+    private static final int KEY_BYTES = 480;
 
     private final LinkedHashMap<Long, Waiter> all = new LinkedHashMap<>();
     private final LinkedHashMap<Key, LinkedHashMap<Topic, LinkedHashMap<Long, Waiter>>> places = new LinkedHashMap<>();
@@ -50,6 +53,7 @@ public final class Waiters {
     private long nextId = 1;
     private long term;
     private long bytes;
+    private long keyCount;
     private int moves;
     private long recheckMillis = Long.MAX_VALUE;
 
@@ -171,6 +175,15 @@ public final class Waiters {
         return bytes;
     }
 
+    public long heapBytes() {
+        return heapBytes(all.size(), keyCount, bytes);
+    }
+
+    /** Estimates the heap of waiters. It decides which commands are refused, so a change needs a cluster version. */
+    public static long heapBytes(long waiters, long keys, long textBytes) {
+        return waiters * WAITER_BYTES + keys * KEY_BYTES + textBytes;
+    }
+
     /** Adds a waiter at the end of its queues and returns its ID, which is never reused. */
     public long add(int database, BlockRequest wish) {
         Topic topic = new Topic(wish.kind(), ByteBuffer.wrap(wish.group()));
@@ -187,6 +200,7 @@ public final class Waiters {
         all.put(waiter.id, waiter);
         moves += waiter.isMove() ? 1 : 0;
         bytes += waiter.bytes();
+        keyCount += waiter.keys.size();
         if (waiter.deadlineMillis != 0) {
             deadlines.add(waiter);
         }
@@ -204,6 +218,7 @@ public final class Waiters {
         }
         moves -= waiter.isMove() ? 1 : 0;
         bytes -= waiter.bytes();
+        keyCount -= waiter.keys.size();
         deadlines.remove(waiter);
         for (Key key : waiter.keys) {
             LinkedHashMap<Topic, LinkedHashMap<Long, Waiter>> topics = places.get(key);

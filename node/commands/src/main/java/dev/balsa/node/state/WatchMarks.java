@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -35,12 +36,19 @@ import org.jspecify.annotations.Nullable;
 public final class WatchMarks {
     private static final int MARKS_MAX = 65_536;
     private static final long KEY_BYTES_MAX = 64L << 20;
+    private static final int MARK_HEAP_BYTES = 170;
     private static final long AGE_MAX_MILLIS = 3_600_000;
     private static final int MARK_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
 
     private final LinkedHashMap<Key, Mark> marks = new LinkedHashMap<>();
+    private final LongPredicate fitsHeap;
     private long nextId = 1;
     private long keyBytes;
+
+    /** @param fitsHeap tests a size against the heap budget of the current entry */
+    WatchMarks(LongPredicate fitsHeap) {
+        this.fitsHeap = fitsHeap;
+    }
 
     /** A key in a database; equal by content. */
     private record Key(int database, ByteBuffer name) {
@@ -74,6 +82,10 @@ public final class WatchMarks {
 
     public int size() {
         return marks.size();
+    }
+
+    public long heapBytes() {
+        return (long) marks.size() * MARK_HEAP_BYTES + keyBytes;
     }
 
     /**
@@ -166,7 +178,7 @@ public final class WatchMarks {
         while (!marks.isEmpty()) {
             Map.Entry<Key, Mark> oldest = marks.firstEntry();
             boolean old = logMillis - oldest.getValue().sinceMillis >= AGE_MAX_MILLIS;
-            if (!old && marks.size() <= MARKS_MAX && keyBytes <= KEY_BYTES_MAX) {
+            if (!old && marks.size() <= MARKS_MAX && keyBytes <= KEY_BYTES_MAX && fitsHeap.test(heapBytes())) {
                 return;
             }
             take(oldest.getKey());

@@ -134,7 +134,7 @@ class BlockingDifferentialTest {
             state.keyspace().time(START_MILLIS, START_MILLIS);
             Args args = commands.size() == 1 ? Args.of(commands.getFirst().toArray(new String[0])) : exec(commands);
             RespWriter reply = new RespWriter(1024);
-            Call call = Commands.call(state, args, reply).next(0, 1).mayWait();
+            Call call = Commands.call(state, args, reply).next(0, 1).mayWait(state.waiters());
             Command command = Objects.requireNonNull(Commands.TABLE.find(args));
             command.body().run(call);
             Waiters.BlockRequest wish = call.blockRequest();

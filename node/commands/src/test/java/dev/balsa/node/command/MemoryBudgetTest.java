@@ -107,6 +107,63 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void loaded_scripts_are_refused_beyond_the_budget_and_evaluated_ones_are_evicted() throws IOException {
+        List<String> loads = IntStream.range(0, 100)
+                .mapToObj(i -> leader.apply(entry(List.of("SCRIPT", "LOAD", script(i, 10_000))), SMALL)).toList();
+        assertThat(loads.subList(0, 50)).allMatch(reply -> reply.startsWith("$40"));
+        assertThat(loads.subList(52, 100)).allMatch(reply -> reply.matches("(?s)-OOM .*SCRIPT FLUSH.*"));
+
+        try (LoggedReplica follower = leader.restart(leader.state().snapshot(), directory.resolve("rdb"))) {
+            for (LoggedReplica replica : List.of(leader, follower)) {
+                assertThat(replica.apply(entry(List.of("SCRIPT", "LOAD", script(0, 10_000))), SMALLEST))
+                        .isEqualTo(loads.getFirst());
+                assertThat(replica.apply(entry(List.of("SCRIPT", "LOAD", script(99, 10_000))), SMALL))
+                        .isEqualTo(loads.getLast());
+                for (int i = 100; i < 200; i++) {
+                    assertThat(replica.apply(entry(List.of("EVAL", script(i, 10_000), "0")), SMALL))
+                            .startsWith(":" + i);
+                }
+                assertThat(replica.state().scripts().size()).isEqualTo(51 + 25);
+            }
+        }
+        assertThat(leader.state().heapBytes()).isGreaterThan(leader.state().scripts().bytes());
+    }
+
+    @Test
+    void code_that_is_too_long_to_compile_within_the_budget_is_refused_unless_it_is_loaded_already() {
+        String script = script(7, 100_000);
+        String library = "#!lua name=%s\nredis.register_function('%<s', function() return 1 end)" + " ".repeat(40_000);
+        assertThat(leader.apply(entry(List.of("FUNCTION", "LOAD", library.formatted("a"))), SMALL)).startsWith("$");
+        assertThat(leader.apply(entry(List.of("FUNCTION", "LOAD", "REPLACE", library.formatted("a"))), SMALL))
+                .startsWith("$");
+
+        for (List<String> words : List.of(List.of("EVAL", script, "0"), List.of("SCRIPT", "LOAD", script),
+                List.of("FUNCTION", "LOAD", library.formatted("b")))) {
+            assertThat(leader.apply(entry(words), SMALL)).startsWith("-OOM").contains("would exceed 64 KB");
+        }
+        assertThat(leader.state().scripts().size()).isZero();
+        assertThat(leader.apply(entry(List.of("FUNCTION", "LOAD", "#!lua name=c\nlocal s = ('x'):rep(3e6)")), SMALL))
+                .contains("memory limit");
+
+        leader.apply(entry(List.of("SCRIPT", "LOAD", script)));
+        assertThat(leader.apply(entry(List.of("EVAL", script, "0")), SMALL)).startsWith(":7");
+    }
+
+    private static String script(int result, int bytes) {
+        return "return " + result + " ".repeat(bytes);
+    }
+
+    @Test
+    void the_oldest_watched_keys_are_dropped_beyond_the_budget() {
+        for (int i = 0; i < 100; i++) {
+            leader.apply(entry(List.of("BALSA", "WATCH", i + "k".repeat(100_000))), SMALL);
+        }
+
+        assertThat(leader.state().marks().size()).isEqualTo(20);
+        assertThat(leader.state().heapBytes()).isBetween(2_000_000L, SMALL.heapBytes());
+    }
+
+    @Test
     void a_long_text_is_indexed_and_an_oversized_one_only_until_the_upgrade() {
         String words = IntStream.range(0, 40_000).mapToObj(i -> "w" + i + " all").collect(Collectors.joining(" "));
         for (List<String> request : List.of(Transcript.split("FT.CREATE i SCHEMA t TEXT NOSTEM"),

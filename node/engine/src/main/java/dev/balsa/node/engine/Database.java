@@ -163,6 +163,12 @@ public final class Database extends KeyPlaces {
         return sets;
     }
 
+    void releaseBuffers() {
+        key = NO_KEY;
+        hashes = null;
+        sets = null;
+    }
+
     // -- packed and large values --------------------------------------------------------------------------------
 
     /**

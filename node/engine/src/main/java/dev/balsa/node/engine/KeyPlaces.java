@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class KeyPlaces extends References permits Database {
     /** The maximum number of expired fields of a large hash that a write removes as a side effect. */
     private static final int DEAD_FIELDS_MAX = 64;
+    static final byte[] NO_KEY = {};
 
     private int viewIndex;
     @Nullable SlotTable table;
     @Nullable ExpiryIndex expiry;
 
     // The key of the current call, set by locate().
-    byte[] key = new byte[0];
+    byte[] key = NO_KEY;
     int keyOffset;
     int keyLength;
     int slot;

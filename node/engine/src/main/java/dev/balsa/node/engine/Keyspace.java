@@ -35,6 +35,8 @@ public final class Keyspace implements AutoCloseable {
     /** The result of looking up a key that does not exist. References are never 0. */
     public static final long MISSING = 0;
 
+    /** Above the size of an ordinary log entry. */
+    private static final int KEPT_BUFFER_BYTES = 2 << 20;
     private static final int RESERVE_SHARE = 8;
 
     private final Slabs slabs;
@@ -45,6 +47,7 @@ public final class Keyspace implements AutoCloseable {
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private final FunctionLibraries libraries = new FunctionLibraries();
     private byte[] indexDefinitions = {};
+    private boolean hasLargeBuffer;
     private KeyObserver observer = KeyObserver.NONE;
     private SlotFilter slots = SlotFilter.NONE;
     private BooleanSupplier expirySuspended = () -> false;
@@ -507,6 +510,34 @@ public final class Keyspace implements AutoCloseable {
 
     public AccessPolicy accessPolicy() {
         return accessClock.policy();
+    }
+
+    // -- buffers ------------------------------------------------------------------------------------------------
+
+    /**
+     * Records that the current command has used an array of this size, and returns whether it is too large to keep.
+     * The objects that access values are reused, and refer to their last key and to copies of elements.
+     */
+    public boolean noteBuffer(long bytes) {
+        hasLargeBuffer |= bytes > KEPT_BUFFER_BYTES;
+        return bytes > KEPT_BUFFER_BYTES;
+    }
+
+    byte[] newBuffer(int bytes) {
+        var _ = noteBuffer(bytes);
+        return new byte[bytes];
+    }
+
+    /** Called after a command. Returns true if the caller must also drop its {@link Lists} and {@link SortedSets}. */
+    public boolean releaseLargeBuffers() {
+        if (!hasLargeBuffer) {
+            return false;
+        }
+        hasLargeBuffer = false;
+        for (Database database : databases) {
+            database.releaseBuffers();
+        }
+        return true;
     }
 
     // -- snapshots ----------------------------------------------------------------------------------------------

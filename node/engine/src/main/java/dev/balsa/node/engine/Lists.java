@@ -85,7 +85,7 @@ public final class Lists {
     public int copy(long p) {
         int length = pack.textLength(p);
         if (text.length < length) {
-            text = new byte[Math.max(length, Math.min(2 * text.length, 1 << 20))];
+            text = keyspace.newBuffer(Math.max(length, Math.min(2 * text.length, 1 << 20)));
         }
         return pack.text(p, text);
     }

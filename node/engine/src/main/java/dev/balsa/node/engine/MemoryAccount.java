@@ -94,9 +94,14 @@ public final class MemoryAccount {
         objectBytes = bytes;
     }
 
+    /** Returns whether a structure of this size may be on the heap. */
+    public boolean fitsHeap(long bytes) {
+        return bytes <= GRANTED_BYTES || bytes <= heapBytes();
+    }
+
     /** Throws {@link ExceededException} unless a temporary structure of this size may be on the heap. */
     public void requireHeap(long bytes) {
-        if (bytes > GRANTED_BYTES && bytes > heapBytes()) {
+        if (!fitsHeap(bytes)) {
             throw new ExceededException("OOM command not allowed when it needs more than "
                     + (heapBytes() >> 20) + " MB of the Java heap: use less data, or raise -Xmx");
         }

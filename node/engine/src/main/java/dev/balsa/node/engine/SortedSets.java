@@ -297,7 +297,7 @@ public final class SortedSets {
     private void readName() {
         nameLength = isNumber() ? Decimal.length(number()) : length();
         if (name.length < nameLength) {
-            name = new byte[Math.max(nameLength, name.length * 2)];
+            name = keyspace.newBuffer(Math.max(nameLength, Math.min(2 * name.length, 1 << 20)));
         }
         if (isNumber()) {
             Decimal.write(number(), name);

@@ -475,7 +475,7 @@ public final class EntryRunner {
     private void executeRead(Request request, Call on, long seed) {
         keyspace.account(readAccount.reset());
         on.next(request.database(), seed).sliced(request.takesParts());
-        applier.execute(on.mayWait());
+        applier.execute(on.mayWait(state.readers()));
     }
 
     private void ended(Request request, Args ran) {

@@ -106,7 +106,7 @@ public record GroupStats(
                 state.keyspace().fragmentationBytes(),
                 state.keyspace().compaction().isRunning(),
                 state.keyspace().compaction().movedBlobs(),
-                HeapShare.neededBy(state),
+                state.heapBytes(),
                 runner.logMillis(),
                 runner.appliedWrites(),
                 runner.removals().expiredKeys(),

@@ -245,7 +245,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the bytes charged to the {@link HeapShare}. Slightly stale unless {@code exactly} is set on the loop. */
     public long heapBytes(boolean exactly) {
-        return exactly && loop().inEventLoop() ? HeapShare.neededBy(state()) : stats.heapBytes();
+        return exactly && loop().inEventLoop() ? state().heapBytes() : stats.heapBytes();
     }
 
     /** Called when the eviction settings may have changed. */

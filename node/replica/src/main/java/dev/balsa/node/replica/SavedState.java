@@ -9,6 +9,7 @@ public final class SavedState {
     private long lastMillis = System.currentTimeMillis();
     private boolean lastOk = true;
     private long lastTookMillis = -1;
+    private long requestedMillis;
     private long runningSinceMillis;
     private long writesAtLast;
     private long writesBefore;
@@ -26,13 +27,15 @@ public final class SavedState {
             long count) {}
 
     public synchronized View view() {
-        return new View(lastMillis, lastOk, lastTookMillis, runningSinceMillis, writesAtLast, count);
+        long sinceMillis = runningSinceMillis == 0 && isUnderWay() ? requestedMillis : runningSinceMillis;
+        return new View(lastMillis, lastOk, lastTookMillis, sinceMillis, writesAtLast, count);
     }
 
     /** Returns the snapshot in progress, or starts a new one. */
     public synchronized CompletableFuture<Void> joinOrStart(Supplier<CompletableFuture<Void>> start) {
         CompletableFuture<Void> now = running;
         if (now == null || now.isDone()) {
+            requestedMillis = System.currentTimeMillis();
             now = start.get();
             running = now;
         }

@@ -110,7 +110,7 @@ class ReleasedBytesTest {
         });
         scripting.version(ClusterVersion.V3);
         Call call = new Call(state, args, reply, scripting).next(0, 1);
-        command.run(command.spec().isWrite() ? call.mayWait() : call);
+        command.run(command.spec().isWrite() ? call.mayWait(call.state().waiters()) : call);
         Waiters.BlockRequest wish = call.blockRequest();
         return wish == null ? encode(reply.copy()) : "(waiter " + state.waiters().add(0, wish) + ")";
     }

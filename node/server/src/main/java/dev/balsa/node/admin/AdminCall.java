@@ -3,6 +3,7 @@ package dev.balsa.node.admin;
 import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +26,7 @@ public final class AdminCall {
     AdminCall(Request request, Args args) {
         this.request = request;
         this.args = args;
-        this.reply = new RespWriter(256).protocol(request.protocol());
+        this.reply = new RespWriter(256).protocol(request.protocol()).limit(HeapLimits.REPLY_BYTES);
     }
 
     public Request request() {
@@ -104,6 +105,10 @@ public final class AdminCall {
 
     /** Sends the reply of a call that was deferred with {@link #later}. May be called from any thread. */
     public void answer(RespWriter answer) {
+        if (answer.isLost()) {
+            answer.reset();
+            answer.error(HeapLimits.REPLY_TOO_LONG);
+        }
         request.reply(answer.array(), 0, answer.length());
     }
 

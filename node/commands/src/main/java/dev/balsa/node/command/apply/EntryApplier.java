@@ -108,7 +108,9 @@ public final class EntryApplier {
             }
         }
         if (entry.hasParts()) {
-            args.reset(new byte[0]); // Releases the bytes of a long command.
+            // Releases the bytes of a long command.
+            call.releaseLargeBuffers();
+            args.reset(new byte[0]);
         }
     }
 
@@ -136,7 +138,7 @@ public final class EntryApplier {
         if (sink.isQuarantined(args)) {
             reply.error("ERR an operator has skipped this command, because it stopped the nodes");
         } else {
-            execute(entry.waits() ? call.mayWait() : call);
+            execute(entry.waits() ? call.mayWait(state.waiters()) : call);
         }
         Waiters.BlockRequest request = call.blockRequest();
         if (request == null) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ public final class Call {
     private final Args args;
     private final RespWriter reply;
     private final CommandContext context;
-    private final Lists lists;
+    private @Nullable Lists lists;
     private @Nullable SortedSets sortedSets;
     private int databaseIndex;
     private long seed;
@@ -47,7 +48,8 @@ public final class Call {
     private long found;
     private long missed;
     private long start;
-    private boolean mayWait;
+    /** The waiters that the command may join, or null if it must not block. */
+    private @Nullable Waiters joined;
     private boolean touches = true;
     private Waiters.@Nullable BlockRequest blockRequest;
     private boolean sliced;
@@ -61,14 +63,13 @@ public final class Call {
         this.context = context;
         this.args = args;
         this.reply = reply;
-        lists = new Lists(keyspace);
     }
 
     /** Prepares the next execution; the arguments are decoded into {@link #args()} beforehand. */
     public Call next(int databaseIndex, long seed) {
         this.databaseIndex = databaseIndex;
         this.seed = seed;
-        mayWait = false;
+        joined = null;
         blockRequest = null;
         sliced = false;
         keyspace.beginCommand(!touches);
@@ -124,14 +125,23 @@ public final class Call {
     }
 
     /** Allows a blocking command to block in the execution that {@link #next} has prepared. */
-    public Call mayWait() {
-        mayWait = true;
+    public Call mayWait(Waiters among) {
+        joined = among;
         return this;
     }
 
     /** Returns the request of a command that blocked without a reply, or null if the command wrote a reply. */
     public Waiters.@Nullable BlockRequest blockRequest() {
         return blockRequest;
+    }
+
+    /** Called after the command, so that a long request or element does not stay on the heap. */
+    public void releaseLargeBuffers() {
+        var _ = keyspace.noteBuffer(args.array().length);
+        if (keyspace.releaseLargeBuffers()) {
+            lists = null;
+            sortedSets = null;
+        }
     }
 
     /** Discards the block request and the remainder of the reply after the command has failed. */
@@ -145,15 +155,21 @@ public final class Call {
 
     /**
      * Blocks the command on the keys in arguments {@code [from, to)}. Returns false if blocking is not allowed; the
-     * command then replies as it would on timeout.
+     * command then replies as it would on timeout. If the heap has no room for it, the command gets an error instead.
      *
      * @param group identifies the queue within a consumer group; empty if there is none
      * @param timeoutMillis 0 means no timeout
      * @param again the command to run when it is unblocked
      */
     public boolean waits(Waiters.Kind kind, int from, int to, byte[] group, long timeoutMillis, Args again) {
-        if (!mayWait) {
+        if (joined == null) {
             return false;
+        }
+        long textBytes = IntStream.range(0, again.count()).mapToLong(again::length).sum();
+        if (!keyspace.account().fitsHeap(joined.heapBytes() + Waiters.heapBytes(1, to - from, 2 * textBytes))) {
+            reply.error("OOM command not allowed when the blocked commands of the group would exceed "
+                    + (keyspace.account().heapBytes() >> 20) + " MB: block on fewer keys, or raise -Xmx");
+            return true;
         }
         List<byte[]> keys = new ArrayList<>(to - from);
         for (int i = from; i < to; i++) {
@@ -393,6 +409,9 @@ public final class Call {
 
     /** Opens the list at the key in argument {@code i}; {@code ref} is its reference or MISSING. */
     public Lists list(int i, long ref) {
+        if (lists == null) {
+            lists = new Lists(keyspace);
+        }
         return lists.open(db(), args.array(), args.offset(i), args.length(i), ref);
     }
 

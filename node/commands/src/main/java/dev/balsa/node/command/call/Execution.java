@@ -54,6 +54,7 @@ public final class Execution {
             FailedCommandRepair.repair(command, call, changes);
             fail(command.spec().name(), bug, call, from);
         }
+        call.releaseLargeBuffers();
     }
 
     /** Rethrows if the keyspace is closed. Its memory is freed, so every access fails, and no reply may be sent. */

@@ -118,7 +118,7 @@ public final class ReadyKeys {
         reply.reset();
         reply.protocol(listener.protocol(waiter.id()));
         listener.begins(waiter.id(), reply);
-        call.next(waiter.database(), seed).mayWait();
+        call.next(waiter.database(), seed).mayWait(waiters);
         if (command == null) {
             reply.error("ERR unknown command");
         } else {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * error: a read uses the first match, and a write changes all matches and replies for the last. Stateless.
  */
 final class JsonCall {
+    /** The heap that a parsed path takes at most, for each byte of its text. */
+    private static final int PARSED_PATH_FACTOR = 32;
+
     static final ModuleType TYPE = ModuleTypes.of(JsonType.class);
     static final String NO_KEY = "ERR could not perform this operation on a key that doesn't exist";
 
@@ -63,7 +66,15 @@ final class JsonCall {
     /** Parses argument {@code i}, or returns the legacy root if there are fewer arguments. */
     static JsonPath path(Call call, int i) {
         Args args = call.args();
-        return i < args.count() ? JsonPath.parse(args.array(), args.offset(i), args.length(i)) : JsonPath.LEGACY_ROOT;
+        if (i >= args.count()) {
+            return JsonPath.LEGACY_ROOT;
+        }
+        requireHeapForPaths(call, args.length(i));
+        return JsonPath.parse(args.array(), args.offset(i), args.length(i));
+    }
+
+    static void requireHeapForPaths(Call call, long textBytes) {
+        call.keyspace().account().requireHeap(PARSED_PATH_FACTOR * textBytes);
     }
 
     /** Parses the optional path that ends a command. */

@@ -93,6 +93,7 @@ public final class JsonReadCommands {
     // JSON.GET key [INDENT indent] [NEWLINE newline] [SPACE space] [path [path ...]]
     private static void get(Call call) {
         Args args = call.args();
+        JsonCall.requireHeapForPaths(call, args.offset(args.count() - 1) - args.offset(1));
         byte[][] layout = {{}, {}, {}};
         Map<String, JsonPath> paths = new LinkedHashMap<>();
         int given = 0;

@@ -79,7 +79,7 @@ record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error, bo
         return LuaSource.compile(LuaString.copyOf(text, from, text.length - from), name, new Budget(LIMITS));
     }
 
-    private static CompiledScript failed(String line) {
+    static CompiledScript failed(String line) {
         return new CompiledScript(null, ScriptFlags.PLAIN, line, false);
     }
 }

@@ -12,6 +12,7 @@ import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.FunctionPayload;
 import dev.balsa.node.state.Scripts;
@@ -216,7 +217,14 @@ public final class FunctionCommands {
         if (all.containsKey(named) && !replaces) {
             throw new FunctionIndex.Refused("ERR Library " + quote + named + quote + " already exists");
         }
-        FunctionIndex.Library library = FunctionIndex.open(code, Scripting.of(call).functionGlobals());
+        MemoryAccount account = call.keyspace().account();
+        long bytes = code.length + all.entrySet().stream().filter(other -> !other.getKey().equals(named))
+                .mapToLong(other -> other.getValue().length).sum();
+        if (!account.fitsHeap(Scripts.COMPILED_FACTOR * bytes)) {
+            throw new FunctionIndex.Refused(Scripting.tooLong("the libraries", account));
+        }
+        FunctionIndex.Library library =
+                FunctionIndex.open(code, Scripting.of(call).functionGlobals(), account.heapBytes());
         for (Map.Entry<String, byte[]> other : all.entrySet()) {
             if (other.getKey().equals(library.name())) {
                 continue;

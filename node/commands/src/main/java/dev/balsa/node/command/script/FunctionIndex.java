@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class FunctionIndex {
     private static final int OPEN_INSTRUCTIONS = 10_000_000;
     private static final long OPEN_BYTES = 64L << 20;
-    private static final Limits OPEN = new Limits(OPEN_INSTRUCTIONS, OPEN_BYTES, 200, 32 << 20);
     static final String NAME_RULE = "Library names can only contain letters, numbers, or underscores(_) and"
             + " must be at least one character long";
 
@@ -78,7 +77,7 @@ final class FunctionIndex {
             Library known = before.get(name);
             try {
                 Library library = known != null && java.util.Arrays.equals(known.code(), code) ? known
-                        : open(code, globals);
+                        : open(code, globals, OPEN_BYTES);
                 libraries.put(name, library);
                 functions.putAll(library.functions());
             } catch (Refused e) {
@@ -92,7 +91,7 @@ final class FunctionIndex {
     /** Returns the library with that code, opening it if necessary. */
     Library library(String name, byte[] code, ScriptGlobals globals) {
         Library known = libraries.get(name);
-        return known != null && java.util.Arrays.equals(known.code(), code) ? known : open(code, globals);
+        return known != null && java.util.Arrays.equals(known.code(), code) ? known : open(code, globals, OPEN_BYTES);
     }
 
     Map<String, Library> libraries() {
@@ -116,9 +115,10 @@ final class FunctionIndex {
     /**
      * Opens a library.
      *
+     * @param heapBytes the most that its code may allocate, if that is below the fixed limit
      * @throws Refused if its code is invalid
      */
-    static Library open(byte[] code, ScriptGlobals globals) {
+    static Library open(byte[] code, ScriptGlobals globals, long heapBytes) {
         String name = name(code);
         int end = firstLine(code);
         Chunk chunk;
@@ -130,7 +130,8 @@ final class FunctionIndex {
             throw new Refused("ERR Error compiling function: the library is too long");
         }
         Opening opening = new Opening();
-        LuaState x = new LuaState(globals.environment(), OPEN, 0, () -> 0);
+        Limits limits = new Limits(OPEN_INSTRUCTIONS, Math.min(OPEN_BYTES, heapBytes), 200, 32 << 20);
+        LuaState x = new LuaState(globals.environment(), limits, 0, () -> 0);
         globals.opening(opening);
         try {
             x.run(chunk);

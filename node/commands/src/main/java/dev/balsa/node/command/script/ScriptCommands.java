@@ -169,8 +169,8 @@ public final class ScriptCommands {
         String sha = Scripts.shaOf(body, 0, body.length);
         Scripts.Script known = scripts.find(sha);
         Scripts.Script script = known == null ? new Scripts.Script(sha, body) : known;
-        if (Scripting.of(call).compiled(script).error().isEmpty()) {
-            scripts.evaluated(script);
+        if (Scripting.compiled(call, script).error().isEmpty()) {
+            scripts.evaluated(script, call.keyspace().account());
         }
         call.reply().integer(about(call, sha));
     }
@@ -194,7 +194,7 @@ public final class ScriptCommands {
         if (text == null) {
             return 0;
         }
-        CompiledScript compiled = Scripting.of(call).compiled(text);
+        CompiledScript compiled = Scripting.compiled(call, text);
         return ScriptRequests.CACHED | (call.state().scripts().find(sha) == null ? 0 : ScriptRequests.REPLICATED)
                 | (compiled.flags().noWrites() ? ScriptRequests.READ_ONLY : 0)
                 | (compiled.buildsKeys() ? ScriptRequests.BUILDS_KEYS : 0);
@@ -243,15 +243,15 @@ public final class ScriptCommands {
         Scripts scripts = call.state().scripts();
         Scripts.Script known = scripts.find(sha);
         Scripts.Script script = known == null ? new Scripts.Script(sha, args.copy(1)) : known;
-        CompiledScript compiled = Scripting.of(call).compiled(script);
+        CompiledScript compiled = Scripting.compiled(call, script);
         if (!compiled.error().isEmpty()) {
             call.reply().error(compiled.error());
             return;
         }
         if (!reads) {
-            scripts.evaluated(script);
+            scripts.evaluated(script, call.keyspace().account());
         } else if (known == null) {
-            Scripting.of(call).read(script);
+            Scripting.of(call).read(script, call.keyspace().account());
         }
         run(call, script, keys, reads);
     }
@@ -277,13 +277,13 @@ public final class ScriptCommands {
             return;
         }
         if (!reads) {
-            scripts.evaluated(script);
+            scripts.evaluated(script, call.keyspace().account());
         }
         run(call, script, keys, reads);
     }
 
     private static void run(Call call, Scripts.Script script, int keys, boolean reads) {
-        CompiledScript compiled = Scripting.of(call).compiled(script);
+        CompiledScript compiled = Scripting.compiled(call, script);
         if (!call.supports(Feature.REDIS_7_2) && Shebang.isQuoted(script.body())) {
             call.reply().error("ERR Unknown lua shebang option");
             return;
@@ -311,7 +311,7 @@ public final class ScriptCommands {
                 ? new Scripts.Script(Scripts.shaOf(request.array(), request.offset(1), request.length(1)),
                         request.copy(1))
                 : call.state().scripts().find(sha(request, 1));
-        return script != null && scripting.compiled(script).buildsKeys() ? script.sha() : null;
+        return script != null && Scripting.compiled(call, script).buildsKeys() ? script.sha() : null;
     }
 
     /** Parses the number of keys in argument 2 into {@link Call#number()}; returns false after an error reply. */
@@ -373,13 +373,17 @@ public final class ScriptCommands {
     private static void load(Call call) {
         byte[] body = call.args().copy(2);
         Scripts.Script script = new Scripts.Script(Scripts.shaOf(body, 0, body.length), body);
-        CompiledScript compiled = Scripting.of(call).compiled(script);
+        CompiledScript compiled = Scripting.compiled(call, script);
         if (!compiled.error().isEmpty()) {
             call.reply().error(compiled.error());
             return;
         }
-        call.state().scripts().load(script);
-        call.reply().bulk(script.sha());
+        if (call.state().scripts().tryLoad(script, call.keyspace().account())) {
+            call.reply().bulk(script.sha());
+        } else {
+            call.reply().error("OOM command not allowed when the loaded scripts fill their share of the Java heap: run"
+                    + " SCRIPT FLUSH, pass changing values as arguments, or raise -Xmx");
+        }
     }
 
     // SCRIPT SHOW sha1

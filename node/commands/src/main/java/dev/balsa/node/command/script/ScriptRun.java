@@ -181,6 +181,9 @@ final class ScriptRun implements RunningScript {
             around.ended();
             scripting().inScript(false);
             globals.end();
+            if (call.keyspace().noteBuffer(x.budget().usedBytes())) {
+                scripting().releaseRun();
+            }
         }
     }
 

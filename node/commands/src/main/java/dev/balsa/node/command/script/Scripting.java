@@ -5,12 +5,14 @@ import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
+import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scripting implements CommandContext {
     private static final int COMPILED_MAX = 1024;
-    private static final long COMPILED_BYTES_MAX = 16L << 20;
+    /** Bounds of the source code in each cache, whose size follows the heap budget. */
+    private static final long CACHE_MIN_BYTES = 256 << 10;
+    private static final long CACHE_MAX_BYTES = 16L << 20;
     private static final int READ_MAX = 500;
 
     private final CommandTable commands;
@@ -211,7 +215,22 @@ public final class Scripting implements CommandContext {
         });
     }
 
-    CompiledScript compiled(Scripts.Script script) {
+    /** Compiles a script. One that the replicated state lacks must fit the heap budget of the call. */
+    static CompiledScript compiled(Call call, Scripts.Script script) {
+        MemoryAccount account = call.keyspace().account();
+        Scripts scripts = call.state().scripts();
+        return account.fitsHeap((long) Scripts.COMPILED_FACTOR * script.body().length)
+                || scripts.find(script.sha()) != null
+                ? of(call).compiled(script, scripts, account) : CompiledScript.failed(tooLong("the script", account));
+    }
+
+    /** Returns the error for source code whose compilation exceeds the heap budget. */
+    static String tooLong(String code, MemoryAccount account) {
+        return "OOM command not allowed when " + code + " would exceed "
+                + (account.heapBytes() / Scripts.COMPILED_FACTOR >> 10) + " KB: pass data as arguments, or raise -Xmx";
+    }
+
+    private CompiledScript compiled(Scripts.Script script, Scripts scripts, MemoryAccount account) {
         CompiledScript known = compiled.get(script.sha());
         if (known != null) {
             return known;
@@ -220,13 +239,18 @@ public final class Scripting implements CommandContext {
         if (made.error().isEmpty() && mayBuildKeys(script.body(), false)) {
             made = made.buildingKeys();
         }
-        if (compiled.size() >= COMPILED_MAX || compiledBytes + script.body().length > COMPILED_BYTES_MAX) {
+        if (compiled.size() >= COMPILED_MAX || compiledBytes + script.body().length > cacheBytes(account)) {
             compiled.clear();
             compiledBytes = 0;
         }
         compiled.put(script.sha(), made);
         compiledBytes += script.body().length;
+        scripts.compiledSourceBytes(compiledBytes);
         return made;
+    }
+
+    private static long cacheBytes(MemoryAccount account) {
+        return Math.clamp(account.heapBytes() / Scripts.COMPILED_FACTOR, CACHE_MIN_BYTES, CACHE_MAX_BYTES);
     }
 
     /** Returns a script recently run on this replica by EVAL_RO, which does not change the replicated state. */
@@ -235,11 +259,11 @@ public final class Scripting implements CommandContext {
     }
 
     /** Caches a script that EVAL_RO ran. */
-    void read(Scripts.Script script) {
+    void read(Scripts.Script script, MemoryAccount account) {
         if (readScripts.putLast(script.sha(), script) == null) {
             readBytes += script.body().length;
         }
-        while (readScripts.size() > READ_MAX || readBytes > COMPILED_BYTES_MAX) {
+        while (readScripts.size() > READ_MAX || readBytes > cacheBytes(account) && readScripts.size() > 1) {
             readBytes -= readScripts.pollFirstEntry().getValue().body().length;
         }
     }
@@ -258,6 +282,12 @@ public final class Scripting implements CommandContext {
             run = next;
         }
         return next.next(call, name, flags, reads);
+    }
+
+    /** Drops the reused objects, which refer to the arguments and the last replies of a script. */
+    void releaseRun() {
+        run = null;
+        Arrays.fill(globals, null);
     }
 
     /** The functions of these libraries. */
