@@ -13,7 +13,9 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.testkit.Nightly;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,20 +57,44 @@ class OversizedRequestsTest {
                 .flatMap(spec -> spec.subcommands().isEmpty() ? Stream.of(spec) : spec.subcommands().stream())
                 .filter(spec -> !spec.has(CommandFlag.ADMIN) && !spec.doc().internal()).toList();
         assertThat(specs).hasSizeGreaterThan(350);
+        List<String> failures = new ArrayList<>();
         for (CommandSpec spec : specs) {
-            List<String> once = new Request(spec, 1, 1).words;
-            int repeated = new Request(spec, 2, 1).words.size() - once.size();
-            List<Integer> repetitions = repeated == 0 ? List.of(1) : List.of(1,
-                    (ARGUMENTS_MAX / 16 - once.size()) / repeated, (ARGUMENTS_MAX - once.size()) / repeated);
+            int once = new Request(spec, 1, 1).words.size();
+            int repeated = new Request(spec, 2, 1).words.size() - once;
+            // Across groups, a blocking command takes one log entry for each run of keys.
+            int most = groups > 1 && spec.has(CommandFlag.BLOCKING) ? ARGUMENTS_MAX / 64 : ARGUMENTS_MAX;
+            List<Integer> repetitions = repeated == 0 ? List.of(1)
+                    : List.of(1, (most / 16 - once) / repeated, (most - once) / repeated);
             for (int times : repetitions) {
                 int texts = Math.max(1, new Request(spec, times, 1).texts);
-                int width = (REQUEST_BYTES - 16 * (once.size() + times * repeated)) / texts;
-                assertThat(call(new Request(spec, times, width).words)).as("%s, %d times", spec.name(), times)
-                        .doesNotStartWith("-ERR internal");
-                assertThat(call(List.of("FLUSHALL"))).as("after %s, %d times", spec.name(), times).isEqualTo("+OK");
+                int width = (REQUEST_BYTES - 16 * (once + times * repeated)) / texts;
+                if (!survives(new Request(spec, times, width).words)) {
+                    failures.add(spec.name() + " " + times + " times");
+                    cluster.close();
+                    start(groups);
+                }
             }
         }
+        assertThat(failures).isEmpty();
         restart();
+    }
+
+    private boolean survives(List<String> request) {
+        try {
+            return !call(request).startsWith("-ERR internal") && call(List.of("FLUSHALL")).equals("+OK");
+        } catch (IOException | UncheckedIOException _) {
+            return false;
+        }
+    }
+
+    @Test
+    void a_client_that_blocks_on_too_many_keys_of_several_groups_gets_an_error() throws IOException {
+        start(3);
+        List<String> words = new ArrayList<>(List.of("BLPOP", "{a}"));
+        IntStream.range(0, 50_000).forEach(i -> words.add("{b}" + i));
+        words.add("0");
+
+        assertThat(call(words)).startsWith("-OOM").contains("blocked commands");
     }
 
     @Test
@@ -109,7 +135,7 @@ class OversizedRequestsTest {
     }
 
     private void start(int groups) throws IOException {
-        cluster = TestCluster.create(directory, 1, groups);
+        cluster = TestCluster.create(Files.createTempDirectory(directory, "cluster"), 1, groups);
         cluster.jvmOptions(List.of("-Xmx" + HEAP_MB + "m", "-Xmn32m", "-XX:TieredStopAtLevel=4"));
         cluster.startAll();
         Until.allServe(cluster);

@@ -125,7 +125,7 @@ final class AwaitedKeys implements Backend, ReplySink {
         String error = bytes[offset] != '-' ? ""
                 : ReplyBytes.errorLine(Arrays.copyOfRange(bytes, offset, offset + length));
         part.keepReply(bytes, offset, 0);
-        if (error.startsWith(TOO_MANY_BLOCKED)) {
+        if (error.startsWith(TOO_MANY_BLOCKED) || error.startsWith("OOM ")) {
             end(() -> router.fail(whole, error));
         } else {
             retryAfter(error.isEmpty() ? 0 : PAUSE_MILLIS);

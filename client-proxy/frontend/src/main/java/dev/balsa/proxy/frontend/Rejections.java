@@ -4,7 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
@@ -77,7 +77,9 @@ public final class Rejections {
         boolean tooLong = args.end() - args.start() > COPIED_BYTES_MAX;
         boolean refused = switch (entry.kind()) {
             case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, TRANSACTION -> false;
-            case SESSION, PUBSUB, ADMIN -> tooMany && !InternalCommand.isInternal(entry.name());
+            // The message of PUBLISH or ECHO may be as long as a value.
+            case SESSION, PUBSUB, ADMIN -> (tooMany || tooLong && args.count() > 3) && !entry.spec().doc().internal()
+                    && !GroupEnvelope.isOne(args);
             case USERS, SEARCH -> tooMany || tooLong;
         };
         return !refused ? null : "ERR the heap size (-Xmx) limits '" + entry.name() + "' to "
