@@ -65,9 +65,9 @@ class WorkSchedulerTest {
         add('a', 2, false);
         scheduler.wake();
         assertThat(runAfter(0)).containsExactly("pa", "pa");
-        assertThat(runAfter(299)).isEmpty();
+        assertThat(runAfter(999)).isEmpty();
         assertThat(runAfter(1)).containsExactly("pp");
-        assertThat(runAfter(300)).containsExactly("p");
+        assertThat(runAfter(1_000)).containsExactly("p");
         assertThat(channel.hasPendingTasks()).isFalse();
     }
 
