@@ -88,6 +88,7 @@ def run_elements(given, directory, out):
                 with Client(target.load_port(), timeout=120) as client:
                     before = used_memory(client)
                     send(target.load_port(), fill())
+                    target.finish()  # An open snapshot keeps copies of what has changed.
                     row[side] = {"used_memory_per_element": (used_memory(client) - before) / number}
     return rows
 
