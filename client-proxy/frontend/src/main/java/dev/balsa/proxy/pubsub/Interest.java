@@ -56,7 +56,7 @@ final class Interest {
         return omittedBytes > 0;
     }
 
-    /** Returns whether so much of the limit is free again that the process should report its names again. */
+    /** Returns whether so much of the limit is free that the process should report its names again. */
     boolean hasRoomAgain() {
         return heap.bytes() + omittedBytes < heap.limitBytes() / 2;
     }

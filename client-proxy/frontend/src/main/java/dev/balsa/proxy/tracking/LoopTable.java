@@ -215,7 +215,8 @@ public final class LoopTable {
      *     be notified of the next one
      */
     public void answered(Tracker tracker, byte[] key, boolean told) {
-        if (readers.containsKey(ByteBuffer.wrap(key)) || told && !owner.isFull(readers.size() + 1L, bytes + key.length)) {
+        if (readers.containsKey(ByteBuffer.wrap(key))
+                || told && !owner.isFull(readers.size() + 1L, bytes + key.length)) {
             add(tracker, key);
         }
     }

@@ -576,6 +576,7 @@ public final class Transactions implements ReplySink {
     /** Called when the connection closes. A watch mark that is being set is released once its reply arrives. */
     public void close() {
         closed = true;
+        watched.close();
         if (!waits()) {
             end();
         }

@@ -33,6 +33,8 @@ final class WatchedKeys {
     private final SortedSet<Integer> groups = new TreeSet<>();
     private final ClientHeap.Account heap;
     private List<Mark> asked = List.of();
+    private long chargedBytes;
+    private boolean closed;
 
     WatchedKeys(ClientHeap.Account heap) {
         this.heap = heap;
@@ -73,6 +75,19 @@ final class WatchedKeys {
                 : heap.refusal("watched keys", "watch fewer");
     }
 
+    private void charge(long bytes) {
+        if (bytes != 0 && !closed) {
+            chargedBytes += bytes;
+            heap.add(bytes);
+        }
+    }
+
+    /** Called when the connection closes. A reply may still arrive, but it may also be lost. */
+    void close() {
+        charge(-chargedBytes);
+        closed = true;
+    }
+
     private static long bytesOf(List<Mark> all) {
         long bytes = 0;
         for (Mark mark : all) {
@@ -94,7 +109,7 @@ final class WatchedKeys {
         if (wanted.isEmpty()) {
             return null;
         }
-        heap.add(bytesOf(wanted) - bytesOf(asked));
+        charge(bytesOf(wanted) - bytesOf(asked));
         asked = wanted;
         RequestBuilder words = new RequestBuilder();
         wanted.forEach(one -> words.add(one.key));
@@ -154,9 +169,7 @@ final class WatchedKeys {
     }
 
     void clear() {
-        if (!marks.isEmpty() || !asked.isEmpty()) {
-            heap.add(-bytesOf(marks) - bytesOf(asked));
-        }
+        charge(-chargedBytes);
         asked = List.of();
         marks.clear();
         byKey.clear();

@@ -49,6 +49,17 @@ class WatchedKeysTest {
         assertThat(full - heap.bytes()).isEqualTo(marked / 2 * 3);
     }
 
+    @Test
+    void a_closed_connection_takes_no_heap_even_if_its_reply_is_lost() {
+        watch(0, 0, "a");
+        assertThat(watched.ask(0, Args.of("WATCH", "b"), 0)).isNotNull();
+        watched.close();
+        assertThat(heap.bytes()).isZero();
+
+        watch(0, 1, "c");
+        assertThat(heap.bytes()).isZero();
+    }
+
     private void watch(int database, int group, String... keys) {
         Args command = Args.of(Stream.concat(Stream.of("WATCH"), Stream.of(keys)).toArray(String[]::new));
         if (watched.ask(database, command, group) != null) {

@@ -8,8 +8,8 @@ import dev.balsa.proxy.backend.HeapLimits;
  */
 public final class HeapShare {
     /** The error for a write when the share is exhausted. */
-    public static final String USED_UP = "OOM command not allowed when the metadata of values, scripts and the"
-            + " state of clients fill the Java heap: delete keys, or start the nodes with a larger -Xmx in BALSA_JAVA_OPTS";
+    public static final String USED_UP = "OOM command not allowed when the metadata of values, scripts and the state"
+            + " of clients fill the Java heap: delete keys, or start the nodes with a larger -Xmx in BALSA_JAVA_OPTS";
 
     private HeapShare() {}
 }
