@@ -10,7 +10,7 @@ from multiprocessing.synchronize import Lock
 from pathlib import Path
 from typing import Any, TextIO
 
-from harness.capacity import send_all
+from harness.capacity import BATCH, PLACEHOLDER, send_all
 from harness.resp import Client
 from harness.targets import BalsaServer, RedisTarget, Target
 
@@ -18,6 +18,7 @@ INTERVAL_SECONDS = 0.001
 POLL_SECONDS = 0.25
 COMPACTION_SECONDS_MAX = 30
 STEP_SECONDS_MAX = 900
+WARM_UP_REQUESTS = 30_000
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
@@ -26,7 +27,11 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0)):
         with target:
             phases = Phases(target, given.keys)
-            for phase in (phases.growth, phases.snapshot, phases.restart, phases.expiry, phases.compaction):
+            chosen = [phases.growth, phases.snapshot, phases.restart, phases.expiry, phases.compaction]
+            if given.stalls == "compaction":
+                phases.fragment()
+                chosen = [phases.compaction]
+            for phase in chosen:
                 rows.append({"server": target.name, "phase": phase.__name__, **phase(), "error": None})
                 print(line(rows[-1]), file=out, flush=True)
         shutil.rmtree(target.directory)
@@ -77,6 +82,18 @@ class Phases:
                 raise TimeoutError("the keys expired before all had their TTL")
             time.sleep(due - time.time())
             return self.probed(lambda: wait_until(lambda: self.statistic(client, "stats", "expired_keys") >= self.keys // 2))
+
+    def fragment(self) -> None:
+        """Leaves the keys that the phases before the compaction leave, and warms up the path of the probe."""
+        keys = [b"key:%s%03d" % (PLACEHOLDER, i) for i in range(BATCH)]
+        with self.client() as client:
+            client.call("CONFIG", "SET", "activedefrag", "no")
+            send_all(client, self.keys, lambda _, i: [] if i else ["MSET", *(word for key in keys for word in (key, "x" * 64))], b"+OK\r\n")
+            send_all(client, self.keys, lambda _, i: [] if i else ["DEL", *keys[1::2]], b":%d\r\n" % (BATCH // 2))
+            wait_until(lambda: not is_saving(client))
+            for _ in range(WARM_UP_REQUESTS):
+                client.call("GET", "probe")
+        self.target.finish()
 
     def compaction(self) -> dict[str, float]:
         end = time.monotonic() + COMPACTION_SECONDS_MAX
