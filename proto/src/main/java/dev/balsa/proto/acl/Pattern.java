@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** A key or channel pattern of a selector. Strings have one char per byte (ISO 8859-1). Immutable. */
 final class Pattern {
@@ -74,16 +75,9 @@ final class Pattern {
         return prefix + shownText();
     }
 
-    /** Adds the pattern to the list, or adds its access to an existing entry with the same text. */
-    static void add(List<Pattern> list, Pattern added) {
-        for (int i = 0; i < list.size(); i++) {
-            Pattern there = list.get(i);
-            if (Arrays.equals(there.text, added.text)) {
-                list.set(i, new Pattern(there.text, there.access | added.access));
-                return;
-            }
-        }
-        list.add(added);
+    /** Adds this pattern to a map by text, or adds its access to the pattern there that has the same text. */
+    void addTo(Map<String, Pattern> patterns) {
+        patterns.merge(shownText(), this, (there, _) -> new Pattern(text, there.access | access));
     }
 
     static List<String> shown(List<Pattern> keys) {

@@ -3,8 +3,8 @@ package dev.balsa.proto.acl;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.command.CommandSpec;
-import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class SelectorDraft {
     private final CommandIndex index;
     private final BitSet commands = new BitSet();
-    private final Map<Integer, List<String>> firstArguments = new TreeMap<>();
-    private final List<String> commandRules = new ArrayList<>();
-    private final List<Pattern> keys = new ArrayList<>();
-    private final List<Pattern> channels = new ArrayList<>();
+    /** By command index, and then by the argument in lower case. */
+    private final Map<Integer, Map<String, String>> firstArguments = new TreeMap<>();
+    /** By the name that follows the sign. */
+    private final Map<String, String> commandRules = new LinkedHashMap<>();
+    private final Map<String, Pattern> keys = new LinkedHashMap<>();
+    private final Map<String, Pattern> channels = new LinkedHashMap<>();
     private boolean startsWithAll;
     private boolean everyCommand;
     private boolean allKeys;
@@ -32,10 +34,10 @@ final class SelectorDraft {
     SelectorDraft(CommandIndex index, Selector from) {
         this(index);
         commands.or(from.commands());
-        from.firstArguments().forEach((at, words) -> firstArguments.put(at, new ArrayList<>(words)));
-        commandRules.addAll(from.commandRules());
-        keys.addAll(from.keys());
-        channels.addAll(from.channels());
+        from.firstArguments().forEach((at, words) -> words.forEach(word -> allowFirstArgument(at, word)));
+        from.commandRules().forEach(rule -> commandRules.put(rule.substring(1), rule));
+        from.keys().forEach(pattern -> pattern.addTo(keys));
+        from.channels().forEach(pattern -> pattern.addTo(channels));
         startsWithAll = from.startsWithAll();
         everyCommand = from.everyCommand();
         allKeys = from.allKeys();
@@ -43,8 +45,11 @@ final class SelectorDraft {
     }
 
     Selector toSelector() {
-        return new Selector((BitSet) commands.clone(), firstArguments, startsWithAll, everyCommand, commandRules,
-                allKeys, keys, allChannels, channels);
+        Map<Integer, List<String>> arguments = new TreeMap<>();
+        firstArguments.forEach((at, words) -> arguments.put(at, List.copyOf(words.values())));
+        return new Selector((BitSet) commands.clone(), arguments, startsWithAll, everyCommand,
+                List.copyOf(commandRules.values()), allKeys, List.copyOf(keys.values()), allChannels,
+                List.copyOf(channels.values()));
     }
 
     /** Applies a rule. Returns null on success; otherwise returns the error and changes nothing. */
@@ -127,7 +132,7 @@ final class SelectorDraft {
         if (hasSpaces(pattern)) {
             return RuleError.SYNTAX;
         }
-        Pattern.add(keys, Pattern.of(pattern, access));
+        Pattern.of(pattern, access).addTo(keys);
         return null;
     }
 
@@ -138,7 +143,7 @@ final class SelectorDraft {
         if (hasSpaces(pattern)) {
             return RuleError.SYNTAX;
         }
-        Pattern.add(channels, Pattern.of(pattern, Pattern.BOTH));
+        Pattern.of(pattern, Pattern.BOTH).addTo(channels);
         return null;
     }
 
@@ -176,12 +181,13 @@ final class SelectorDraft {
         if (!container.spec().subcommands().isEmpty() && (!container.debug() || index.find(name) != null)) {
             return command(name, true);
         }
-        List<String> words = firstArguments.computeIfAbsent(container.index(), _ -> new ArrayList<>());
-        if (words.stream().noneMatch(word::equalsIgnoreCase)) {
-            words.add(word);
-        }
+        allowFirstArgument(container.index(), word);
         note(name, true);
         return null;
+    }
+
+    private void allowFirstArgument(int at, String word) {
+        firstArguments.computeIfAbsent(at, _ -> new LinkedHashMap<>()).putIfAbsent(word.toLowerCase(Locale.ROOT), word);
     }
 
     private @Nullable RuleError category(String category, boolean allow) {
@@ -217,8 +223,11 @@ final class SelectorDraft {
     /** Records a rule and removes those that it supersedes: rules for the same name or its subcommands. */
     private void note(String name, boolean allow) {
         String lower = name.toLowerCase(Locale.ROOT);
-        commandRules.removeIf(rule -> rule.startsWith(lower, 1)
-                && (rule.length() == lower.length() + 1 || rule.charAt(lower.length() + 1) == '|'));
-        commandRules.add((allow ? "+" : "-") + lower);
+        if (lower.indexOf('|') < 0) {
+            String container = lower + "|";
+            commandRules.keySet().removeIf(other -> other.startsWith(container));
+        }
+        commandRules.remove(lower);
+        commandRules.put(lower, (allow ? "+" : "-") + lower);
     }
 }

@@ -3,8 +3,10 @@ package dev.balsa.proto.acl;
 import dev.balsa.proto.command.CommandIndex;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A mutable user to which the rules of ACL SETUSER or of a {@code user} line are applied. Owned by one thread. */
@@ -12,7 +14,7 @@ public final class UserDraft {
     private final String name;
     private final CommandIndex index;
     private final boolean allChannels;
-    private final List<String> passwords = new ArrayList<>();
+    private final Set<String> passwords = new LinkedHashSet<>();
     private final List<SelectorDraft> selectors = new ArrayList<>();
     private boolean enabled;
     private boolean noPassword;
@@ -52,7 +54,7 @@ public final class UserDraft {
 
     public User toUser() {
         List<Selector> done = selectors.stream().map(SelectorDraft::toSelector).toList();
-        return new User(name, enabled, noPassword, sanitize, passwords, done,
+        return new User(name, enabled, noPassword, sanitize, List.copyOf(passwords), done,
                 done.stream().anyMatch(Selector::allowsEverything));
     }
 
@@ -102,9 +104,7 @@ public final class UserDraft {
     }
 
     private @Nullable RuleError addPassword(String hash) {
-        if (!passwords.contains(hash)) {
-            passwords.add(hash);
-        }
+        passwords.add(hash);
         noPassword = false;
         return null;
     }
