@@ -85,6 +85,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -114,6 +115,9 @@ final class NodeBuilder {
     private final Node node;
     private final EventLoopGroup loops;
     private final ExecutorService background;
+    /** Runs the controllers and samples the metrics. They take Raft's locks and read files, which delays requests. */
+    private final ScheduledExecutorService control =
+            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("balsa-control").factory());
     private final ClusterCredentials credentials;
     private final ReplicaRegistry registry = new ReplicaRegistry();
     private final Broker broker;
@@ -184,6 +188,7 @@ final class NodeBuilder {
     private Node build(Consumer<String> logLevel) throws IOException {
         node.onClose(() -> {
             background.shutdown();
+            control.shutdown();
             var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
         });
         // The HTTP port answers probes while the replicas load.
@@ -429,8 +434,8 @@ final class NodeBuilder {
             every(PROGRESS_MILLIS, "Pub/Sub positions", () -> registry.forEach(Replica::reportApplied));
         }
         every(TASK_MILLIS, "change feeds", replicas.feeds::reconcile);
-        every(ControllerLoop.TICK_MILLIS, "cluster controllers",
-                () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+        node.onClose(PeriodicTask.start(control, ControllerLoop.TICK_MILLIS, "cluster controllers",
+                () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())))::close);
         node.onClose(controllers::close);
     }
 
@@ -449,7 +454,7 @@ final class NodeBuilder {
         notifications.serve(made);
         scripts.serve(made);
         OneServer.install(made, new GroupsShare(registry));
-        administration.start(loops.next());
+        administration.start(control);
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));
         credentials.usersLoaded(made.users().links());

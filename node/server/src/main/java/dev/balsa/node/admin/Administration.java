@@ -18,9 +18,9 @@ import dev.balsa.node.metrics.SpanExport;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.http.MetricsSource;
-import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /** Assembles the node's administration commands and metrics. Thread-safe. */
@@ -101,10 +101,10 @@ public final class Administration implements AutoCloseable {
     /**
      * Called when the node's frontend has been created.
      *
-     * @param loop the loop on which rates are sampled
+     * @param sampling the thread that samples the metrics
      */
-    public void start(EventLoop loop) {
-        historyRecorder.start(loop);
+    public void start(ScheduledExecutorService sampling) {
+        historyRecorder.start(sampling);
         node.frontend().clock(stats::ran);
         node.frontend().pause().onChange(expire::paused);
     }

@@ -35,8 +35,8 @@ final class HistoryRecorder implements AutoCloseable {
     }
 
     /** Called when the node's frontend has been created. */
-    synchronized void start(ScheduledExecutorService loop) {
-        timer = loop.scheduleAtFixedRate(BackgroundFailures.guarded("metrics history", this::tick),
+    synchronized void start(ScheduledExecutorService thread) {
+        timer = thread.scheduleAtFixedRate(BackgroundFailures.guarded("metrics history", this::tick),
                 0, 1, TimeUnit.SECONDS);
     }
 
