@@ -30,8 +30,8 @@ final class IdleHeap {
     private static final Duration COLLECTION_INTERVAL = Duration.ofMillis(1_500);
     /** An idle process allocates less in a period. Heartbeats and monitoring stay below this. */
     static final long IDLE_BYTES = 4L << 20;
-    /** An idle process also uses less CPU time in a period. A load of reads allocates almost nothing. */
-    static final long IDLE_NANOS = PERIOD.toNanos() / 5;
+    /** An idle process also uses less CPU time in a period. Reads and compaction allocate almost nothing. */
+    static final long IDLE_NANOS = PERIOD.toNanos() / 10;
     static final int IDLE_PERIODS = 3;
     /** The least allocation between two releases, which bounds their cost in a process with a light load. */
     static final long INTERVAL_BYTES = 64L << 20;
