@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * limits define. Only uses that go through the log affect the LRU order.
  */
 public final class Scripts {
-    /** The heap that compiled code takes at most, for each byte of its source. */
+    /** The heap of compiled code for each byte of its source. Usual code takes about 10, and dense code 31. */
     public static final int COMPILED_FACTOR = 32;
     private static final int OVERHEAD_BYTES = 160;
 
