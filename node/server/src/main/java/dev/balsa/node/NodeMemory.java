@@ -4,7 +4,6 @@ import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.replica.GroupEnvironment;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
-import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.buffer.ClientHeap;
@@ -43,7 +42,7 @@ final class NodeMemory implements ReplySpool.Memory {
 
     /** Returns the error that names the exceeded limit. */
     String refusal(String atMaxMemory) {
-        return overMaxMemoryBytes() <= 0 ? HeapShare.USED_UP
+        return overMaxMemoryBytes() <= 0 ? HeapLimits.LASTING_USED_UP
                 : maxMemoryBytes == 0 ? MachineMemory.USED_UP : atMaxMemory;
     }
 

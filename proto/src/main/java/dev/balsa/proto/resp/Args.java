@@ -14,7 +14,7 @@ public final class Args {
     private static final int SHORT_DIGITS = 18;
     private static final int FIRST = 16;
     /** The most that the encoding adds to an argument. */
-    private static final int HEADER_MAX_BYTES = 16;
+    public static final int FRAMING_MAX_BYTES = 16;
     /** Capacity for more arguments than this is released after a request that did not need it. */
     private static final int KEPT_MAX = 4096;
 
@@ -199,11 +199,11 @@ public final class Args {
 
     /** Creates a request from byte arguments, encoded as a RESP array. */
     public static Args of(byte[]... arguments) {
-        long bytes = HEADER_MAX_BYTES;
+        long bytes = FRAMING_MAX_BYTES;
         for (byte[] argument : arguments) {
-            bytes += argument.length + HEADER_MAX_BYTES;
+            bytes += argument.length + FRAMING_MAX_BYTES;
         }
-        RespWriter writer = new RespWriter(Math.toIntExact(bytes + 2 * HEADER_MAX_BYTES));
+        RespWriter writer = new RespWriter(Math.toIntExact(bytes + 2 * FRAMING_MAX_BYTES));
         writer.array(arguments.length);
         int[] at = new int[arguments.length];
         for (int i = 0; i < arguments.length; i++) {

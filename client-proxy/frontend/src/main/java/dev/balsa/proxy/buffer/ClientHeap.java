@@ -45,7 +45,12 @@ public final class ClientHeap {
         }
 
         public boolean fits(long moreBytes) {
-            return bytes() + moreBytes <= grantedBytes || bytes() + moreBytes <= limitBytes();
+            return allows(bytes() + moreBytes);
+        }
+
+        /** Returns whether the account may have this size. Within the granted share, the data is not summed. */
+        public boolean allows(long sizeBytes) {
+            return sizeBytes <= grantedBytes || sizeBytes <= limitBytes();
         }
 
         public void add(long deltaBytes) {

@@ -76,7 +76,7 @@ public final class Invalidations {
     boolean isFull(long remembered, long bytes) {
         long max = keysMax;
         int tables = Math.max(1, loops.size());
-        return max > 0 && remembered > Math.max(1, max / tables) || bytes > heap.limitBytes() / tables;
+        return max > 0 && remembered > Math.max(1, max / tables) || !heap.allows(bytes * tables);
     }
 
     /** True if any local client or any link is subscribed to changes. */

@@ -9,9 +9,6 @@ import java.util.List;
 
 /** Builds a request from the arguments of others. They may be large, so each is copied only once, at the end. */
 final class RequestBuilder {
-    /** The maximum encoding overhead of an argument. */
-    private static final int EACH_BYTES = 16;
-
     private final List<Word> words = new ArrayList<>();
     private long bytes;
 
@@ -29,7 +26,7 @@ final class RequestBuilder {
 
     private void add(Word word) {
         words.add(word);
-        bytes += word.length + EACH_BYTES;
+        bytes += word.length + Args.FRAMING_MAX_BYTES;
     }
 
     void add(String word) {
@@ -56,7 +53,7 @@ final class RequestBuilder {
     }
 
     private Args request() {
-        RespWriter text = new RespWriter(Math.toIntExact(bytes + EACH_BYTES * 2));
+        RespWriter text = new RespWriter(Math.toIntExact(bytes + Args.FRAMING_MAX_BYTES * 2));
         text.array(words.size());
         int[] at = new int[words.size()];
         for (int i = 0; i < at.length; i++) {

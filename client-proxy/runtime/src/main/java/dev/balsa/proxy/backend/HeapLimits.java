@@ -21,6 +21,10 @@ public final class HeapLimits {
     /** The arguments of a client's command. Some commands create an object for each. */
     public static final int ARGUMENTS_MAX = Math.clamp(HEAP_BYTES / 512, 1 << 16, 1 << 28);
 
+    /** A full heap ends the process, so {@link #LASTING_BYTES} limits writes in addition to {@code maxmemory}. */
+    public static final String LASTING_USED_UP = "OOM command not allowed when the metadata of values, scripts and"
+            + " the state of clients fill the Java heap: delete keys, or start the nodes with a larger -Xmx in"
+            + " BALSA_JAVA_OPTS";
     public static final String REPLY_TOO_LONG =
             "ERR the reply is too long for the available memory: request the data in parts";
 

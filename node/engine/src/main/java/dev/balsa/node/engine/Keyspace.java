@@ -523,7 +523,9 @@ public final class Keyspace implements AutoCloseable {
         return bytes > KEPT_BUFFER_BYTES;
     }
 
-    byte[] newBuffer(int bytes) {
+    /** Returns the successor of a reused array that is shorter than {@code neededBytes}. Only small ones double. */
+    byte[] largerBuffer(byte[] old, int neededBytes) {
+        int bytes = Math.max(neededBytes, Math.min(2 * old.length, 1 << 20));
         var _ = noteBuffer(bytes);
         return new byte[bytes];
     }

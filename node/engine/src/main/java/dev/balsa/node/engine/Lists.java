@@ -85,7 +85,7 @@ public final class Lists {
     public int copy(long p) {
         int length = pack.textLength(p);
         if (text.length < length) {
-            text = keyspace.newBuffer(Math.max(length, Math.min(2 * text.length, 1 << 20)));
+            text = keyspace.largerBuffer(text, length);
         }
         return pack.text(p, text);
     }

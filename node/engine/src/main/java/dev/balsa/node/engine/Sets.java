@@ -67,7 +67,7 @@ public final class Sets {
             return intsets.find(db.valueOffset(ref), value.number()) >= 0;
         }
         if (text.length < value.length()) {
-            text = db.keyspace.newBuffer(Math.max(value.length(), Math.min(2 * text.length, 1 << 20)));
+            text = db.keyspace.largerBuffer(text, value.length());
         }
         return contains(ref, text, 0, value.copy(text));
     }

@@ -297,7 +297,7 @@ public final class SortedSets {
     private void readName() {
         nameLength = isNumber() ? Decimal.length(number()) : length();
         if (name.length < nameLength) {
-            name = keyspace.newBuffer(Math.max(nameLength, Math.min(2 * name.length, 1 << 20)));
+            name = keyspace.largerBuffer(name, nameLength);
         }
         if (isNumber()) {
             Decimal.write(number(), name);

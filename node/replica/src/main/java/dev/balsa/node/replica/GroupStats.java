@@ -1,7 +1,6 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Database;
-import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.node.state.ReplicaState;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.List;
  * @param fragmentationBytes the unused space in the pages that hold data
  * @param compacting whether a pass of compaction is in progress
  * @param movedBlobs the blobs that compaction has moved
- * @param heapBytes the metadata of values on the heap, as charged to the {@link HeapShare}
+ * @param heapBytes the metadata of values on the heap
  * @param appliedWrites logged commands that have changed data since the process started
  * @param freedLater objects that UNLINK and FLUSHALL ASYNC have queued for lazy freeing
  * @param hits key lookups by reads that found the key

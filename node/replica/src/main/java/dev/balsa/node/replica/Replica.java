@@ -1,7 +1,6 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.node.replica.keystats.KeyCensus;
 import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.node.state.ReplicaState;
@@ -243,7 +242,7 @@ public final class Replica implements AutoCloseable {
         return seen.usedBytes() - seen.leavingBytes();
     }
 
-    /** Returns the bytes charged to the {@link HeapShare}. Slightly stale unless {@code exactly} is set on the loop. */
+    /** Returns the heap that the replicated state takes. Slightly stale unless {@code exactly} is set on the loop. */
     public long heapBytes(boolean exactly) {
         return exactly && loop().inEventLoop() ? state().heapBytes() : stats.heapBytes();
     }
