@@ -55,7 +55,7 @@ final class Substitutions {
         calls("runtime.Threads", "java/lang/Thread$Builder$OfVirtual", "start", "factory");
         calls("runtime.Threads", "java/lang/Thread", "threadId");
         calls("runtime.Threads", "java/util/concurrent/Executors", "newSingleThreadExecutor",
-                "newVirtualThreadPerTaskExecutor");
+                "newSingleThreadScheduledExecutor", "newVirtualThreadPerTaskExecutor");
         calls("runtime.Threads", "java/lang/Runtime", "addShutdownHook", "removeShutdownHook", "halt");
         calls("runtime.SimulatedLoop", "dev/balsa/node/replica/LoopTurn", "take");
 

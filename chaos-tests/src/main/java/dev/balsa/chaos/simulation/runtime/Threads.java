@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -31,6 +32,10 @@ public final class Threads {
     }
 
     public static ExecutorService newSingleThreadExecutor(ThreadFactory factory) {
+        return new SimulatedLoop(SimulatedProcess.current());
+    }
+
+    public static ScheduledExecutorService newSingleThreadScheduledExecutor(ThreadFactory factory) {
         return new SimulatedLoop(SimulatedProcess.current());
     }
 
