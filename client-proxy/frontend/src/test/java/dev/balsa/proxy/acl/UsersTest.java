@@ -16,7 +16,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UsersTest {
     private static final String[] COMMANDS = {"get", "set", "del", "mget", "config|get", "config|set", "rename"};
@@ -61,6 +66,20 @@ class UsersTest {
         assertThat(user.rules()).isEqualTo("off sanitize-payload resetchannels -@all");
         assertThat(may(user, "GET", "a")).isFalse();
         assertThat(users.authenticate("alice", new byte[0])).isNull();
+    }
+
+    /** A search through the earlier rules for each rule would take minutes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"~key%d:*", "&channel%d", "#%064x", "+select|%d"})
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void many_rules_keep_their_order_and_repeated_ones_are_merged(String form) {
+        List<String> rules = IntStream.range(0, 200_000).mapToObj(form::formatted).toList();
+        set("alice", rules.toArray(String[]::new));
+
+        String shown = set("alice", rules.getLast()).rules();
+
+        assertThat(Stream.of(shown.split(" ")).filter(rule -> rule.charAt(0) == form.charAt(0)).toList())
+                .isEqualTo(rules);
     }
 
     @Test
