@@ -145,7 +145,7 @@ def arguments():
     parser.add_argument("--half-load", action="store_true", help="measure tail latency at half of the maximum throughput")
     parser.add_argument("--stalls", nargs="?", const="all", choices=["all", "compaction"],
                         help="measure latency during growth to --keys, a snapshot, expiry and compaction, and a restart; "
-                             "'compaction' measures only that, in a third of the time")
+                             "'compaction' measures only that, in --rounds rounds")
     parser.add_argument("--outages", action="store_true", help="kill a leader, wipe a follower and add a group, with --keys keys and a writer")
     parser.add_argument("--capacity", choices=capacity.SHAPES, help="measure the memory of one server that holds --keys such keys")
     parser.add_argument("--resident", action="store_true", help="measure resident memory beyond the data, after a load and --idle-seconds later")

@@ -5,9 +5,11 @@ import shutil
 import time
 from argparse import Namespace
 from collections.abc import Callable
+from itertools import product
 from multiprocessing.connection import Connection
 from multiprocessing.synchronize import Lock
 from pathlib import Path
+from statistics import median
 from typing import Any, TextIO
 
 from harness.capacity import BATCH, PLACEHOLDER, send_all
@@ -19,22 +21,19 @@ POLL_SECONDS = 0.25
 COMPACTION_SECONDS_MAX = 30
 STEP_SECONDS_MAX = 900
 WARM_UP_REQUESTS = 30_000
+FIGURES = ("seconds", "p50_ms", "p999_ms", "worst_ms", "moved")
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
-    """A row for each side and phase. Both sides sync every write."""
+    """A row for each round, side and phase. Both sides sync every write."""
     rows: list[dict[str, Any]] = []
-    for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0)):
-        with target:
-            phases = Phases(target, given.keys)
-            chosen = [phases.growth, phases.snapshot, phases.restart, phases.expiry, phases.compaction]
-            if given.stalls == "compaction":
-                phases.fragment()
-                chosen = [phases.compaction]
-            for phase in chosen:
-                rows.append({"server": target.name, "phase": phase.__name__, **phase(), "error": None})
-                print(line(rows[-1]), file=out, flush=True)
-        shutil.rmtree(target.directory)
+    for _ in range(given.rounds if given.stalls == "compaction" else 1):
+        for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0)):
+            with target:
+                for phase in Phases(target, given.keys).prepared(given.stalls):
+                    rows.append({"server": target.name, "phase": phase.__name__, **phase(), "error": None})
+                    print(line(rows[-1]), file=out, flush=True)
+            shutil.rmtree(target.directory)
     return rows
 
 
@@ -45,6 +44,13 @@ class Phases:
         self.fill_seconds = 0.0
         # Keeps the probe from waiting for the INFO calls of this program.
         self.turn = multiprocessing.Lock()
+
+    def prepared(self, selection: str) -> list[Callable[[], dict[str, float]]]:
+        """Returns the selected phases, after bringing the server into the state that the first one needs."""
+        if selection == "all":
+            return [self.growth, self.snapshot, self.restart, self.expiry, self.compaction]
+        self.fragment()
+        return [self.compaction]
 
     def client(self) -> Client:
         return Client(self.target.load_port(), timeout=120)
@@ -156,11 +162,13 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 
 def line(row: dict[str, Any]) -> str:
-    figures = "".join(f"{row[name]:>12.2f}" for name in ("seconds", "p50_ms", "p999_ms", "worst_ms") if name in row)
-    return f"{row['phase']:<12}{row['server']:<8}{figures}" + (f"  {row['moved']:,} allocations moved" if "moved" in row else "")
+    figures = "".join(f"{row[name]:>12.2f}" for name in FIGURES if name in row and name != "moved")
+    return f"{row['phase']:<12}{row['server']:<8}{figures}" + (f"  {row['moved']:,.0f} allocations moved" if "moved" in row else "")
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
+    """Prints the medians of the rounds."""
     print("\n" + " " * 20 + "".join(f"{title:>12}" for title in ("seconds", "p50, ms", "p99.9, ms", "worst, ms")), file=out)
-    for ours, theirs in zip(rows, rows[len(rows) // 2:], strict=False):
-        print(line(ours), line(theirs), sep="\n", file=out)
+    for phase, server in product(*(dict.fromkeys(row[column] for row in rows) for column in ("phase", "server"))):
+        rounds = [row for row in rows if (row["phase"], row["server"]) == (phase, server)]
+        print(line({name: median(row[name] for row in rounds) if name in FIGURES else value for name, value in rounds[0].items()}), file=out)
