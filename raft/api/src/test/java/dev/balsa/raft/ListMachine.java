@@ -20,6 +20,7 @@ public final class ListMachine implements StateMachine {
     private int stops;
     public volatile boolean behind;
     public volatile boolean withoutMemory;
+    public volatile Runnable beforeLoad = () -> {};
     public final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /** A proposal that reports its outcome to the test. */
@@ -69,6 +70,7 @@ public final class ListMachine implements StateMachine {
 
     @Override
     public synchronized boolean load(Path directory, long index, long term) {
+        beforeLoad.run();
         if (withoutMemory) {
             throw new IllegalStateException("no memory");
         }

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
+import dev.balsa.raft.jraft.patch.AbandonedTransfers;
 import dev.balsa.raft.jraft.patch.NodeRings;
 import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class JRaftReplica {
     private static final int REOPENS_MAX = 3;
     private static final int UNWRITABLE_TICKS = 20;
     private static final int OUTSIDE_TICKS = 20;
+    private static final int TRANSFER_CHECK_TICKS = 10;
     private static final int FAILED_START_MILLIS_MAX = 1_000;
     private static final int CALM_TICKS = 3_000;
 
@@ -60,6 +62,7 @@ final class JRaftReplica {
 
     private volatile @Nullable Node node;
     private volatile @Nullable NodeRings rings;
+    private volatile @Nullable AbandonedTransfers abandoned;
     private volatile @Nullable Storages storages;
     private volatile @Nullable ReplicaIdentity identity;
     private volatile @Nullable GroupBootstrap founding;
@@ -195,6 +198,7 @@ final class JRaftReplica {
             ready = opened.init(options);
             if (ready) {
                 rings = NodeRings.guard(opened, group.machine(), host.logThread(), cause -> lost(opened, cause));
+                abandoned = new AbandonedTransfers(opened);
             }
         } catch (RuntimeException e) {
             thrown = e;
@@ -344,6 +348,10 @@ final class JRaftReplica {
         NodeRings open = rings;
         if (open != null && node != null) {
             open.answerReads();
+        }
+        AbandonedTransfers transfers = abandoned;
+        if (now % TRANSFER_CHECK_TICKS == 0 && transfers != null && transfers.exist()) {
+            host.workers().execute(transfers::restart);
         }
         if (node == null || group.leadership().leader() != null) {
             ledTicks = now;

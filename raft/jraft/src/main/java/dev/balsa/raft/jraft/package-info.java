@@ -16,6 +16,7 @@
  *   <tr><td>votes unsynced, without checksum, or written after a write failed</td><td>{@code VoteStorage}</td></tr>
  *   <tr><td>corrupt log records that are detected only when needed</td><td>{@code VerifiedLog}, {@code log}</td></tr>
  *   <tr><td>snapshots neither fsynced nor checked</td><td>{@code DurableSnapshots}, {@code SnapshotManifest}</td></tr>
+ *   <tr><td>a snapshot transfer that is abandoned and never retried</td><td>{@code AbandonedTransfers}</td></tr>
  *   <tr><td>a full disk that stops a replica</td><td>{@code DiskSpaceMonitor}, {@code JRaftReplica} (reopens
  *       it)</td></tr>
  *   <tr><td>leadership transfers that return OK before they complete, joint

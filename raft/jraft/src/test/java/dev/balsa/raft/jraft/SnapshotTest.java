@@ -4,8 +4,14 @@ import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
+import static org.junit.platform.commons.support.ReflectionSupport.tryToReadFieldValue;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.util.ThreadId;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftStartException;
@@ -60,22 +66,7 @@ final class SnapshotTest {
     @Test
     void a_follower_that_was_away_installs_the_snapshot_when_the_log_is_gone() throws Exception {
         try (var cluster = TestCluster.calm(root, "install", 3)) {
-            cluster.write(0);
-            Member away = cluster.follower();
-            away.awaitValue(0);
-            away.close();
-            for (long i = 1; i < 100; i++) {
-                cluster.write(i);
-            }
-            // The log is retained back to the second-to-last snapshot.
-            Member leader = cluster.leader();
-            leader.save();
-            for (long i = 100; i < 200; i++) {
-                cluster.write(i);
-            }
-            leader.save();
-            await().atMost(TIMEOUT).until(() -> leader.group().status().firstIndex() > 50);
-            cluster.write(200);
+            Member away = closedFollowerBehindLog(cluster);
             away.restart();
             List<Long> expected = LongStream.rangeClosed(0, 200).boxed().toList();
             away.awaitValue(200);
@@ -83,6 +74,65 @@ final class SnapshotTest {
             assertThat(away.machine.values().stream().distinct()).isEqualTo(expected);
             assertThat(away.machine.loads()).isPositive();
         }
+    }
+
+    @Test
+    void a_follower_catches_up_after_the_leader_has_abandoned_a_transfer() throws Exception {
+        try (var cluster = TestCluster.calm(root, "abandoned", 3)) {
+            Member away = closedFollowerBehindLog(cluster);
+            JRaftGroup leader = cluster.leader().group();
+            long term = leader.status().term();
+            var abandoned = new CompletableFuture<Boolean>();
+            ListMachine machine = new ListMachine();
+            machine.beforeLoad = () -> abandoned.complete(rejectEntriesDuringTransfer(leader));
+
+            away.start(cluster.addresses(), machine);
+
+            assertThat(abandoned).succeedsWithin(TIMEOUT).isEqualTo(true);
+            away.awaitValue(200);
+            assertThat(leader.status().term()).isEqualTo(term);
+        }
+    }
+
+    /** Does what JRaft does when a follower rejects entries. Returns whether a transfer was running. */
+    private static boolean rejectEntriesDuringTransfer(JRaftGroup leader) {
+        try {
+            var replicators = (ReplicatorGroup) tryToReadFieldValue(NodeImpl.class.getDeclaredField("replicatorGroup"),
+                    leader.node()).get();
+            for (ThreadId id : replicators.listReplicators()) {
+                if (id.toString().contains("state=Snapshot")) {
+                    Object replicator = id.lock();
+                    for (String step : List.of("resetInflights", "sendProbeRequest")) {
+                        invokeMethod(Replicator.class.getDeclaredMethod(step), replicator);
+                    }
+                    return true;
+                }
+            }
+            return false;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Writes the values 0 to 200, and returns a closed follower that needs a snapshot. */
+    private static Member closedFollowerBehindLog(TestCluster cluster) throws Exception {
+        cluster.write(0);
+        Member away = cluster.follower();
+        away.awaitValue(0);
+        away.close();
+        for (long i = 1; i < 100; i++) {
+            cluster.write(i);
+        }
+        // The log is retained back to the second-to-last snapshot.
+        Member leader = cluster.leader();
+        leader.save();
+        for (long i = 100; i < 200; i++) {
+            cluster.write(i);
+        }
+        leader.save();
+        await().atMost(TIMEOUT).until(() -> leader.group().status().firstIndex() > 50);
+        cluster.write(200);
+        return away;
     }
 
     @Test

@@ -42,6 +42,11 @@ enum PrivateField {
     // NodeRings: the host's clock replaces a polling thread for each group.
     READ_TIMER("jraft.core.ReadOnlyServiceImpl", "scheduledExecutorService"),
 
+    // AbandonedTransfers, which also calls the private Replicator.sendProbeRequest: JRaft does not retry a transfer.
+    REPLICATORS("jraft.core.NodeImpl", "replicatorGroup"),
+    REPLICATOR_STATE("jraft.core.Replicator", "state"),
+    REPLICATOR_READER("jraft.core.Replicator", "reader"),
+
     // RpcThreads: RPC closures run on virtual threads.
     RPC_EXECUTOR("jraft.rpc.RpcUtils", "RPC_CLOSURE_EXECUTOR");
 
