@@ -48,12 +48,13 @@ class BackupsGoOnTest {
             Until.allServe(cluster);
             Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
-            await().atMost(TIMEOUT).until(() -> count(place, "manifest") == 1 && count(place, "aof") > 3);
+            await().atMost(TIMEOUT).until(() -> count(place, "manifest") > 0 && count(place, "aof") > 3);
             Instant before = Instant.now();
             awaitRecoveryPoint(place, before);
             NodeProcess keeper = Until.oneLeads(cluster);
             // On a busy machine, the leader may also change before and after the kill.
             long joints = count(place, "next");
+            long bases = count(place, "manifest");
             keeper.kill();
             Instant between = Instant.now();
             await().atMost(TIMEOUT).until(() -> count(place, "next") > joints);
@@ -62,7 +63,7 @@ class BackupsGoOnTest {
             transfers.stop();
             Instant end = Instant.now();
             awaitRecoveryPoint(place, end.minusSeconds(2));
-            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
+            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(bases);
             for (Instant at : List.of(before, between, after, end.minusSeconds(2))) {
                 assertWhole(place, at, transfers);
             }
@@ -78,7 +79,10 @@ class BackupsGoOnTest {
             Until.allServe(cluster);
             Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
-            await().atMost(TIMEOUT).until(() -> count(place, "manifest") == 1);
+            await().atMost(TIMEOUT).until(() -> count(place, "manifest") > 0);
+            awaitRecoveryPoint(place, Instant.now());
+            // If the leader changed during the first base backup, its successor has written another.
+            long bases = count(place, "manifest");
             List<Instant> cuts = new ArrayList<>();
             for (List<String> change : List.of(List.of("groups", "3", "--wait", "60"),
                     List.of("move", "0-99", "--to", "1"), List.of("groups", "2", "--wait", "60"))) {
@@ -94,7 +98,7 @@ class BackupsGoOnTest {
             for (Instant at : cuts) {
                 assertWhole(place, at, transfers);
             }
-            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
+            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(bases);
         }
     }
 
@@ -109,7 +113,7 @@ class BackupsGoOnTest {
             for (NodeProcess node : cluster.nodes()) {
                 assertThat(node.ports().ask("CONFIG", "SET", "backup-to", directory + "/backups")).isEqualTo("+OK");
             }
-            await().atMost(TIMEOUT).until(() -> count(directory.resolve("backups"), "manifest") == 1);
+            await().atMost(TIMEOUT).until(() -> count(directory.resolve("backups"), "manifest") > 0);
             cluster.nodes().stream().filter(node -> TestCluster.applied(node).size() == 3).findFirst().orElseThrow()
                     .kill();
             String asked = cluster.nodes().stream().filter(NodeProcess::isAlive).findFirst().orElseThrow().ports()
