@@ -11,6 +11,7 @@ import dev.balsa.testkit.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -73,7 +74,7 @@ class UsersTest {
     @ValueSource(strings = {"~key%d:*", "&channel%d", "#%064x", "+select|%d"})
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void many_rules_keep_their_order_and_repeated_ones_are_merged(String form) {
-        List<String> rules = IntStream.range(0, 200_000).mapToObj(form::formatted).toList();
+        List<String> rules = IntStream.range(0, 200_000).mapToObj(i -> String.format(Locale.ROOT, form, i)).toList();
         set("alice", rules.toArray(String[]::new));
 
         String shown = set("alice", rules.getLast()).rules();
