@@ -99,7 +99,7 @@ final class SnapshotTest {
         try {
             var replicators = (ReplicatorGroup) tryToReadFieldValue(NodeImpl.class.getDeclaredField("replicatorGroup"),
                     leader.node()).get();
-            for (ThreadId id : replicators.listReplicators()) {
+            for (ThreadId id : Objects.requireNonNull(replicators).listReplicators()) {
                 if (id.toString().contains("state=Snapshot")) {
                     Object replicator = id.lock();
                     for (String step : List.of("resetInflights", "sendProbeRequest")) {
