@@ -350,8 +350,8 @@ final class JRaftReplica {
             open.answerReads();
         }
         AbandonedTransfers transfers = abandoned;
-        if (now % TRANSFER_CHECK_TICKS == 0 && transfers != null && transfers.exist()) {
-            host.workers().execute(transfers::restart);
+        if (now % TRANSFER_CHECK_TICKS == 0 && transfers != null) {
+            transfers.restartOn(host.workers());
         }
         if (node == null || group.leadership().leader() != null) {
             ledTicks = now;

@@ -6,6 +6,8 @@ import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.util.ThreadId;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,7 @@ public final class AbandonedTransfers {
     private final Field state;
     private final Field reader;
     private final Method probe;
+    private final AtomicBoolean restarting = new AtomicBoolean();
 
     public AbandonedTransfers(NodeImpl node) {
         group = node.getGroupId();
@@ -41,8 +44,20 @@ public final class AbandonedTransfers {
         }
     }
 
-    /** Returns whether {@link #restart} is likely to find a transfer. Takes no lock. */
-    public boolean exist() {
+    /** Takes no lock. The restart may block while it connects to a follower, and occupies at most one worker. */
+    public void restartOn(Executor workers) {
+        if (exist() && restarting.compareAndSet(false, true)) {
+            workers.execute(() -> {
+                try {
+                    restart();
+                } finally {
+                    restarting.set(false);
+                }
+            });
+        }
+    }
+
+    private boolean exist() {
         for (ThreadId id : replicators.listReplicators()) {
             if (isAbandoned(id.getData())) {
                 return true;
@@ -51,8 +66,7 @@ public final class AbandonedTransfers {
         return false;
     }
 
-    /** May block while it connects to a follower. */
-    public void restart() {
+    private void restart() {
         for (ThreadId id : replicators.listReplicators()) {
             Object replicator = id.lock();
             if (replicator == null) {
@@ -62,7 +76,7 @@ public final class AbandonedTransfers {
                 id.unlock();
                 continue;
             }
-            LOG.info("group {}: restarting an interrupted snapshot transfer", group);
+            LOG.warn("group {}: a snapshot transfer to a follower was interrupted; restarting it", group);
             try {
                 state.set(replicator, Replicator.State.Probe);
                 probe.invoke(replicator); // Releases the lock.
