@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A mutable selector to which rules are applied. Owned by one thread. */
@@ -19,6 +21,8 @@ final class SelectorDraft {
     private final Map<Integer, Map<String, String>> firstArguments = new TreeMap<>();
     /** By the name that follows the sign. */
     private final Map<String, String> commandRules = new LinkedHashMap<>();
+    /** The same names, sorted, so that the subcommands of a command are a range. */
+    private final SortedSet<String> ruleNames = new TreeSet<>();
     private final Map<String, Pattern> keys = new LinkedHashMap<>();
     private final Map<String, Pattern> channels = new LinkedHashMap<>();
     private boolean startsWithAll;
@@ -36,6 +40,7 @@ final class SelectorDraft {
         commands.or(from.commands());
         from.firstArguments().forEach((at, words) -> words.forEach(word -> allowFirstArgument(at, word)));
         from.commandRules().forEach(rule -> commandRules.put(rule.substring(1), rule));
+        ruleNames.addAll(commandRules.keySet());
         from.keys().forEach(pattern -> pattern.addTo(keys));
         from.channels().forEach(pattern -> pattern.addTo(channels));
         startsWithAll = from.startsWithAll();
@@ -102,6 +107,7 @@ final class SelectorDraft {
         commands.set(0, all ? index.entries().size() : 0);
         firstArguments.clear();
         commandRules.clear();
+        ruleNames.clear();
         startsWithAll = all;
         everyCommand = all;
     }
@@ -224,9 +230,11 @@ final class SelectorDraft {
     private void note(String name, boolean allow) {
         String lower = name.toLowerCase(Locale.ROOT);
         if (lower.indexOf('|') < 0) {
-            String container = lower + "|";
-            commandRules.keySet().removeIf(other -> other.startsWith(container));
+            SortedSet<String> subcommands = ruleNames.subSet(lower + '|', lower + (char) ('|' + 1));
+            subcommands.forEach(commandRules::remove);
+            subcommands.clear();
         }
+        ruleNames.add(lower);
         commandRules.remove(lower);
         commandRules.put(lower, (allow ? "+" : "-") + lower);
     }

@@ -84,6 +84,15 @@ class UsersTest {
     }
 
     @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void a_command_rule_visits_only_the_rules_that_it_supersedes() {
+        set("alice", IntStream.range(0, 400_000).mapToObj(i -> i % 2 == 0 ? "+select|" + i : "+get")
+                .toArray(String[]::new));
+
+        assertThat(set("alice", "+config|get", "-select").rules()).endsWith(" -@all +get +config|get -select");
+    }
+
+    @Test
     void a_password_is_kept_as_its_hash_alone() {
         User user = set("alice", "on", ">secret");
         assertThat(user.rules()).contains("#2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b")
