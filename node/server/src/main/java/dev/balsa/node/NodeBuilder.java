@@ -434,14 +434,18 @@ final class NodeBuilder {
             every(PROGRESS_MILLIS, "Pub/Sub positions", () -> registry.forEach(Replica::reportApplied));
         }
         every(TASK_MILLIS, "change feeds", replicas.feeds::reconcile);
-        node.onClose(PeriodicTask.start(control, ControllerLoop.TICK_MILLIS, "cluster controllers",
-                () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())))::close);
+        every(control, ControllerLoop.TICK_MILLIS, "cluster controllers",
+                () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
         node.onClose(controllers::close);
     }
 
     private void every(int millis, String name, Runnable task) {
-        // The loops outlive the replicas, whose memory the task may read.
-        node.onClose(PeriodicTask.start(loops.next(), millis, name, task)::close);
+        every(loops.next(), millis, name, task);
+    }
+
+    private void every(ScheduledExecutorService executor, int millis, String name, Runnable task) {
+        // The executors outlive the replicas, whose memory the task may read.
+        node.onClose(PeriodicTask.start(executor, millis, name, task)::close);
     }
 
     // -- frontend and ports -----------------------------------------------------------------------------------------

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class WorkScheduler {
     private static final long SLICE_MIN_NANOS = 100_000;
     private static final long SLICE_MAX_NANOS = 1_000_000;
-    /** The pause before a slice of paced work, which then takes at most about a quarter of a core, as in Redis. */
+    /** The pause before a slice of paced work, which then takes about a quarter of an otherwise idle core. */
     private static final long REST_NANOS = 1_000_000;
     /** Ends a slice even if the clock does not advance. */
     private static final int STEPS_MAX = 512;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * error: a read uses the first match, and a write changes all matches and replies for the last. Stateless.
  */
 final class JsonCall {
-    /** The heap of a parsed path for each byte of its text. The densest path, {@code $.a.a.a}, takes 55. */
+    /** The heap of a parsed path for each byte of its text. A dense path, {@code $.a.a.a}, takes 55. */
     private static final int PARSED_PATH_FACTOR = 64;
 
     static final ModuleType TYPE = ModuleTypes.of(JsonType.class);
