@@ -20,8 +20,10 @@ INTERVAL_SECONDS = 0.001
 POLL_SECONDS = 0.25
 COMPACTION_SECONDS_MAX = 30
 STEP_SECONDS_MAX = 900
+WARM_UP_KEYS = 2_000_000
+WARM_UP_SECONDS = 5
 WARM_UP_REQUESTS = 30_000
-FIGURES = ("seconds", "p50_ms", "p999_ms", "worst_ms", "moved")
+FIGURES = ("seconds", "p50_ms", "p999_ms", "worst_ms")
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
@@ -49,7 +51,8 @@ class Phases:
         """Returns the selected phases, after bringing the server into the state that the first one needs."""
         if selection == "all":
             return [self.growth, self.snapshot, self.restart, self.expiry, self.compaction]
-        self.fragment()
+        self.warm_up()
+        self.fragment(self.keys)
         return [self.compaction]
 
     def client(self) -> Client:
@@ -89,20 +92,30 @@ class Phases:
             time.sleep(due - time.time())
             return self.probed(lambda: wait_until(lambda: self.statistic(client, "stats", "expired_keys") >= self.keys // 2))
 
-    def fragment(self) -> None:
-        """Leaves the keys that the phases before the compaction leave, and warms up the path of the probe."""
+    def warm_up(self) -> None:
+        """Compacts a small database. In its first pass, a JVM loads classes from disk and compiles the code."""
+        self.fragment(min(self.keys, WARM_UP_KEYS))
+        self.compaction(WARM_UP_SECONDS)
+        with self.client() as client:
+            client.call("FLUSHALL")
+        self.target.finish()
+
+    def fragment(self, count: int) -> None:
+        """Leaves the keys that the phases before the compaction leave, and warms up the paths of the probe and of the polling."""
         keys = [b"key:%s%03d" % (PLACEHOLDER, i) for i in range(BATCH)]
         with self.client() as client:
             client.call("CONFIG", "SET", "activedefrag", "no")
-            send_all(client, self.keys, lambda _, i: [] if i else ["MSET", *(word for key in keys for word in (key, "x" * 64))], b"+OK\r\n")
-            send_all(client, self.keys, lambda _, i: [] if i else ["DEL", *keys[1::2]], b":%d\r\n" % (BATCH // 2))
+            send_all(client, count, lambda _, i: [] if i else ["MSET", *(word for key in keys for word in (key, "x" * 64))], b"+OK\r\n")
+            send_all(client, count, lambda _, i: [] if i else ["DEL", *keys[1::2]], b":%d\r\n" % (BATCH // 2))
             wait_until(lambda: not is_saving(client))
-            for _ in range(WARM_UP_REQUESTS):
+            for request in range(WARM_UP_REQUESTS):
                 client.call("GET", "probe")
+                if request % 10 == 0:
+                    client.info("memory")
         self.target.finish()
 
-    def compaction(self) -> dict[str, float]:
-        end = time.monotonic() + COMPACTION_SECONDS_MAX
+    def compaction(self, seconds_max: int = COMPACTION_SECONDS_MAX) -> dict[str, float]:
+        end = time.monotonic() + seconds_max
         with self.client() as client:
             hits = self.statistic(client, "stats", "active_defrag_hits")
             client.call("CONFIG", "SET", "activedefrag", "yes")
@@ -162,7 +175,7 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 
 def line(row: dict[str, Any]) -> str:
-    figures = "".join(f"{row[name]:>12.2f}" for name in FIGURES if name in row and name != "moved")
+    figures = "".join(f"{row[name]:>12.2f}" for name in FIGURES if name in row)
     return f"{row['phase']:<12}{row['server']:<8}{figures}" + (f"  {row['moved']:,.0f} allocations moved" if "moved" in row else "")
 
 
@@ -171,4 +184,4 @@ def table(rows: list[dict[str, Any]], out: TextIO) -> None:
     print("\n" + " " * 20 + "".join(f"{title:>12}" for title in ("seconds", "p50, ms", "p99.9, ms", "worst, ms")), file=out)
     for phase, server in product(*(dict.fromkeys(row[column] for row in rows) for column in ("phase", "server"))):
         rounds = [row for row in rows if (row["phase"], row["server"]) == (phase, server)]
-        print(line({name: median(row[name] for row in rounds) if name in FIGURES else value for name, value in rounds[0].items()}), file=out)
+        print(line({name: median(row[name] for row in rounds) if isinstance(value, (int, float)) else value for name, value in rounds[0].items()}), file=out)
