@@ -67,6 +67,11 @@ class Nodes(Target):
         self.start_node(number)
         wait_until(self.is_whole)
 
+    def wipe_follower(self, spared_port: int) -> None:
+        """Looks up the leader again, because leadership returns to the preferred node after its restart."""
+        leader = self.leader()
+        self.restart(next(i for i in NODES if i != leader and self.port + i != spared_port), True)
+
     def write_long(self) -> None:
         with Client(self.port + (self.leader() or 0), timeout=120) as client:
             for first in range(0, SET_MEMBERS, 1_000):
@@ -132,7 +137,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
         victim = nodes.leader() or 0
         writer = Writer(nodes.port + (victim + 1) % len(NODES))
         writer.start()
-        steps: dict[str, Callable[[], None]] = {"killed leader": lambda: nodes.restart(victim, False), "wiped follower": lambda: nodes.restart(victim, True),
+        steps: dict[str, Callable[[], None]] = {"killed leader": lambda: nodes.restart(victim, False), "wiped follower": lambda: nodes.wipe_follower(writer.port),
                                                 "long write": nodes.write_long, "second group": nodes.add_group}
         for name, step in steps.items():
             elections, writes, began, writer.worst = nodes.elections(), writer.writes, time.monotonic(), 0.0
