@@ -55,8 +55,14 @@ class Nodes(Target):
         except (OSError, ReplyError, IndexError):
             return {}
 
-    def leader(self) -> int | None:
-        return next((i for i in NODES if self.replica(i).get("role") == b"leader"), None)
+    def leaders(self) -> list[int]:
+        return [i for i in NODES if self.replica(i).get("role") == b"leader"]
+
+    def leader(self) -> int:
+        """Waits during an election or a transfer."""
+        while len(leaders := self.leaders()) != 1:
+            wait_until(lambda: len(self.leaders()) == 1)
+        return leaders[0]
 
     def restart(self, number: int, wipes: bool) -> None:
         """Returns when the node has caught up as a member."""
@@ -73,7 +79,7 @@ class Nodes(Target):
         self.restart(next(i for i in NODES if i != leader and self.port + i != spared_port), True)
 
     def write_long(self) -> None:
-        with Client(self.port + (self.leader() or 0), timeout=120) as client:
+        with Client(self.port + self.leader(), timeout=120) as client:
             for first in range(0, SET_MEMBERS, 1_000):
                 client.call("SADD", "set", *range(first, first + 1_000))
             client.call("ZUNIONSTORE", "set", 1, "set")
@@ -87,9 +93,14 @@ class Nodes(Target):
         applied = [replica.get("applied-index", 0) for replica in replicas]
         return all(len(replica.get("members", b"").split(b",")) == len(NODES) for replica in replicas) and max(applied) - min(applied) < LAG_ENTRIES_MAX
 
+    def leader_changes(self) -> list[str]:
+        """The log lines about new leaders and planned transfers, oldest first."""
+        return sorted(f"{entry} [{log.stem}]" for log in self.directory.glob("*.log") for entry in log.read_text().splitlines()
+                      if "leads in term" in entry or "leadership handed to" in entry)
+
     def elections(self) -> int:
         """The new leaders, without the first of each group and those of planned transfers."""
-        logs = "".join(log.read_text() for log in self.directory.glob("*.log"))
+        logs = "\n".join(self.leader_changes())
         groups = re.findall(r"group (g\d+): leads in term", logs)
         return len(groups) - len(set(groups)) - logs.count("leadership handed to")
 
@@ -130,11 +141,11 @@ class Writer(threading.Thread):
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     rows = []
     with Nodes(directory, given.balsa) as nodes:
-        with Client(nodes.port + (nodes.leader() or 0), timeout=120) as client:
+        with Client(nodes.port + nodes.leader(), timeout=120) as client:
             send_all(client, given.keys, lambda key, i: ["SET", key, os.urandom(given.value_bytes)], b"+OK\r\n")
             print(f"Each node holds {used_memory(client) / 1e6:,.0f} MB. Elections so far: {nodes.elections()}", file=out, flush=True)
         wait_until(nodes.is_whole)
-        victim = nodes.leader() or 0
+        victim = nodes.leader()
         writer = Writer(nodes.port + (victim + 1) % len(NODES))
         writer.start()
         steps: dict[str, Callable[[], None]] = {"killed leader": lambda: nodes.restart(victim, False), "wiped follower": lambda: nodes.wipe_follower(writer.port),
@@ -146,9 +157,14 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
             writer.verify()
             with Client(writer.port, timeout=120) as client:
                 missing = given.keys + COUNTERS + 1 - client.call("DBSIZE")
+            elections = nodes.elections() - elections
+            error = writer.error or (f"{missing} keys are missing" if missing > 0 else None)
+            if error is None and elections > (name == "killed leader"):
+                error = "an unplanned election" + nodes.last_complaints(20)
             rows.append({"step": name, "seconds": seconds, "writes": writer.writes - writes, "worst_ms": writer.worst * 1e3,
-                         "elections": nodes.elections() - elections, "error": writer.error or (f"{missing} keys are missing" if missing > 0 else None)})
+                         "elections": elections, "error": error})
             print(line(rows[-1]), file=out, flush=True)
+        print("", *nodes.leader_changes(), sep="\n", file=out)
     return rows
 
 

@@ -98,6 +98,8 @@ class Phases:
         self.compaction(WARM_UP_SECONDS)
         with self.client() as client:
             client.call("FLUSHALL")
+            client.call("CONFIG", "SET", "activedefrag", "no")
+            wait_until(lambda: self.statistic(client, "memory", "active_defrag_running") == 0)
         self.target.finish()
 
     def fragment(self, count: int) -> None:
