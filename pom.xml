@@ -77,6 +77,8 @@
 
     <errorprone.version>2.53.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <plugin.spotless.version>3.11.0</plugin.spotless.version>
     <plugin.toolchains.version>3.3.0</plugin.toolchains.version>
     <plugin.compiler.version>3.16.0</plugin.compiler.version>
     <plugin.surefire.version>3.6.1</plugin.surefire.version>
@@ -306,6 +308,16 @@
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
           <version>${plugin.jacoco.version}</version>
+        </plugin>
+        <!-- Formats the Java sources and removes unused imports: mvn spotless:apply. .ci/lint checks the result. -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>${plugin.spotless.version}</version>
+          <configuration>
+            <lineEndings>UNIX</lineEndings>
+            <java><palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat></java>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -45,11 +45,18 @@ final class AlertRules {
                 values.put("up{" + target + "}", "0");
                 URI page = URI.create("http://" + node.getKey() + ":" + node.getValue() + "/metrics");
                 try {
-                    client.send(HttpRequest.newBuilder(page).timeout(Duration.ofSeconds(5)).build(),
-                                    HttpResponse.BodyHandlers.ofLines()).body()
-                            .map(SAMPLE::matcher).filter(line -> line.matches() && !line.group(1).endsWith("_bucket"))
-                            .forEach(line -> values.put(line.group(1) + "{" + target
-                                    + (line.group(2) == null ? "" : "," + line.group(2)) + "}", line.group(3)));
+                    client.send(
+                                    HttpRequest.newBuilder(page)
+                                            .timeout(Duration.ofSeconds(5))
+                                            .build(),
+                                    HttpResponse.BodyHandlers.ofLines())
+                            .body()
+                            .map(SAMPLE::matcher)
+                            .filter(line -> line.matches() && !line.group(1).endsWith("_bucket"))
+                            .forEach(line -> values.put(
+                                    line.group(1) + "{" + target + (line.group(2) == null ? "" : "," + line.group(2))
+                                            + "}",
+                                    line.group(3)));
                     values.put("up{" + target + "}", "1");
                 } catch (IOException _) {
                     // The node is down, as its series 'up' shows.
@@ -63,18 +70,44 @@ final class AlertRules {
     /** Asserts whether an alert with these labels fires at any time, if each scrape stands for that many minutes. */
     void assertFiring(String labels, int minutes, boolean expected) throws IOException, InterruptedException {
         int total = minutes * scrapes.size();
-        List<Map<String, String>> series = scrapes.stream().flatMap(scrape -> scrape.keySet().stream()).distinct()
-                .map(name -> Map.of("series", name, "values", scrapes.stream().map(scrape -> scrape.containsKey(name)
-                        ? scrape.get(name) + "x" + (minutes - 1) : "stale _x" + (minutes - 1))
-                        .collect(Collectors.joining(" "))))
+        List<Map<String, String>> series = scrapes.stream()
+                .flatMap(scrape -> scrape.keySet().stream())
+                .distinct()
+                .map(name -> Map.of(
+                        "series",
+                        name,
+                        "values",
+                        scrapes.stream()
+                                .map(scrape -> scrape.containsKey(name)
+                                        ? scrape.get(name) + "x" + (minutes - 1)
+                                        : "stale _x" + (minutes - 1))
+                                .collect(Collectors.joining(" "))))
                 .toList();
-        Map<String, Object> query = Map.of("eval_time", (total - 1) + "m",
-                "expr", "group(max_over_time(ALERTS{alertstate=\"firing\"," + labels + "}[" + total + "m]))",
-                "exp_samples", expected ? List.of(Map.of("labels", "{}", "value", 1)) : List.of());
-        Files.writeString(file, new Yaml().dump(Map.of("evaluation_interval", "1m",
-                "rule_files", List.of(GeneratedPage.root().resolve("deploy/helm/balsa/files/alerts.yaml").toString()),
-                "tests", List.of(Map.of("interval", "1m", "input_series", series,
-                        "promql_expr_test", List.of(query))))));
+        Map<String, Object> query = Map.of(
+                "eval_time",
+                (total - 1) + "m",
+                "expr",
+                "group(max_over_time(ALERTS{alertstate=\"firing\"," + labels + "}[" + total + "m]))",
+                "exp_samples",
+                expected ? List.of(Map.of("labels", "{}", "value", 1)) : List.of());
+        Files.writeString(
+                file,
+                new Yaml()
+                        .dump(Map.of(
+                                "evaluation_interval",
+                                "1m",
+                                "rule_files",
+                                List.of(GeneratedPage.root()
+                                        .resolve("deploy/helm/balsa/files/alerts.yaml")
+                                        .toString()),
+                                "tests",
+                                List.of(Map.of(
+                                        "interval",
+                                        "1m",
+                                        "input_series",
+                                        series,
+                                        "promql_expr_test",
+                                        List.of(query))))));
         Tool.Result result = Tool.run("", List.of(Prerequisites.program("promtool"), "test", "rules", file.toString()));
         assertThat(result.status()).as(result.output()).isZero();
     }

@@ -42,11 +42,12 @@ class BackupsGoOnTest {
     void the_next_writer_goes_on_where_the_last_one_ended() throws Exception {
         RedisServer.require();
         Path place = directory.resolve("backups");
-        try (TestCluster cluster = TestCluster.create(directory, 3, 3, "backup-to " + place, "backup-every 1d",
-                "spread-leaders-after-millis 0")) {
+        try (TestCluster cluster = TestCluster.create(
+                directory, 3, 3, "backup-to " + place, "backup-every 1d", "spread-leaders-after-millis 0")) {
             cluster.startAll();
             Until.allServe(cluster);
-            Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
+            Transfers transfers =
+                    new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
             await().atMost(TIMEOUT).until(() -> count(place, "manifest") > 0 && count(place, "aof") > 3);
             Instant before = Instant.now();
@@ -77,15 +78,18 @@ class BackupsGoOnTest {
         try (TestCluster cluster = TestCluster.create(directory, 3, 1, "backup-to " + place, "backup-every 1d")) {
             cluster.startAll();
             Until.allServe(cluster);
-            Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
+            Transfers transfers =
+                    new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
             await().atMost(TIMEOUT).until(() -> count(place, "manifest") > 0);
             awaitRecoveryPoint(place, Instant.now());
             // If the leader changed during the first base backup, its successor has written another.
             long bases = count(place, "manifest");
             List<Instant> cuts = new ArrayList<>();
-            for (List<String> change : List.of(List.of("groups", "3", "--wait", "60"),
-                    List.of("move", "0-99", "--to", "1"), List.of("groups", "2", "--wait", "60"))) {
+            for (List<String> change : List.of(
+                    List.of("groups", "3", "--wait", "60"),
+                    List.of("move", "0-99", "--to", "1"),
+                    List.of("groups", "2", "--wait", "60"))) {
                 Instant before = Instant.now();
                 awaitRecoveryPoint(place, before);
                 Cli.cluster(cluster.node(1), change.toArray(String[]::new));
@@ -108,18 +112,30 @@ class BackupsGoOnTest {
             cluster.startAll();
             Until.allServe(cluster);
             Cli.cluster(cluster.node(1), "replicas", "3", "--wait", "60");
-            await().atMost(TIMEOUT).until(() -> cluster.nodes().stream()
-                    .mapToInt(node -> TestCluster.applied(node).size()).sum() == 4 + 3 + 3);
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.nodes().stream()
+                                    .mapToInt(node -> TestCluster.applied(node).size())
+                                    .sum()
+                            == 4 + 3 + 3);
             for (NodeProcess node : cluster.nodes()) {
-                assertThat(node.ports().ask("CONFIG", "SET", "backup-to", directory + "/backups")).isEqualTo("+OK");
+                assertThat(node.ports().ask("CONFIG", "SET", "backup-to", directory + "/backups"))
+                        .isEqualTo("+OK");
             }
             await().atMost(TIMEOUT).until(() -> count(directory.resolve("backups"), "manifest") > 0);
-            cluster.nodes().stream().filter(node -> TestCluster.applied(node).size() == 3).findFirst().orElseThrow()
+            cluster.nodes().stream()
+                    .filter(node -> TestCluster.applied(node).size() == 3)
+                    .findFirst()
+                    .orElseThrow()
                     .kill();
-            String asked = cluster.nodes().stream().filter(NodeProcess::isAlive).findFirst().orElseThrow().ports()
+            String asked = cluster.nodes().stream()
+                    .filter(NodeProcess::isAlive)
+                    .findFirst()
+                    .orElseThrow()
+                    .ports()
                     .clusterAddress();
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(Cli.balsa("status", "--addr", asked))
-                    .contains("writes the backups, is down"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(Cli.balsa("status", "--addr", asked)).contains("writes the backups, is down"));
         }
     }
 
@@ -133,7 +149,8 @@ class BackupsGoOnTest {
     }
 
     private void awaitRecoveryPoint(Path place, Instant at) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(restore(place, at)).containsPattern(MOMENT));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(restore(place, at)).containsPattern(MOMENT));
     }
 
     private String restore(Path place, Instant at) throws IOException {
@@ -153,7 +170,10 @@ class BackupsGoOnTest {
                 }
             });
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
-                assertThat(transfers.verify(socket, Instant.parse(moment.group(1)).toEpochMilli())).as(said).isEmpty();
+                assertThat(transfers.verify(
+                                socket, Instant.parse(moment.group(1)).toEpochMilli()))
+                        .as(said)
+                        .isEmpty();
             }
         }
     }

@@ -35,7 +35,8 @@ class BankTest extends ThreeNodes {
         long seed = Seed.of(BankTest.class);
         try (RespSocket socket = cluster.node(1).ports().connect(10_000)) {
             for (int i = 0; i < ACCOUNTS; i++) {
-                assertThat(socket.call("SET", "account:" + i, String.valueOf(BALANCE))).isEqualTo("+OK");
+                assertThat(socket.call("SET", "account:" + i, String.valueOf(BALANCE)))
+                        .isEqualTo("+OK");
             }
         }
         List<Thread> clients = new ArrayList<>();

@@ -30,6 +30,7 @@ class BrokenClusterTest {
 
     @TempDir(cleanup = CleanupMode.NEVER)
     private Path directory;
+
     private TestCluster cluster;
     private final Map<String, Integer> httpPorts = new TreeMap<>();
 
@@ -39,7 +40,11 @@ class BrokenClusterTest {
         for (NodeProcess node : cluster.nodes()) {
             int port = Ports.free();
             httpPorts.put(node.ports().host(), port);
-            node.environment(Map.of("BALSA_HTTP_PORT", Integer.toString(port), "BALSA_HTTP_BIND", node.ports().host()));
+            node.environment(Map.of(
+                    "BALSA_HTTP_PORT",
+                    Integer.toString(port),
+                    "BALSA_HTTP_BIND",
+                    node.ports().host()));
         }
         cluster.startAll();
         Until.allServe(cluster);
@@ -70,8 +75,10 @@ class BrokenClusterTest {
             assertThat(status.status()).isNotZero();
         });
         for (String alert : alerts) {
-            await().atMost(Until.TIMEOUT).untilAsserted(() -> new AlertRules(httpPorts, directory).scrape()
-                    .assertFiring("alertname=\"" + alert + "\"", 70, true));
+            await().atMost(Until.TIMEOUT)
+                    .untilAsserted(() -> new AlertRules(httpPorts, directory)
+                            .scrape()
+                            .assertFiring("alertname=\"" + alert + "\"", 70, true));
         }
         System.out.println("broken: " + cause + " -> " + List.of(alerts));
     }
@@ -120,8 +127,13 @@ class BrokenClusterTest {
     void commands_and_settings_stop_writes() throws Exception {
         ask(1, "SET", "large", "x".repeat(900_000));
         // A follower applies the write after the reply.
-        long used = await().atMost(Until.TIMEOUT).until(() -> Long.parseLong(cluster.node(1).ports()
-                .ask("INFO", "memory").replaceAll("(?s).*used_memory:(\\d+).*", "$1")), bytes -> bytes > 900_000);
+        long used = await().atMost(Until.TIMEOUT)
+                .until(
+                        () -> Long.parseLong(cluster.node(1)
+                                .ports()
+                                .ask("INFO", "memory")
+                                .replaceAll("(?s).*used_memory:(\\d+).*", "$1")),
+                        bytes -> bytes > 900_000);
         ask(1, "CONFIG", "SET", "maxmemory", Long.toString(used * 21 / 20));
         expect("WARNING: " + cluster.node(1).ports().host() + " uses", "BalsaMemoryFull");
         ask(1, "CONFIG", "SET", "maxmemory", "1");
@@ -137,8 +149,9 @@ class BrokenClusterTest {
         expect("CLIENT PAUSE holds the writes", "BalsaWritesPaused");
         ask(1, "CLIENT", "UNPAUSE");
 
-        var script = Thread.ofVirtual().start(() -> assertThatCode(() ->
-                cluster.node(1).ports().ask("EVAL_RO", "while true do end", "1", "a")).doesNotThrowAnyException());
+        var script = Thread.ofVirtual()
+                .start(() -> assertThatCode(() -> cluster.node(1).ports().ask("EVAL_RO", "while true do end", "1", "a"))
+                        .doesNotThrowAnyException());
         expect("has passed busy-reply-threshold", "BalsaScriptBusy");
         // After a leadership transfer, the script restarts on the new leader.
         await().atMost(Until.TIMEOUT).untilAsserted(() -> ask(1, "SCRIPT", "KILL"));
@@ -154,7 +167,8 @@ class BrokenClusterTest {
     void background_work_fails() throws Exception {
         Path backups = directory.resolve("backups");
         ask(1, "CONFIG", "SET", "backup-to", backups.toString(), "backup-every", "2s");
-        await().atMost(Until.TIMEOUT).until(() -> Cli.run("backup", "verify", backups.toString()).status() == 0);
+        await().atMost(Until.TIMEOUT)
+                .until(() -> Cli.run("backup", "verify", backups.toString()).status() == 0);
         await().atMost(Until.TIMEOUT).ignoreExceptions().until(() -> {
             Directories.remove(backups);
             return Files.createFile(backups) != null;
@@ -172,7 +186,8 @@ class BrokenClusterTest {
     @Test
     void a_rolling_restart_under_load_raises_no_critical_alert() throws Exception {
         AlertRules rules = new AlertRules(httpPorts, directory);
-        try (AcknowledgedWrites writes = new AcknowledgedWrites(4, i -> cluster.node(1 + i % 3).ports())) {
+        try (AcknowledgedWrites writes =
+                new AcknowledgedWrites(4, i -> cluster.node(1 + i % 3).ports())) {
             writes.start();
             for (NodeProcess node : cluster.nodes()) {
                 Until.acknowledged(writes, 200);

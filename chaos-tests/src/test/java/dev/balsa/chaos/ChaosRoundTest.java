@@ -46,6 +46,7 @@ class ChaosRoundTest {
     private static final List<String> HEAVY = List.of("commands", "scripts", "large");
     /** Faults that wait for several starts, and that only a longer run injects. */
     private static final List<String> SLOW = List.of("rolling-restart", "kill-majority", "kill-all");
+
     private static final String LEASE_FAULTS = "pause,partition,transfer,kill-leader,slow-link";
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -58,8 +59,10 @@ class ChaosRoundTest {
     void all_workloads_hold_through_the_faults() throws Exception {
         Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
         // Wrong clocks weaken the checks of expiry times, so they get a run of their own.
-        List<Fault> faults = Faults.all().stream().filter(fault -> !fault.bendsTime())
-                .filter(fault -> SECONDS > DEFAULT_SECONDS || !SLOW.contains(fault.name())).toList();
+        List<Fault> faults = Faults.all().stream()
+                .filter(fault -> !fault.bendsTime())
+                .filter(fault -> SECONDS > DEFAULT_SECONDS || !SLOW.contains(fault.name()))
+                .toList();
         assertHoldsThroughEach(light(), faults, Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
     }
 
@@ -67,8 +70,12 @@ class ChaosRoundTest {
     void wrong_clocks_harm_nothing_but_time() throws Exception {
         Prerequisites.require(Clocks.available(), "libfaketime");
         Stream<Fault> clocks = Faults.all().stream().filter(Fault::bendsTime);
-        assertHoldsThroughEach(light(), Stream.concat(clocks, Faults.named(List.of("kill-leader")).stream()).toList(),
-                0, CLOCK_SECONDS);
+        assertHoldsThroughEach(
+                light(),
+                Stream.concat(clocks, Faults.named(List.of("kill-leader")).stream())
+                        .toList(),
+                0,
+                CLOCK_SECONDS);
     }
 
     @Nightly
@@ -76,7 +83,8 @@ class ChaosRoundTest {
     void hostile_clients_and_broken_disks_end_no_node() throws Exception {
         Result result = run(HEAVY, Faults.named(List.of("disk", "kill-leader")), HOSTILE_SECONDS, "");
         assertHolds(result);
-        assertThat(result.incidents()).as(result.plan().command())
+        assertThat(result.incidents())
+                .as(result.plan().command())
                 .noneMatch(incident -> incident.name().equals(Incident.ENDED) && !incident.excused());
     }
 
@@ -87,20 +95,28 @@ class ChaosRoundTest {
     private void assertHoldsThroughEach(List<String> workloads, List<Fault> faults, int backupPoints, int seconds)
             throws Exception {
         Result result = run(workloads, faults, true, backupPoints, seconds, "");
-        assertThat(result.injected()).as(result.plan().command())
+        assertThat(result.injected())
+                .as(result.plan().command())
                 .containsOnlyKeys(faults.stream().map(Fault::name).toList());
         assertHolds(result);
     }
 
     private static void assertHolds(Result result) {
         System.out.println("faults injected: " + result.injected());
-        assertThat(result.injected().values().stream().mapToInt(Integer::intValue).sum())
+        assertThat(result.injected().values().stream()
+                        .mapToInt(Integer::intValue)
+                        .sum())
                 .as("faults, of which an overloaded machine injects too few")
                 .isGreaterThanOrEqualTo(result.plan().seconds() / SECONDS_PER_FAULT_MAX);
-        result.parts().forEach(part -> assertThat(part.verdict().valid())
-                .as("%s, again with %s: %s", part.workload(), result.plan().command(), part.verdict())
-                .isTrue());
-        assertThat(result.recoveryPoints()).as(result.plan().command()).hasSize(result.plan().backupPoints())
+        result.parts()
+                .forEach(part -> assertThat(part.verdict().valid())
+                        .as(
+                                "%s, again with %s: %s",
+                                part.workload(), result.plan().command(), part.verdict())
+                        .isTrue());
+        assertThat(result.recoveryPoints())
+                .as(result.plan().command())
+                .hasSize(result.plan().backupPoints())
                 .allMatch(point -> point.problem().isEmpty());
         assertThat(result.digests()).as(result.plan().command()).isEmpty();
     }
@@ -143,7 +159,8 @@ class ChaosRoundTest {
     @Test
     void writes_that_are_missing_in_the_backup_are_caught() throws Exception {
         Result result = run(List.of("counter"), List.of(), false, 1, BUG_SECONDS, "drops-changes");
-        assertThat(result.recoveryPoints()).singleElement()
+        assertThat(result.recoveryPoints())
+                .singleElement()
                 .satisfies(point -> assertThat(point.problem()).contains("differs", "counter"));
         assertThat(result.good()).isFalse();
     }
@@ -159,9 +176,26 @@ class ChaosRoundTest {
     void gaps_that_subscribers_cannot_see_are_caught() throws Exception {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
         // Enough clients that some subscribe on a node: a partition does not affect the proxy.
-        Result result = assertCaught(() -> new Runner(new Plan(3, 2, 2 * BUG_SECONDS, List.of("pubsub"),
-                Faults.named(List.of("partition-leader")), false, 0, 18, 12, 1, seed(), "hides-gaps", out(), List.of(),
-                null, null), System.out::println).run());
+        Result result = assertCaught(() -> new Runner(
+                        new Plan(
+                                3,
+                                2,
+                                2 * BUG_SECONDS,
+                                List.of("pubsub"),
+                                Faults.named(List.of("partition-leader")),
+                                false,
+                                0,
+                                18,
+                                12,
+                                1,
+                                seed(),
+                                "hides-gaps",
+                                out(),
+                                List.of(),
+                                null,
+                                null),
+                        System.out::println)
+                .run());
         System.out.println(result.parts().getFirst().verdict().summary());
     }
 
@@ -182,16 +216,33 @@ class ChaosRoundTest {
     @CsvSource({"early-commit, loss", "stale-lease, partition-halves"})
     void broken_leases_are_caught(String bug, String fault) throws Exception {
         // A replica drops even a broken lease at its election timeout.
-        assertCaught(() -> runWithLeases("replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug,
-                "election-timeout-millis 2000"));
+        assertCaught(() -> runWithLeases(
+                "replica-lease", List.of("register"), fault, 2 * BUG_SECONDS, bug, "election-timeout-millis 2000"));
     }
 
-    private Result runWithLeases(String mode, List<String> workloads, String faults, int seconds, String bug,
-            String... more) throws Exception {
+    private Result runWithLeases(
+            String mode, List<String> workloads, String faults, int seconds, String bug, String... more)
+            throws Exception {
         Prerequisites.require(Namespaces.available(), "root, iproute2 and iptables");
-        List<String> directives = Stream.concat(Stream.of("read-consistency " + mode), Stream.of(more)).toList();
-        Plan plan = new Plan(3, 2, seconds, workloads, Faults.named(List.of(faults.split(",", -1))), false, 0, 10, 30,
-                1, seed(), bug, out(), directives, null, null);
+        List<String> directives = Stream.concat(Stream.of("read-consistency " + mode), Stream.of(more))
+                .toList();
+        Plan plan = new Plan(
+                3,
+                2,
+                seconds,
+                workloads,
+                Faults.named(List.of(faults.split(",", -1))),
+                false,
+                0,
+                10,
+                30,
+                1,
+                seed(),
+                bug,
+                out(),
+                directives,
+                null,
+                null);
         return new Runner(plan, System.out::println).run();
     }
 
@@ -199,10 +250,26 @@ class ChaosRoundTest {
         return run(workloads, faults, false, 0, seconds, bug);
     }
 
-    private Result run(List<String> workloads, List<Fault> faults, boolean everyFault, int backupPoints, int seconds,
-            String bug) throws Exception {
-        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, backupPoints, 5, 12, 1, seed(), bug,
-                out(), List.of(), null, null);
+    private Result run(
+            List<String> workloads, List<Fault> faults, boolean everyFault, int backupPoints, int seconds, String bug)
+            throws Exception {
+        Plan plan = new Plan(
+                3,
+                2,
+                seconds,
+                workloads,
+                faults,
+                everyFault,
+                backupPoints,
+                5,
+                12,
+                1,
+                seed(),
+                bug,
+                out(),
+                List.of(),
+                null,
+                null);
         System.out.println(plan.command());
         return new Runner(plan, System.out::println).run();
     }

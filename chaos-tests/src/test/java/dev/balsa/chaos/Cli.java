@@ -55,7 +55,9 @@ final class Cli {
     static Process start(Path log, List<String> jvmOptions, String... words) throws IOException {
         List<String> command = JavaCommand.balsa(jvmOptions);
         command.addAll(List.of(words));
-        return new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
     }
 }

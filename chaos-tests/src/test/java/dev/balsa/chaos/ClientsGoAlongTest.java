@@ -35,8 +35,8 @@ class ClientsGoAlongTest {
             cluster.startAll();
             Until.allServe(cluster);
             NodeProcess first = cluster.node(1);
-            try (CountingClients clients =
-                            new CountingClients(cluster.nodes().stream().map(NodeProcess::ports).toList());
+            try (CountingClients clients = new CountingClients(
+                            cluster.nodes().stream().map(NodeProcess::ports).toList());
                     AcknowledgedWrites writes = new AcknowledgedWrites(2, _ -> first.ports())) {
                 writes.start();
                 countOn(clients, cluster);
@@ -47,7 +47,9 @@ class ClientsGoAlongTest {
                 Cli.cluster(first, "lead", "0", "--undo");
                 Cli.cluster(first, "replicas", "1", "--wait", "60");
                 Cli.cluster(first, "groups", "3", "--wait", "60");
-                assertThat(cluster.nodes().stream().mapToInt(node -> TestCluster.applied(node).size()).sum())
+                assertThat(cluster.nodes().stream()
+                                .mapToInt(node -> TestCluster.applied(node).size())
+                                .sum())
                         .isEqualTo(3 + 2);
                 countOn(clients, cluster);
                 NodeProcess added = cluster.addNode(first);
@@ -56,12 +58,23 @@ class ClientsGoAlongTest {
                 importSlots(added);
                 countOn(clients, cluster);
                 NodeProcess old = cluster.node(2);
-                assertThat(Cli.balsa("cluster", "replace", "2", "4", "--addr", first.ports().clusterAddress()))
+                assertThat(Cli.balsa(
+                                "cluster",
+                                "replace",
+                                "2",
+                                "4",
+                                "--addr",
+                                first.ports().clusterAddress()))
                         .contains(old.ports().host() + " holds the only copy of group");
                 Cli.cluster(first, "replicas", "3", "--wait", "60");
                 cluster.retire(old);
-                Cli.cluster(first, "replace", old.ports().clusterAddress(), added.ports().clusterAddress(),
-                        "--wait", "60");
+                Cli.cluster(
+                        first,
+                        "replace",
+                        old.ports().clusterAddress(),
+                        added.ports().clusterAddress(),
+                        "--wait",
+                        "60");
                 await().atMost(TIMEOUT).until(() -> !old.isAlive());
                 countOn(clients, cluster);
                 Cli.cluster(first, "groups", "2", "--wait", "60");
@@ -91,16 +104,22 @@ class ClientsGoAlongTest {
         try (RespSocket socket = node.ports().connectCluster(60_000)) {
             String task = socket.call("CLUSTER", "MIGRATION", "IMPORT", "4000", "12000");
             assertThat(task).matches("\\$[0-9a-f]{40}");
-            await().atMost(TIMEOUT).until(() -> socket.call("CLUSTER", "MIGRATION", "STATUS").contains("completed"));
+            await().atMost(TIMEOUT)
+                    .until(() -> socket.call("CLUSTER", "MIGRATION", "STATUS").contains("completed"));
             assertThat(socket.call("CLUSTER", "SLOTS"))
-                    .contains(":4000 :12000 *$" + node.ports().host() + " :" + node.ports().cluster());
+                    .contains(":4000 :12000 *$" + node.ports().host() + " :"
+                            + node.ports().cluster());
         }
     }
 
     private static void countOn(CountingClients clients, TestCluster cluster) {
         Map<String, Integer> before = clients.rounds();
-        await().atMost(TIMEOUT).until(() -> !clients.wrong().isEmpty()
-                || clients.rounds().entrySet().stream().allMatch(now -> now.getValue() > before.get(now.getKey()) + 1));
-        assertThat(clients.wrong()).as(() -> clients.wrong() + "\n" + cluster.logs()).isEmpty();
+        await().atMost(TIMEOUT)
+                .until(() -> !clients.wrong().isEmpty()
+                        || clients.rounds().entrySet().stream()
+                                .allMatch(now -> now.getValue() > before.get(now.getKey()) + 1));
+        assertThat(clients.wrong())
+                .as(() -> clients.wrong() + "\n" + cluster.logs())
+                .isEmpty();
     }
 }

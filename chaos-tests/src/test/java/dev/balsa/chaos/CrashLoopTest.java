@@ -34,11 +34,14 @@ class CrashLoopTest {
             try (RespSocket client = Until.oneLeads(cluster).ports().connect((int) TIMEOUT.toMillis())) {
                 // With little data, one second in the script would trigger a snapshot, and nothing would be replayed.
                 for (int i = 0; i < 32; i++) {
-                    assertThat(client.call("SETRANGE", "ballast:" + i, "3999999", "x")).isEqualTo(":4000000");
+                    assertThat(client.call("SETRANGE", "ballast:" + i, "3999999", "x"))
+                            .isEqualTo(":4000000");
                 }
-                assertThat(client.calls(List.of(List.of("RPUSH", "k", "before"),
-                        List.of("EVAL", "return redis.call('RPUSH', 'k', #('x'):rep(1e3):rep(7e4))", "1", "k"),
-                        List.of("RPUSH", "k", "after")))).containsExactly(":1", ":2", ":3");
+                assertThat(client.calls(List.of(
+                                List.of("RPUSH", "k", "before"),
+                                List.of("EVAL", "return redis.call('RPUSH', 'k', #('x'):rep(1e3):rep(7e4))", "1", "k"),
+                                List.of("RPUSH", "k", "after"))))
+                        .containsExactly(":1", ":2", ":3");
             }
             cluster.nodes().forEach(NodeProcess::kill);
             cluster.jvmOptions(List.of("-Xmx64m", "-Xmn12m"));
@@ -62,7 +65,8 @@ class CrashLoopTest {
             }
             logs.append(Files.readString(node.log()));
         }
-        return Pattern.compile("previous run ended in command \\d+ \\(EVAL\\).* position is (\\S+)").matcher(logs);
+        return Pattern.compile("previous run ended in command \\d+ \\(EVAL\\).* position is (\\S+)")
+                .matcher(logs);
     }
 
     private static void restart(TestCluster cluster, Map<String, String> environment) throws IOException {
@@ -74,7 +78,8 @@ class CrashLoopTest {
         cluster.startAll();
         Until.allServe(cluster);
         Until.allAreSame(cluster);
-        assertThat(cluster.node(1).ports().ask("LRANGE", "k", "0", "-1")).contains("before", "after")
+        assertThat(cluster.node(1).ports().ask("LRANGE", "k", "0", "-1"))
+                .contains("before", "after")
                 .doesNotContain("70000000");
     }
 }

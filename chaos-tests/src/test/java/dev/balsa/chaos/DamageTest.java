@@ -43,7 +43,8 @@ class DamageTest extends ThreeNodes {
     @BeforeEach
     void clients_write() throws IOException {
         victim = cluster.node(3);
-        writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 2 + 1).ports());
+        writes = new AcknowledgedWrites(
+                10, attempt -> cluster.node(attempt % 2 + 1).ports());
         writes.start();
         Until.acknowledged(writes, 500);
     }
@@ -134,13 +135,17 @@ class DamageTest extends ThreeNodes {
 
     private static Path lastSegment(NodeProcess node) throws IOException {
         try (Stream<Path> files = Files.list(node.group(0).resolve("log"))) {
-            return files.filter(file -> file.toString().endsWith(".log")).max(Comparator.naturalOrder()).orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
         }
     }
 
     private static Path largest(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile).max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
+            return files.filter(Files::isRegularFile)
+                    .max(Comparator.comparingLong(file -> file.toFile().length()))
+                    .orElseThrow();
         }
     }
 

@@ -50,8 +50,8 @@ class FailoverPauseTest {
     void no_client_of_a_proxy_sees_more_than_a_pause_and_every_write_happens_once() throws Exception {
         Prerequisites.require(Namespaces.available(), "root, for partitions");
         try (Namespaces network = Namespaces.create(3);
-                TestCluster cluster = TestCluster.createInNamespaces(directory, 3, 1,
-                        "spread-leaders-after-millis 0")) {
+                TestCluster cluster =
+                        TestCluster.createInNamespaces(directory, 3, 1, "spread-leaders-after-millis 0")) {
             cluster.startAll();
             Until.allServe(cluster);
             serve(cluster, network);
@@ -81,8 +81,9 @@ class FailoverPauseTest {
             assertThat(wrong).as(cluster.logs()).isEmpty();
             Until.allAreSame(cluster);
         }
-        System.out.printf("%d leaders, %d replies, the longest after %d ms%n", LEADERS, replies.get(),
-                longestNanos.get() / 1_000_000);
+        System.out.printf(
+                "%d leaders, %d replies, the longest after %d ms%n",
+                LEADERS, replies.get(), longestNanos.get() / 1_000_000);
     }
 
     private void disturb(NodeProcess leader, Namespaces network, int round) throws Exception {

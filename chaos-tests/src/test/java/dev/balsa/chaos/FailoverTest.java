@@ -29,7 +29,8 @@ class FailoverTest extends ThreeNodes {
                 NodeProcess leader = Until.oneLeads(cluster);
                 leader.kill();
                 long killed = System.nanoTime();
-                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5))
+                await().atMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(5))
                         .until(() -> writes.lastAcknowledgedNanos() - killed > 50_000_000);
                 gaps.add((writes.lastAcknowledgedNanos() - killed) / 1_000_000);
                 Until.acknowledged(writes, 500);
@@ -37,7 +38,9 @@ class FailoverTest extends ThreeNodes {
                 Until.serves(leader);
             }
             writes.stop();
-            assertThat(writes.verify(cluster.node(1).ports())).as(cluster.logs()).isEmpty();
+            assertThat(writes.verify(cluster.node(1).ports()))
+                    .as(cluster.logs())
+                    .isEmpty();
         }
         System.out.println("milliseconds from kill -9 of the leader to writes again: " + gaps);
     }
@@ -52,7 +55,9 @@ class FailoverTest extends ThreeNodes {
             writes.stop();
             cluster.startAll();
             Until.allServe(cluster);
-            assertThat(writes.verify(cluster.node(2).ports())).as(cluster.logs()).isEmpty();
+            assertThat(writes.verify(cluster.node(2).ports()))
+                    .as(cluster.logs())
+                    .isEmpty();
         }
     }
 
@@ -79,7 +84,8 @@ class FailoverTest extends ThreeNodes {
     }
 
     private AcknowledgedWrites load() {
-        AcknowledgedWrites writes = new AcknowledgedWrites(50, attempt -> cluster.node(attempt % 3 + 1).ports());
+        AcknowledgedWrites writes = new AcknowledgedWrites(
+                50, attempt -> cluster.node(attempt % 3 + 1).ports());
         writes.start();
         return writes;
     }

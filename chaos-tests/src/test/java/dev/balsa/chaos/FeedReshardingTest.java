@@ -38,16 +38,25 @@ class FeedReshardingTest {
 
         Consumer(NodeProcess node) {
             Path state = directory.resolve("feed.state");
-            thread = Thread.ofPlatform().start(() -> status.complete(Balsa.commandLine().setOut(new PrintWriter(lines))
-                    .setErr(new PrintWriter(warnings, true)).execute("feed", "--state", state.toString(), "--addr",
-                            node.ports().host() + ":" + node.ports().plain())));
+            thread = Thread.ofPlatform()
+                    .start(() -> status.complete(Balsa.commandLine()
+                            .setOut(new PrintWriter(lines))
+                            .setErr(new PrintWriter(warnings, true))
+                            .execute(
+                                    "feed",
+                                    "--state",
+                                    state.toString(),
+                                    "--addr",
+                                    node.ports().host() + ":" + node.ports().plain())));
             await().atMost(TIMEOUT).until(() -> Files.exists(state) || status.isDone());
         }
 
         @Override
         public void close() {
             thread.interrupt();
-            assertThat(status.orTimeout(1, TimeUnit.MINUTES).join()).as(warnings.toString()).isZero();
+            assertThat(status.orTimeout(1, TimeUnit.MINUTES).join())
+                    .as(warnings.toString())
+                    .isZero();
         }
     }
 
@@ -67,8 +76,10 @@ class FeedReshardingTest {
                 groups(node, 2, 60);
                 verify(node, writes);
             }
-            assertThat(node.ports().ask("XREAD", "STREAMS", "balsa:feed:{0}", "$")).contains("slots have moved");
-            assertThat(node.ports().ask("XREAD", "STREAMS", "balsa:feed:group:2", "$")).contains("ENDED");
+            assertThat(node.ports().ask("XREAD", "STREAMS", "balsa:feed:{0}", "$"))
+                    .contains("slots have moved");
+            assertThat(node.ports().ask("XREAD", "STREAMS", "balsa:feed:group:2", "$"))
+                    .contains("ENDED");
             assertThat(warnings.toString()).isEmpty();
         }
     }
@@ -113,13 +124,19 @@ class FeedReshardingTest {
     private static void beginSlowly(NodeProcess node, int count) {
         setRate(node, "300kb");
         groups(node, count, 0);
-        await().atMost(TIMEOUT).until(() -> Cli.balsa("status", "--json", "--addr", node.ports().clusterAddress())
-                .contains("on their way"));
+        await().atMost(TIMEOUT)
+                .until(() -> Cli.balsa(
+                                "status", "--json", "--addr", node.ports().clusterAddress())
+                        .contains("on their way"));
     }
 
     private static void setRate(NodeProcess node, String bytesPerSecond) {
-        await().atMost(TIMEOUT).ignoreExceptions().pollDelay(Duration.ZERO).until(
-                () -> node.ports().ask("CONFIG", "SET", "move-bytes-per-second-max", bytesPerSecond).contains("OK"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .pollDelay(Duration.ZERO)
+                .until(() -> node.ports()
+                        .ask("CONFIG", "SET", "move-bytes-per-second-max", bytesPerSecond)
+                        .contains("OK"));
     }
 
     private static void groups(NodeProcess node, int count, int timeout) {
@@ -130,7 +147,8 @@ class FeedReshardingTest {
         writes.awaitRounds(60);
         writes.stop();
         try (var _ = new Consumer(node)) {
-            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(JedisException.class)
+            await().atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(JedisException.class)
                     .untilAsserted(() -> writes.verify(completeLines()));
         }
         writes.verify(completeLines());

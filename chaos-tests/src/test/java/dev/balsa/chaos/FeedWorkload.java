@@ -35,16 +35,19 @@ final class FeedWorkload implements AutoCloseable {
     private final CompletableFuture<Void> writer;
     /** The values of the acknowledged writes to each key, in order. Owned by the writer until it has ended. */
     private final Map<String, List<String>> acknowledged = new HashMap<>();
+
     private final AtomicLong rounds = new AtomicLong();
     private volatile boolean stopped;
 
     FeedWorkload(TestCluster cluster) {
         this.cluster = cluster;
-        writer = CompletableFuture.runAsync(this::write, task -> Thread.ofPlatform().start(task));
+        writer = CompletableFuture.runAsync(
+                this::write, task -> Thread.ofPlatform().start(task));
     }
 
     private Jedis connect(long node) {
-        NodeProcess.Ports ports = cluster.node((int) (node % cluster.nodes().size()) + 1).ports();
+        NodeProcess.Ports ports =
+                cluster.node((int) (node % cluster.nodes().size()) + 1).ports();
         return new Jedis(ports.host(), ports.plain(), 30_000);
     }
 
@@ -61,7 +64,9 @@ final class FeedWorkload implements AutoCloseable {
     }
 
     private void retry(Consumer<Jedis> write) {
-        await().atMost(Until.TIMEOUT).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(JedisException.class)
+        await().atMost(Until.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(JedisException.class)
                 .untilAsserted(() -> {
                     try (Jedis client = connect(0)) {
                         write.accept(client);
@@ -129,8 +134,9 @@ final class FeedWorkload implements AutoCloseable {
         });
         try (Jedis client = connect(0)) {
             assertThat(replay.data.keySet()).isEqualTo(client.keys("*"));
-            replay.data.forEach((key, values) -> assertThat(values).as(key).isEqualTo(
-                    client.type(key).equals("list") ? client.lrange(key, 0, -1) : List.of(client.get(key))));
+            replay.data.forEach((key, values) -> assertThat(values)
+                    .as(key)
+                    .isEqualTo(client.type(key).equals("list") ? client.lrange(key, 0, -1) : List.of(client.get(key))));
         }
     }
 
@@ -154,7 +160,8 @@ final class FeedWorkload implements AutoCloseable {
                         set(command.getString(i), command.getString(i + 1));
                     }
                 }
-                case "DEL" -> assertThat(data.remove(key)).as("the key of %s", line).isNotNull();
+                case "DEL" ->
+                    assertThat(data.remove(key)).as("the key of %s", line).isNotNull();
                 case "FLUSHALL" -> {
                     BitSet slots = Slots.parse(line.optString("slots", "0-16383"));
                     data.keySet().removeIf(name -> slots.get(JedisClusterCRC16.getSlot(name)));

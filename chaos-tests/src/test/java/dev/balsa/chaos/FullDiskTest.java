@@ -46,7 +46,8 @@ class FullDiskTest {
         cluster = TestCluster.create(directory, 3, 1, "disk-reserve-bytes 8mb");
         cluster.startAll();
         Until.allServe(cluster);
-        writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 3 + 1).ports());
+        writes = new AcknowledgedWrites(
+                10, attempt -> cluster.node(attempt % 3 + 1).ports());
         writes.start();
         Until.acknowledged(writes, 500);
     }
@@ -81,10 +82,11 @@ class FullDiskTest {
                     + (System.nanoTime() - filled) / 1_000_000 + " ms, " + writes.errors() + " errors so far");
             // This node may have been full in the previous round too, so compare counts.
             await().atMost(TIMEOUT).until(() -> count(full, "disk full:") > told);
-            await().atMost(TIMEOUT).untilAsserted(
-                    () -> assertThat(info(full)).contains("aof_last_write_status:err").contains("problem="));
-            NodeProcess next = await().atMost(TIMEOUT)
-                    .until(() -> Until.oneLeads(cluster), node -> !node.equals(full));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(info(full))
+                            .contains("aof_last_write_status:err")
+                            .contains("problem="));
+            NodeProcess next = await().atMost(TIMEOUT).until(() -> Until.oneLeads(cluster), node -> !node.equals(full));
             long heard = count(next, "has free space again");
             disk(full).free();
             Until.acknowledged(writes, 200);
@@ -111,22 +113,28 @@ class FullDiskTest {
         NodeProcess last = Until.oneLeads(cluster);
         last.pause();
         NodeProcess other = cluster.node(last.number() % 3 + 1);
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(call(other, "GET", "probe")).isIn("$1", "$2"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(call(other, "GET", "probe")).isIn("$1", "$2"));
         last.resume();
         resumesWithSpace();
     }
 
     private void refusesWhileFull(List<NodeProcess> full) throws IOException {
-        await().atMost(TIMEOUT).until(() -> call(cluster.node(1), "SET", "probe", "1").equals("+OK"));
+        await().atMost(TIMEOUT)
+                .until(() -> call(cluster.node(1), "SET", "probe", "1").equals("+OK"));
         for (NodeProcess node : full) {
             disk(node).fill();
         }
-        NodeProcess asked = cluster.nodes().stream().filter(node -> !full.contains(node)).findFirst().orElseThrow();
+        NodeProcess asked = cluster.nodes().stream()
+                .filter(node -> !full.contains(node))
+                .findFirst()
+                .orElseThrow();
         await().atMost(TIMEOUT).until(() -> call(asked, "SET", "probe", "2").startsWith("-MISCONF"));
         System.out.println("majority full: " + call(asked, "SET", "probe", "2"));
         for (NodeProcess node : cluster.nodes()) {
             // During a leadership transfer a node may briefly report that it knows no leader.
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(call(node, "GET", "probe")).isIn("$1", "$2"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(call(node, "GET", "probe")).isIn("$1", "$2"));
         }
     }
 

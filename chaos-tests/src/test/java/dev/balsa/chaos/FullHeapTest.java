@@ -22,6 +22,7 @@ class FullHeapTest {
     private static final int AT_ONCE = 1_000;
     /** The metadata of this many streams would exceed the heap. */
     private static final int KEYS_MAX = 500_000;
+
     private static final String STREAM = "redis.call('XADD', key, '1-1', 'f', 'v')";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -48,15 +49,19 @@ class FullHeapTest {
                 for (int i = 0; i < 2 * AT_ONCE; i++) {
                     assertThat(client.call("DEL", key(i))).isEqualTo(":1");
                 }
-                await().atMost(TIMEOUT).until(() -> client.call("SET", "again", "1").equals("+OK"));
+                await().atMost(TIMEOUT)
+                        .until(() -> client.call("SET", "again", "1").equals("+OK"));
 
-                assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")).isEqualTo("+OK");
+                assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random"))
+                        .isEqualTo("+OK");
                 int most = next;
                 for (; next < most + 50 * AT_ONCE; next += AT_ONCE) {
                     assertThat(write(client, next, STREAM)).isEqualTo("+OK");
                 }
-                await().atMost(TIMEOUT).until(() -> Integer.parseInt(client.call("DBSIZE").substring(1)),
-                        keys -> keys > most - 10 * AT_ONCE && keys < most + AT_ONCE);
+                await().atMost(TIMEOUT)
+                        .until(
+                                () -> Integer.parseInt(client.call("DBSIZE").substring(1)),
+                                keys -> keys > most - 10 * AT_ONCE && keys < most + AT_ONCE);
             }
         }
     }
@@ -69,18 +74,27 @@ class FullHeapTest {
             Until.allServe(cluster);
             String script = "for i = 1, ARGV[2] do local key = ARGV[1] .. i " + STREAM + " end";
             try (RespSocket client = cluster.node(1).ports().connect((int) TIMEOUT.toMillis())) {
-                assertThat(client.call("EVAL", script, "0", "one", "" + KEYS_MAX)).startsWith("-OOM ");
+                assertThat(client.call("EVAL", script, "0", "one", "" + KEYS_MAX))
+                        .startsWith("-OOM ");
                 for (int round = 0; client.call("SET", "room", "1").equals("+OK"); round++) {
                     String prefix = round + ":";
                     assertThat(client.calls(IntStream.range(0, KEYS_MAX / AT_ONCE)
-                            .mapToObj(i -> List.of("EVAL", script, "0", prefix + i + ":", "" + AT_ONCE)).toList()))
-                            .last().asString().startsWith("-OOM ");
+                                    .mapToObj(i -> List.of("EVAL", script, "0", prefix + i + ":", "" + AT_ONCE))
+                                    .toList()))
+                            .last()
+                            .asString()
+                            .startsWith("-OOM ");
                 }
 
-                await().atMost(TIMEOUT).until(() -> cluster.node(1).ports().ask("SUBSCRIBE", "s".repeat(256 << 10))
-                        .startsWith("-OOM the subscriptions"));
+                await().atMost(TIMEOUT)
+                        .until(() -> cluster.node(1)
+                                .ports()
+                                .ask("SUBSCRIBE", "s".repeat(256 << 10))
+                                .startsWith("-OOM the subscriptions"));
                 assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
-                await().atMost(TIMEOUT).until(() -> client.call("XADD", "again", "1-1", "f", "v").contains("1-1"));
+                await().atMost(TIMEOUT)
+                        .until(() ->
+                                client.call("XADD", "again", "1-1", "f", "v").contains("1-1"));
             }
         }
     }
@@ -112,8 +126,12 @@ class FullHeapTest {
 
     /** Runs Lua statements for each of the next keys. */
     private static String write(RespSocket client, int first, String statements) throws IOException {
-        return client.call("EVAL", "for i = 0, " + (AT_ONCE - 1) + " do local key = KEYS[1] .. i " + statements
-                + " end return redis.status_reply('OK')", "1", "{" + first / AT_ONCE + "}");
+        return client.call(
+                "EVAL",
+                "for i = 0, " + (AT_ONCE - 1) + " do local key = KEYS[1] .. i " + statements
+                        + " end return redis.status_reply('OK')",
+                "1",
+                "{" + first / AT_ONCE + "}");
     }
 
     /** The keys of one command share a slot. */

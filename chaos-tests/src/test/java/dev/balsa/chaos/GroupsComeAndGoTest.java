@@ -22,13 +22,18 @@ class GroupsComeAndGoTest {
     @Test
     void the_number_of_groups_changes_while_leaders_die_and_nothing_is_lost() throws Exception {
         try (TestCluster cluster = TestCluster.create(directory, 3, 1);
-                AcknowledgedWrites writes =
-                        new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+                AcknowledgedWrites writes = new AcknowledgedWrites(
+                        10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
             cluster.startAll();
             Until.allServe(cluster);
             writes.start();
             Until.acknowledged(writes, 500);
-            assertThat(Cli.balsa("cluster", "groups", "0", "--addr", cluster.node(1).ports().clusterAddress()))
+            assertThat(Cli.balsa(
+                            "cluster",
+                            "groups",
+                            "0",
+                            "--addr",
+                            cluster.node(1).ports().clusterAddress()))
                     .contains("the number of groups must be from 1 to 1024, not 0");
             for (int count : new int[] {3, 2}) {
                 groups(cluster, count, 0);
@@ -48,7 +53,9 @@ class GroupsComeAndGoTest {
             }
             Until.acknowledged(writes, 200);
             writes.stop();
-            assertThat(writes.verify(cluster.node(1).ports())).as(cluster.logs()).isEmpty();
+            assertThat(writes.verify(cluster.node(1).ports()))
+                    .as(cluster.logs())
+                    .isEmpty();
             for (NodeProcess node : cluster.nodes()) {
                 await().atMost(TIMEOUT).until(() -> TestCluster.applied(node).size() == 2);
             }

@@ -25,8 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 class JourneyTest {
     private static final String RELEASED = System.getProperty("balsa.released", "90ed52e9");
     private static final int SECONDS = Integer.getInteger("balsa.journey.seconds", 900);
-    private static final List<String> WORKLOADS = List.of("register", "counter", "append", "bank", "set", "queue",
-            "stream", "append-groups", "bank-groups", "pair-groups");
+    private static final List<String> WORKLOADS = List.of(
+            "register",
+            "counter",
+            "append",
+            "bank",
+            "set",
+            "queue",
+            "stream",
+            "append-groups",
+            "bank-groups",
+            "pair-groups");
     /** Five nodes saturate two cores, and a contended transaction may then need two seconds without any fault. */
     private static final List<String> SLOW_MACHINE =
             List.of("election-timeout-millis 1000", "route-timeout-millis 10000");
@@ -37,13 +46,31 @@ class JourneyTest {
     @Test
     void a_cluster_of_the_released_commit_is_upgraded_and_reshaped_without_an_error() throws Exception {
         Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
-        Plan plan = new Plan(3, 3, SECONDS, WORKLOADS, List.of(), false, 0, 5, 4, 1,
-                Seed.of(JourneyTest.class) & 0xffffffffL, "", directory.resolve("run"),
-                SLOW_MACHINE, new Plan.Travel(buildReleased()), null);
+        Plan plan = new Plan(
+                3,
+                3,
+                SECONDS,
+                WORKLOADS,
+                List.of(),
+                false,
+                0,
+                5,
+                4,
+                1,
+                Seed.of(JourneyTest.class) & 0xffffffffL,
+                "",
+                directory.resolve("run"),
+                SLOW_MACHINE,
+                new Plan.Travel(buildReleased()),
+                null);
         Result result = new Runner(plan, System.out::println).run();
-        result.parts().forEach(part ->
-                assertThat(part.verdict().valid()).as("%s: %s", part.workload(), part.verdict()).isTrue());
-        assertThat(result.good()).as("%s; see %s", plan.command(), plan.out().resolve("report.html")).isTrue();
+        result.parts()
+                .forEach(part -> assertThat(part.verdict().valid())
+                        .as("%s: %s", part.workload(), part.verdict())
+                        .isTrue());
+        assertThat(result.good())
+                .as("%s; see %s", plan.command(), plan.out().resolve("report.html"))
+                .isTrue();
     }
 
     private Path buildReleased() throws IOException, InterruptedException {
@@ -57,7 +84,10 @@ class JourneyTest {
 
     private void run(String... command) throws IOException, InterruptedException {
         Path log = directory.resolve("build.log");
-        int status = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start()
+        int status = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start()
                 .waitFor();
         assertThat(status).as(Files.readString(log)).isZero();
     }

@@ -54,6 +54,7 @@ class KeptCopiesTest {
     /** Redis 7.0 does not support hash field expiry. */
     private static final Set<String> NEWER =
             Set.of("HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT", "HGETEX", "HSETEX");
+
     private static final Pattern MOMENT = Pattern.compile("as of (\\S+)");
     private static final Pattern BACKUP = Pattern.compile("(?m)^\\S+  (\\S+Z)  ");
     private static final Pattern OTHER_MOMENT = Pattern.compile("--at (\\S+)");
@@ -79,7 +80,8 @@ class KeptCopiesTest {
         String place = directory.resolve("backups").toString();
         long seed = Seed.of(KeptCopiesTest.class);
         try (TestCluster cluster = TestCluster.create(directory, NODES, 3)) {
-            Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % NODES + 1).ports(), PAUSE_NANOS);
+            Transfers transfers =
+                    new Transfers(CLIENTS, i -> cluster.node(i % NODES + 1).ports(), PAUSE_NANOS);
             cluster.startAll();
             Until.allServe(cluster);
             NodeProcess.Ports first = cluster.node(1).ports();
@@ -88,8 +90,9 @@ class KeptCopiesTest {
                 transfers.start();
                 Thread writer = Thread.ofPlatform().daemon().start(() -> write(cluster, new Random(seed)));
                 keeper = writer(place, first);
-                await().atMost(TIMEOUT).untilAsserted(
-                        () -> assertThat(Cli.balsa("backup", "list", place)).contains("any second up to"));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(Cli.balsa("backup", "list", place)).contains("any second up to"));
                 Instant from = Instant.now();
                 for (int kill = 0; kill < KILLS; kill++) {
                     awaitSeconds(SECONDS / (KILLS + 1));
@@ -100,8 +103,9 @@ class KeptCopiesTest {
                 }
                 awaitSeconds(SECONDS / (KILLS + 1));
                 Instant to = Instant.now();
-                await().atMost(TIMEOUT).untilAsserted(
-                        () -> assertThat(restore(place, to.toString())).containsPattern(MOMENT));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(
+                                () -> assertThat(restore(place, to.toString())).containsPattern(MOMENT));
                 stop = true;
                 transfers.stop();
                 writer.join();
@@ -109,7 +113,9 @@ class KeptCopiesTest {
                 stopWriter();
                 Random random = new Random(seed);
                 for (int i = 0; i < RESTORED; i++) {
-                    assertWhole(place, Instant.ofEpochMilli(random.nextLong(from.toEpochMilli(), to.toEpochMilli())),
+                    assertWhole(
+                            place,
+                            Instant.ofEpochMilli(random.nextLong(from.toEpochMilli(), to.toEpochMilli())),
                             transfers);
                 }
                 System.out.println(commands + " commands and " + transfers.done() + " transfers in " + SECONDS
@@ -122,9 +128,15 @@ class KeptCopiesTest {
     // -- background load ------------------------------------------------------------------------------------------
 
     private void write(TestCluster cluster, Random random) {
-        RandomCommands any = new RandomCommands(random, Stream.concat(NEWER.stream(),
-                Commands.TABLE.all().stream().filter(command -> !BuiltInModule.of(command.spec()).isEmpty())
-                        .map(Command::word)).collect(Collectors.toSet()));
+        RandomCommands any = new RandomCommands(
+                random,
+                Stream.concat(
+                                NEWER.stream(),
+                                Commands.TABLE.all().stream()
+                                        .filter(command -> !BuiltInModule.of(command.spec())
+                                                .isEmpty())
+                                        .map(Command::word))
+                        .collect(Collectors.toSet()));
         for (int attempt = 0; !stop; attempt++) {
             try (RespSocket socket = cluster.node(attempt % NODES + 1).ports().connect(TIMEOUT_MILLIS)) {
                 while (!stop) {
@@ -147,14 +159,26 @@ class KeptCopiesTest {
     }
 
     private Process writer(String place, NodeProcess.Ports node) throws IOException {
-        return Cli.start(directory.resolve("keeper.log"), List.of(), "backup", "keep", place, "--addr",
-                node.host() + ":" + node.plain(), "--every", "10m", "--spool", directory.toString());
+        return Cli.start(
+                directory.resolve("keeper.log"),
+                List.of(),
+                "backup",
+                "keep",
+                place,
+                "--addr",
+                node.host() + ":" + node.plain(),
+                "--every",
+                "10m",
+                "--spool",
+                directory.toString());
     }
 
     /** A backup node has no recovery point before its first base backup, which may start late on a busy machine. */
     private static void awaitCopy(String place, Instant since) {
-        await().atMost(TIMEOUT).until(() -> BACKUP.matcher(Cli.balsa("backup", "list", place)).results()
-                .anyMatch(backup -> Instant.parse(backup.group(1)).isAfter(since)));
+        await().atMost(TIMEOUT)
+                .until(() -> BACKUP.matcher(Cli.balsa("backup", "list", place))
+                        .results()
+                        .anyMatch(backup -> Instant.parse(backup.group(1)).isAfter(since)));
     }
 
     private static void killLeader(TestCluster cluster) throws IOException {
@@ -193,11 +217,15 @@ class KeptCopiesTest {
     }
 
     private static String digest(RedisServer redis) {
-        return await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-            try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
-                return socket.call("DEBUG", "DIGEST") + " " + socket.call("DBSIZE");
-            }
-        }, digest -> !digest.startsWith("-"));
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
+                                return socket.call("DEBUG", "DIGEST") + " " + socket.call("DBSIZE");
+                            }
+                        },
+                        digest -> !digest.startsWith("-"));
     }
 
     /**
@@ -228,8 +256,10 @@ class KeptCopiesTest {
         try (RedisServer redis = RedisServer.start(loaded)) {
             String keys = digest(redis);
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
-                assertThat(transfers.verify(socket, Instant.parse(moment.group(1)).toEpochMilli()))
-                        .as("%s, wanted %s: %s", said, at, keys).isEmpty();
+                assertThat(transfers.verify(
+                                socket, Instant.parse(moment.group(1)).toEpochMilli()))
+                        .as("%s, wanted %s: %s", said, at, keys)
+                        .isEmpty();
             }
         }
     }

@@ -35,17 +35,24 @@ class LargeSortedSetsTest {
             NodeProcess node = cluster.node(1);
             try (RespSocket client = node.ports().connect((int) TIMEOUT.toMillis())) {
                 for (int first = 0; first < 20_000; first += 1_000) {
-                    assertThat(client.call("EVAL", FILL, "1", "a", Integer.toString(first))).doesNotStartWith("-");
+                    assertThat(client.call("EVAL", FILL, "1", "a", Integer.toString(first)))
+                            .doesNotStartWith("-");
                 }
                 long used = usedBytes(client);
-                for (String command : List.of("ZUNIONSTORE a 2 a a", "ZINTERSTORE a 2 a a", "ZDIFFSTORE a 2 a none",
-                        "ZRANGESTORE a a 0 -1 REV", "ZINTERCARD 2 a a")) {
+                for (String command : List.of(
+                        "ZUNIONSTORE a 2 a a",
+                        "ZINTERSTORE a 2 a a",
+                        "ZDIFFSTORE a 2 a none",
+                        "ZRANGESTORE a a 0 -1 REV",
+                        "ZINTERCARD 2 a a")) {
                     assertThat(client.call(command.split(" ", -1))).as(command).isEqualTo(":20000");
                 }
-                try (Socket reader = new Socket(node.ports().host(), node.ports().plain())) {
+                try (Socket reader =
+                        new Socket(node.ports().host(), node.ports().plain())) {
                     reader.setSoTimeout((int) TIMEOUT.toMillis());
                     for (String command : List.of("ZUNION 2 a a", "ZINTER 2 a a", "ZDIFF 2 a none")) {
-                        assertThat(FirstLine.call(reader, List.of(command.split(" ", -1)))).isEqualTo("*20000");
+                        assertThat(FirstLine.call(reader, List.of(command.split(" ", -1))))
+                                .isEqualTo("*20000");
                     }
                 }
                 await().atMost(TIMEOUT).until(() -> usedBytes(client), bytes -> bytes < used * 11 / 10);

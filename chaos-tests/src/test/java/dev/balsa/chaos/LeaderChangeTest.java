@@ -36,8 +36,8 @@ class LeaderChangeTest {
     @Test
     void readers_and_idle_clients_of_other_nodes_keep_their_connections() throws Exception {
         // Only the test moves leaders, and the route timeout covers the longest election on a busy machine.
-        try (TestCluster cluster = TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0",
-                "route-timeout-millis 20000")) {
+        try (TestCluster cluster =
+                TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0", "route-timeout-millis 20000")) {
             cluster.startAll();
             Until.allServe(cluster);
             NodeProcess leader = Until.oneLeads(cluster);
@@ -56,14 +56,17 @@ class LeaderChangeTest {
                 leader.resume();
                 awaitReads(200);
                 // Kill the current leader. If the clients are connected to it, transfer its leadership first.
-                int victim = await().atMost(TIMEOUT).until(() -> {
-                    int leads = leader(cluster, here.number());
-                    if (leads == here.number()) {
-                        here.ports().ask("FAILOVER");
-                        return 0;
-                    }
-                    return TestCluster.serves(here) ? leads : 0;
-                }, number -> number > 0);
+                int victim = await().atMost(TIMEOUT)
+                        .until(
+                                () -> {
+                                    int leads = leader(cluster, here.number());
+                                    if (leads == here.number()) {
+                                        here.ports().ask("FAILOVER");
+                                        return 0;
+                                    }
+                                    return TestCluster.serves(here) ? leads : 0;
+                                },
+                                number -> number > 0);
                 cluster.node(victim).kill();
                 Until.serves(here);
                 awaitReads(200);

@@ -19,8 +19,8 @@ public final class LocalProxy implements AutoCloseable {
 
     /** @param options command-line options, as {@code --name value} */
     public LocalProxy(NodeProcess seed, String... options) throws IOException {
-        List<String> all = new ArrayList<>(
-                List.of("--seeds", seed.ports().clusterAddress(), "--bind", HOST, "--port", "0"));
+        List<String> all =
+                new ArrayList<>(List.of("--seeds", seed.ports().clusterAddress(), "--bind", HOST, "--port", "0"));
         all.addAll(List.of(options));
         proxy = Proxy.start(ProxyConfig.read(all), loops, () -> {});
     }

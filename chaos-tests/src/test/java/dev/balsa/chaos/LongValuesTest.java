@@ -44,8 +44,8 @@ class LongValuesTest {
     @Test
     void long_values_arrive_by_every_port_and_through_restarts() throws Exception {
         // A busy machine must not cause a leader change.
-        try (TestCluster cluster = TestCluster.create(
-                directory, 3, 1, "route-timeout-millis 30000", "election-timeout-millis 3000")) {
+        try (TestCluster cluster =
+                TestCluster.create(directory, 3, 1, "route-timeout-millis 30000", "election-timeout-millis 3000")) {
             // The default heap size of a node.
             cluster.nodes().forEach(node -> node.jvmOptions(List.of("-Xmx1g")));
             cluster.startAll();
@@ -115,7 +115,8 @@ class LongValuesTest {
     }
 
     private static RespSocket connect(ProxyProcess proxy) throws IOException {
-        return RespSocket.connect(proxy.address().getHostString(), proxy.address().getPort(), TIMEOUT_MILLIS);
+        return RespSocket.connect(
+                proxy.address().getHostString(), proxy.address().getPort(), TIMEOUT_MILLIS);
     }
 
     private static NodeProcess follower(TestCluster cluster) {
@@ -137,7 +138,8 @@ class LongValuesTest {
     /** Starts a write and returns once its first parts have been applied. */
     private static CompletableFuture<String> written(TestCluster cluster, int node, String key) {
         long before = await().atMost(TIMEOUT)
-                .until(() -> TestCluster.applied(cluster.node(node)), applied -> !applied.isEmpty()).getFirst();
+                .until(() -> TestCluster.applied(cluster.node(node)), applied -> !applied.isEmpty())
+                .getFirst();
         CompletableFuture<String> reply = CompletableFuture.supplyAsync(() -> {
             try {
                 return cluster.node(node).ports().ask("SET", key, MEGABYTE.repeat(64));
@@ -145,7 +147,8 @@ class LongValuesTest {
                 return "closed";
             }
         });
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5))
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(5))
                 .until(() -> TestCluster.applied(cluster.node(node)).stream().anyMatch(index -> index > before + 5));
         return reply;
     }
@@ -157,7 +160,8 @@ class LongValuesTest {
     private static void refused(NodeProcess node) throws IOException {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.connect(new InetSocketAddress(node.ports().host(), node.ports().plain()));
+            socket.connect(
+                    new InetSocketAddress(node.ports().host(), node.ports().plain()));
             String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$530000000\r\n";
             socket.getOutputStream().write(begun.getBytes(StandardCharsets.US_ASCII));
             byte[] reply = socket.getInputStream().readNBytes(90);

@@ -38,6 +38,7 @@ class LostQuorumTest {
 
     @TempDir(cleanup = CleanupMode.NEVER)
     private Path directory;
+
     private TestCluster cluster;
 
     @AfterEach
@@ -52,14 +53,17 @@ class LostQuorumTest {
     }
 
     private static Cli.Result recover(NodeProcess at, String... options) {
-        return Cli.run(Stream.concat(Stream.of("cluster", "recover", "--addr", at.ports().clusterAddress()),
-                Stream.of(options)).toArray(String[]::new));
+        return Cli.run(Stream.concat(
+                        Stream.of("cluster", "recover", "--addr", at.ports().clusterAddress()), Stream.of(options))
+                .toArray(String[]::new));
     }
 
     private void awaitHealthy(NodeProcess at, String summary) {
-        await().atMost(Until.TIMEOUT).untilAsserted(() -> assertThat(
-                Cli.balsa("status", "--addr", at.ports().clusterAddress())).as(cluster.logs())
-                .startsWith("OK: all groups accept writes; " + summary));
+        await().atMost(Until.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                Cli.balsa("status", "--addr", at.ports().clusterAddress()))
+                        .as(cluster.logs())
+                        .startsWith("OK: all groups accept writes; " + summary));
     }
 
     private static void wipe(NodeProcess node) throws IOException {
@@ -78,8 +82,11 @@ class LostQuorumTest {
     /** Returns the number of keys that a node has applied. */
     private static long appliedKeys(NodeProcess node) throws IOException {
         try (RespSocket socket = node.ports().connectCluster(10_000)) {
-            return Pattern.compile("[,:]keys=(\\d+)").matcher(socket.call("INFO", "balsa_groups")).results()
-                    .mapToLong(found -> Long.parseLong(found.group(1))).sum();
+            return Pattern.compile("[,:]keys=(\\d+)")
+                    .matcher(socket.call("INFO", "balsa_groups"))
+                    .results()
+                    .mapToLong(found -> Long.parseLong(found.group(1)))
+                    .sum();
         }
     }
 
@@ -88,7 +95,8 @@ class LostQuorumTest {
     void one_survivor_becomes_a_cluster_that_old_members_cannot_disturb_and_new_ones_can_join() throws Exception {
         start(3, 3, "cluster-secret secret");
         NodeProcess survivor = cluster.node(2);
-        assertThat(survivor.ports().ask("ACL", "SETUSER", "app", "on", ">password", "~*", "+get")).isEqualTo("+OK");
+        assertThat(survivor.ports().ask("ACL", "SETUSER", "app", "on", ">password", "~*", "+get"))
+                .isEqualTo("+OK");
         assertThat(survivor.ports().ask("FUNCTION", "LOAD", LIBRARY)).contains("kept");
         assertThat(recover(survivor, "--yes").output()).startsWith("nothing to do");
         try (AcknowledgedWrites writes = new AcknowledgedWrites(4, _ -> survivor.ports())) {
@@ -114,7 +122,9 @@ class LostQuorumTest {
         for (NodeProcess old : List.of(cluster.node(1), cluster.node(3))) {
             old.start();
             awaitFenced(old);
-            assertThat(Files.readString(old.log()).split(" serves: ", -1)).as("starts that served").hasSize(2);
+            assertThat(Files.readString(old.log()).split(" serves: ", -1))
+                    .as("starts that served")
+                    .hasSize(2);
         }
         Path export = directory.resolve("export.aof");
         assertThat(Cli.balsa("log", "export", "--dir", cluster.node(1).home().toString(), "--out", export.toString()))
@@ -139,7 +149,8 @@ class LostQuorumTest {
         cluster.node(1).kill();
         for (int i = 0; i < 100; i++) {
             String key = "key" + i;
-            await().atMost(Until.TIMEOUT).until(() -> cluster.node(2).ports().ask("SET", key, "1").equals("+OK"));
+            await().atMost(Until.TIMEOUT)
+                    .until(() -> cluster.node(2).ports().ask("SET", key, "1").equals("+OK"));
         }
         await().atMost(Until.TIMEOUT).until(() -> appliedKeys(cluster.node(2)) == 101);
         List<NodeProcess> majority = List.of(cluster.node(3), cluster.node(4), cluster.node(5));
@@ -147,7 +158,8 @@ class LostQuorumTest {
             node.pause();
         }
         cluster.node(1).start();
-        await().atMost(Until.TIMEOUT).until(() -> !TestCluster.applied(cluster.node(1)).isEmpty());
+        await().atMost(Until.TIMEOUT)
+                .until(() -> !TestCluster.applied(cluster.node(1)).isEmpty());
 
         Cli.Result done = recover(cluster.node(1), "--yes");
 
@@ -162,8 +174,8 @@ class LostQuorumTest {
         Until.allAreSame(cluster);
         assertThat(cluster.node(1).ports().ask("DBSIZE")).isEqualTo(":101");
         await().atMost(Until.TIMEOUT).untilAsserted(() -> {
-            try (RespSocket client = RespSocket.connect(proxy.address().getHostString(), proxy.address().getPort(),
-                    30_000)) {
+            try (RespSocket client = RespSocket.connect(
+                    proxy.address().getHostString(), proxy.address().getPort(), 30_000)) {
                 assertThat(client.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
             }
         });
@@ -182,15 +194,18 @@ class LostQuorumTest {
         assertThat(Cli.balsa("cluster", "recover", "--dir", home, "--yes")).contains("in use by another process");
         cluster.nodes().forEach(NodeProcess::kill);
         String export = directory.resolve("export.aof").toString();
-        assertThat(Cli.run("log", "export", "--dir", home, "--out", export).status()).isZero();
+        assertThat(Cli.run("log", "export", "--dir", home, "--out", export).status())
+                .isZero();
 
-        assertThat(Cli.run("cluster", "recover", "--dir", home, "--yes").status()).isZero();
+        assertThat(Cli.run("cluster", "recover", "--dir", home, "--yes").status())
+                .isZero();
         survivor.start();
 
         awaitHealthy(survivor, "no node may fail");
         assertThat(survivor.ports().ask("DBSIZE")).isEqualTo(":51");
         assertThat(survivor.ports().ask("FLUSHALL")).isEqualTo("+OK");
-        Cli.Result imported = Cli.run("import", export, "--addr", survivor.ports().clusterAddress());
+        Cli.Result imported =
+                Cli.run("import", export, "--addr", survivor.ports().clusterAddress());
         assertThat(survivor.ports().ask("DBSIZE")).as(imported.output()).isEqualTo(":51");
     }
 
@@ -200,23 +215,28 @@ class LostQuorumTest {
         String backups = directory.resolve("backups").toString();
         start(3, 1, "backup-to " + backups);
         NodeProcess survivor = cluster.node(3);
-        await().atMost(Until.TIMEOUT).until(() -> Cli.run("backup", "verify", backups).status() == 0);
+        await().atMost(Until.TIMEOUT)
+                .until(() -> Cli.run("backup", "verify", backups).status() == 0);
         survivor.stop();
         for (int i = 0; i < 200; i++) {
-            await().atMost(Until.TIMEOUT).pollDelay(Duration.ZERO)
+            await().atMost(Until.TIMEOUT)
+                    .pollDelay(Duration.ZERO)
                     .until(() -> cluster.node(1).ports().ask("INCR", "lost").startsWith(":"));
         }
         await().atMost(Until.TIMEOUT).until(() -> newestBackup(backups).contains("lost"));
         cluster.node(1).kill();
         cluster.node(2).kill();
-        assertThat(Cli.run("cluster", "recover", "--dir", survivor.home().toString(), "--yes").status()).isZero();
+        assertThat(Cli.run("cluster", "recover", "--dir", survivor.home().toString(), "--yes")
+                        .status())
+                .isZero();
         survivor.start();
         Until.serves(survivor);
 
         assertThat(survivor.ports().ask("SET", "later", "1")).isEqualTo("+OK");
 
         await().atMost(Duration.ofSeconds(40))
-                .untilAsserted(() -> assertThat(newestBackup(backups)).contains("later").doesNotContain("lost"));
+                .untilAsserted(() ->
+                        assertThat(newestBackup(backups)).contains("later").doesNotContain("lost"));
     }
 
     @Test
@@ -231,7 +251,8 @@ class LostQuorumTest {
         cluster.startAll();
         survivor.stop();
         await().atMost(Until.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEventsArrive(proxy, 100));
-        assertThat(cluster.node(1).ports().ask("CONFIG", "SET", "maxmemory", "123456789")).isEqualTo("+OK");
+        assertThat(cluster.node(1).ports().ask("CONFIG", "SET", "maxmemory", "123456789"))
+                .isEqualTo("+OK");
         // As if the survivor had received the command and its reply, but not the log entry.
         Files.copy(cluster.node(1).home().resolve("settings"), survivor.home().resolve("settings"));
         Path state = directory.resolve("feed");
@@ -247,10 +268,12 @@ class LostQuorumTest {
         Until.serves(survivor);
 
         assertAll(
-                () -> await().atMost(Until.TIMEOUT).ignoreExceptions()
+                () -> await().atMost(Until.TIMEOUT)
+                        .ignoreExceptions()
                         .untilAsserted(() -> assertEventsArrive(proxy, 1)),
-                () -> await().atMost(Until.TIMEOUT).untilAsserted(() ->
-                        assertThat(survivor.ports().ask("CONFIG", "GET", "maxmemory")).doesNotContain("123456789")),
+                () -> await().atMost(Until.TIMEOUT)
+                        .untilAsserted(() -> assertThat(survivor.ports().ask("CONFIG", "GET", "maxmemory"))
+                                .doesNotContain("123456789")),
                 () -> assertThat(assertTimeoutPreemptively(Until.TIMEOUT, () -> feed(survivor, state)))
                         .contains("was recovered from a lost quorum"));
     }
@@ -260,7 +283,8 @@ class LostQuorumTest {
         survivor.stop();
         requestRecovery(survivor);
         String planned = RecoveryFile.read(survivor.home()).recovery().text();
-        await().atMost(Until.TIMEOUT).until(() -> cluster.node(1).ports().ask("SET", "missed", "1").equals("+OK"));
+        await().atMost(Until.TIMEOUT)
+                .until(() -> cluster.node(1).ports().ask("SET", "missed", "1").equals("+OK"));
 
         survivor.start();
         Until.serves(survivor);
@@ -271,7 +295,9 @@ class LostQuorumTest {
     }
 
     private static void requestRecovery(NodeProcess stopped) {
-        assertThat(Cli.run("cluster", "recover", "--dir", stopped.home().toString(), "--yes").status()).isZero();
+        assertThat(Cli.run("cluster", "recover", "--dir", stopped.home().toString(), "--yes")
+                        .status())
+                .isZero();
     }
 
     private static String feed(NodeProcess node, Path state) {
@@ -315,7 +341,8 @@ class LostQuorumTest {
         Path file = directory.resolve("newest.rdb");
         Files.deleteIfExists(file);
         return Cli.run("restore", backups, "--rdb", file.toString()).status() == 0
-                ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                : "";
     }
 
     @Test
@@ -327,7 +354,9 @@ class LostQuorumTest {
         try (RespSocket socket = survivor.ports().connect(60_000)) {
             for (int from = 0; from < 1_000_000; from += 500) {
                 assertThat(socket.calls(IntStream.range(from, from + 500)
-                        .mapToObj(i -> List.of("SET", "key" + i, value)).toList())).containsOnly("+OK");
+                                .mapToObj(i -> List.of("SET", "key" + i, value))
+                                .toList()))
+                        .containsOnly("+OK");
             }
         }
         try (AcknowledgedWrites writes = new AcknowledgedWrites(8, _ -> survivor.ports())) {
@@ -384,7 +413,11 @@ class LostQuorumTest {
         start(3, 1);
         NodeProcess joined = cluster.addNode(cluster.node(1));
         Path config = joined.home().resolve("node.conf");
-        Files.write(config, Files.readAllLines(config).stream().filter(line -> !line.startsWith("node-id")).toList());
+        Files.write(
+                config,
+                Files.readAllLines(config).stream()
+                        .filter(line -> !line.startsWith("node-id"))
+                        .toList());
         joined.start();
         Until.serves(joined);
         awaitHealthy(joined, "1 node may fail");

@@ -22,23 +22,41 @@ class MeetTest extends ThreeNodes {
         Prerequisites.program("redis-cli");
         // Addressed like any node of the cluster, but started without knowledge of the others.
         NodeProcess.Ports own = cluster.addNode(cluster.node(1)).ports();
-        Process server = Cli.start(directory.resolve("server.log"), List.of(), "server", "--bind", own.host(),
-                "--port", "" + own.plain(), "--cluster-port", "" + own.cluster(), "--raft-port", "" + own.raft(),
-                "--dir", directory.resolve("server").toString());
-        try (AcknowledgedWrites writes = new AcknowledgedWrites(5, attempt -> cluster.node(attempt % 2 + 1).ports())) {
+        Process server = Cli.start(
+                directory.resolve("server.log"),
+                List.of(),
+                "server",
+                "--bind",
+                own.host(),
+                "--port",
+                "" + own.plain(),
+                "--cluster-port",
+                "" + own.cluster(),
+                "--raft-port",
+                "" + own.raft(),
+                "--dir",
+                directory.resolve("server").toString());
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(
+                5, attempt -> cluster.node(attempt % 2 + 1).ports())) {
             String known = cluster.node(1).ports().clusterAddress();
             await().atMost(TIMEOUT).until(() -> ask(own, "SET", "mine", "1").equals("+OK"));
             assertThat(addNode(own, known)).doesNotContain("New node added correctly");
-            assertThat(ask(own, "CLUSTER", "MEET", cluster.node(1).ports().host(),
-                    "" + cluster.node(1).ports().cluster())).contains("balsa node --join " + own.clusterAddress());
+            assertThat(ask(
+                            own,
+                            "CLUSTER",
+                            "MEET",
+                            cluster.node(1).ports().host(),
+                            "" + cluster.node(1).ports().cluster()))
+                    .contains("balsa node --join " + own.clusterAddress());
             assertThat(ask(own, "DEL", "mine")).isEqualTo(":1");
             writes.start();
             Until.acknowledged(writes, 200);
             await().atMost(TIMEOUT).until(() -> addNode(own, known).contains("New node added correctly"));
             cluster.node(3).kill();
             cluster.node(3).start();
-            await().atMost(TIMEOUT).until(() -> ask(own, "CLUSTER", "INFO").contains("cluster_known_nodes:4")
-                    && ask(own, "INCR", "probe-here").startsWith(":"));
+            await().atMost(TIMEOUT)
+                    .until(() -> ask(own, "CLUSTER", "INFO").contains("cluster_known_nodes:4")
+                            && ask(own, "INCR", "probe-here").startsWith(":"));
             Until.acknowledged(writes, 200);
             writes.stop();
             assertThat(writes.verify(own)).as(cluster.logs()).isEmpty();
@@ -49,7 +67,8 @@ class MeetTest extends ThreeNodes {
     }
 
     private static String addNode(NodeProcess.Ports own, String known) throws IOException, InterruptedException {
-        return Tool.run("", List.of("redis-cli", "--cluster", "add-node", own.clusterAddress(), known)).output();
+        return Tool.run("", List.of("redis-cli", "--cluster", "add-node", own.clusterAddress(), known))
+                .output();
     }
 
     private static String ask(NodeProcess.Ports ports, String... command) {

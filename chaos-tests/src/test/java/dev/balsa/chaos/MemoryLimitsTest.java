@@ -29,11 +29,19 @@ class MemoryLimitsTest {
 
     @Test
     void a_full_arena_refuses_large_results_and_then_all_growth() throws Exception {
-        try (TestCluster cluster = create(1, 1, "arena-max-bytes 64mb"); RespSocket client = connect(cluster)) {
-            assertThat(client.call("SETRANGE", "k", "100000000", "v")).startsWith("-OOM").contains("available");
+        try (TestCluster cluster = create(1, 1, "arena-max-bytes 64mb");
+                RespSocket client = connect(cluster)) {
+            assertThat(client.call("SETRANGE", "k", "100000000", "v"))
+                    .startsWith("-OOM")
+                    .contains("available");
             assertThat(client.call("SETRANGE", "k", "9999999", "v")).isEqualTo(":10000000");
-            assertThat(client.calls(IntStream.range(0, 20).mapToObj(i -> List.of("COPY", "k", "c" + i)).toList()))
-                    .contains(":1").last().asString().startsWith("-OOM");
+            assertThat(client.calls(IntStream.range(0, 20)
+                            .mapToObj(i -> List.of("COPY", "k", "c" + i))
+                            .toList()))
+                    .contains(":1")
+                    .last()
+                    .asString()
+                    .startsWith("-OOM");
 
             String reply = "+OK";
             for (int i = 0; reply.equals("+OK"); i++) {
@@ -49,18 +57,34 @@ class MemoryLimitsTest {
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "3, false"})
     void a_slow_snapshot_does_not_retain_much_more_than_maxmemory(int nodes, boolean byScript) throws Exception {
-        try (TestCluster cluster = create(nodes, 1, "maxmemory 64mb", "maxmemory-policy allkeys-lru",
-                "rdbcompression no", "snapshot-bytes-per-second-max 2mb", "snapshot-log-bytes 1mb",
-                "busy-wait-millis 50"); RespSocket client = connect(cluster)) {
+        try (TestCluster cluster = create(
+                        nodes,
+                        1,
+                        "maxmemory 64mb",
+                        "maxmemory-policy allkeys-lru",
+                        "rdbcompression no",
+                        "snapshot-bytes-per-second-max 2mb",
+                        "snapshot-log-bytes 1mb",
+                        "busy-wait-millis 50");
+                RespSocket client = connect(cluster)) {
             long most = 0;
             for (int i = 0; i < 3_000; i++) {
                 String value = "v".repeat(100_000);
-                assertThat(!byScript ? client.call("HSET", "h" + i, "f", value)
-                        : client.call("EVAL", "return redis.call('HSET', KEYS[1], 'f', ARGV[1])", "1", "h" + i, value))
+                assertThat(
+                                !byScript
+                                        ? client.call("HSET", "h" + i, "f", value)
+                                        : client.call(
+                                                "EVAL",
+                                                "return redis.call('HSET', KEYS[1], 'f', ARGV[1])",
+                                                "1",
+                                                "h" + i,
+                                                value))
                         .isEqualTo(":1");
                 if (i % 10 == 0) {
-                    most = Math.max(most, Long.parseLong(
-                            client.call("INFO", "memory").replaceFirst("(?s).*?used_memory:(\\d+).*", "$1")));
+                    most = Math.max(
+                            most,
+                            Long.parseLong(
+                                    client.call("INFO", "memory").replaceFirst("(?s).*?used_memory:(\\d+).*", "$1")));
                 }
             }
             assertThat(most >> 20).isBetween(70L, 85L);
@@ -70,7 +94,8 @@ class MemoryLimitsTest {
 
     @Test
     void replies_of_several_groups_and_subscriptions_are_limited() throws Exception {
-        try (TestCluster cluster = create(1, 3); RespSocket client = connect(cluster)) {
+        try (TestCluster cluster = create(1, 3);
+                RespSocket client = connect(cluster)) {
             for (String key : List.of("a", "b", "c")) {
                 assertThat(client.call("SETRANGE", key, "4999999", "v")).isEqualTo(":5000000");
             }
@@ -95,14 +120,15 @@ class MemoryLimitsTest {
             try (RespSocket publisher = connect(cluster)) {
                 await().atMost(TIMEOUT).ignoreExceptions().until(() -> askProxy(proxy, "DEL k"), ":0"::equals);
                 String name = "n".repeat(100_000);
-                try (RespSocket subscriber = RespSocket.connect(proxy.address().getHostString(),
-                        proxy.address().getPort(), (int) TIMEOUT.toMillis())) {
+                try (RespSocket subscriber = RespSocket.connect(
+                        proxy.address().getHostString(), proxy.address().getPort(), (int) TIMEOUT.toMillis())) {
                     for (int i = 1; i <= 800; i++) {
                         assertThat(subscriber.call("SUBSCRIBE", name + i)).endsWith(" :" + i);
                     }
 
                     assertThat(publisher.call("PUBLISH", name + 1, "counted")).isEqualTo(":1");
-                    assertThat(publisher.call("PUBLISH", name + 800, "uncounted")).isEqualTo(":0");
+                    assertThat(publisher.call("PUBLISH", name + 800, "uncounted"))
+                            .isEqualTo(":0");
                     assertThat(subscriber.call("PING")).endsWith("$counted");
                     assertThat(subscriber.call("PING")).endsWith("$uncounted");
                     assertThat(cluster.logs()).contains("count too few subscribers");
@@ -120,7 +146,8 @@ class MemoryLimitsTest {
             Until.allServe(cluster);
             await().atMost(TIMEOUT).ignoreExceptions().until(() -> askProxy(proxy, "DEL k"), ":0"::equals);
             for (int i = 1; i <= 100; i++) {
-                assertThat(askProxy(proxy, "RPUSH k" + (" " + "v".repeat(100_000)).repeat(10))).isEqualTo(":" + 10 * i);
+                assertThat(askProxy(proxy, "RPUSH k" + (" " + "v".repeat(100_000)).repeat(10)))
+                        .isEqualTo(":" + 10 * i);
             }
 
             assertThat(askProxy(proxy, "LRANGE k 0 -1")).isEqualTo("*1000");
@@ -132,7 +159,8 @@ class MemoryLimitsTest {
     }
 
     private static String askProxy(ProxyProcess proxy, String command) throws IOException {
-        try (Socket client = new Socket(proxy.address().getAddress(), proxy.address().getPort())) {
+        try (Socket client =
+                new Socket(proxy.address().getAddress(), proxy.address().getPort())) {
             client.setSoTimeout((int) TIMEOUT.toMillis());
             return FirstLine.call(client, List.of(command.split(" ")));
         }

@@ -37,6 +37,7 @@ class MovedOverTest {
     private static final int RATE = Integer.getInteger("balsa.move.rate", 500);
     /** The heap of the migration tool, which holds neither the snapshot nor the changes in memory. */
     private static final String HEAP = "-Xmx" + System.getProperty("balsa.move.heap", "64m");
+
     private static final Duration LONG = TIMEOUT.plusSeconds(KEYS / 2_000);
     private static final int MANY = 500_000;
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -75,8 +76,9 @@ class MovedOverTest {
     void nothing_is_lost_on_the_way_and_clients_hardly_wait() throws Exception {
         long seed = Seed.of(MovedOverTest.class);
         Path redisDirectory = Files.createDirectories(directory.resolve("redis"));
-        try (RedisServer redis = RedisServer.start(redisDirectory, "--repl-backlog-size", "256mb", "--repl-timeout",
-                "600"); TestCluster cluster = TestCluster.create(directory, NODES, 3, "election-timeout-millis 2000")) {
+        try (RedisServer redis =
+                        RedisServer.start(redisDirectory, "--repl-backlog-size", "256mb", "--repl-timeout", "600");
+                TestCluster cluster = TestCluster.create(directory, NODES, 3, "election-timeout-millis 2000")) {
             fill(redis);
             if (KEYS > MANY) {
                 cluster.nodes().forEach(node -> node.jvmOptions(List.of("-Xmx1g")));
@@ -84,8 +86,11 @@ class MovedOverTest {
             cluster.startAll();
             Until.allServe(cluster);
             Thread writer = Thread.ofPlatform().daemon().start(() -> write(redis, new Random(seed)));
-            String[] way = {"redis://127.0.0.1:" + redis.port(), "--to",
-                cluster.node(1).ports().host() + ":" + cluster.node(1).ports().plain()};
+            String[] way = {
+                "redis://127.0.0.1:" + redis.port(),
+                "--to",
+                cluster.node(1).ports().host() + ":" + cluster.node(1).ports().plain()
+            };
             begin(way);
             awaitLine("copy       started");
             endTool();
@@ -109,7 +114,8 @@ class MovedOverTest {
                 assertThat(finished[0]).contains("accepts writes now");
             });
             for (int i = 0; i < SESSIONS; i++) {
-                assertThat(cluster.node(NODES).ports().ask("EXISTS", "session:" + i)).isEqualTo(":1");
+                assertThat(cluster.node(NODES).ports().ask("EXISTS", "session:" + i))
+                        .isEqualTo(":1");
             }
             stop = true;
             writer.join();
@@ -121,7 +127,8 @@ class MovedOverTest {
     // -- the source -----------------------------------------------------------------------------------------------
 
     private static RespSocket connect(RedisServer redis) {
-        return await().atMost(TIMEOUT).ignoreExceptions()
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
                 .until(() -> RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS), socket -> true);
     }
 
@@ -169,11 +176,12 @@ class MovedOverTest {
             case 2 -> List.of("RENAME", "s:" + i, "s:" + i);
             case 3 -> List.of("DEL", "s:" + i);
             case 4 -> random.nextBoolean() ? List.of("RPUSH", "l:" + i, "" + i) : List.of("LPOP", "l:" + i);
-            case 5 -> random.nextBoolean() ? List.of("SADD", "u:" + i, "" + random.nextInt())
-                    : List.of("SPOP", "u:" + i);
-            case 6 -> random.nextInt(20) == 0
-                    ? List.of("ZUNIONSTORE", "z:" + i, "2", "z:" + i, "z:" + random.nextInt(KEYS))
-                    : List.of("ZINCRBY", "z:" + i, "1.5", "m");
+            case 5 ->
+                random.nextBoolean() ? List.of("SADD", "u:" + i, "" + random.nextInt()) : List.of("SPOP", "u:" + i);
+            case 6 ->
+                random.nextInt(20) == 0
+                        ? List.of("ZUNIONSTORE", "z:" + i, "2", "z:" + i, "z:" + random.nextInt(KEYS))
+                        : List.of("ZINCRBY", "z:" + i, "1.5", "m");
             default -> List.of("HINCRBY", "h:" + i, "n", "1");
         };
     }
@@ -181,19 +189,29 @@ class MovedOverTest {
     // -- the migration --------------------------------------------------------------------------------------------
 
     private void begin(String... way) throws IOException {
-        tool = Cli.start(directory.resolve("migrate.log"), List.of("-Xms16m", HEAP), "migrate", way[0], way[1], way[2],
-                "--replace", "--spool", directory.toString());
+        tool = Cli.start(
+                directory.resolve("migrate.log"),
+                List.of("-Xms16m", HEAP),
+                "migrate",
+                way[0],
+                way[1],
+                way[2],
+                "--replace",
+                "--spool",
+                directory.toString());
     }
 
     private void awaitLine(String text) {
-        await().atMost(LONG).untilAsserted(
-                () -> assertThat(Files.readString(directory.resolve("migrate.log"))).contains(text));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(Files.readString(directory.resolve("migrate.log")))
+                        .contains(text));
     }
 
     /** Writes a marker to the source and waits until it reaches the cluster. */
     private void awaitMark(RedisServer redis, TestCluster cluster, int number) throws IOException {
         assertThat(ask(redis, "SET", "mark", "" + number)).isEqualTo("+OK");
-        await().atMost(LONG).ignoreExceptions()
+        await().atMost(LONG)
+                .ignoreExceptions()
                 .until(() -> cluster.node(1).ports().ask("GET", "mark").equals("$" + number));
     }
 }

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class NodesComeAndGoTest extends ThreeNodes {
     @Test
     void a_failed_node_is_replaced_and_a_leader_removed_and_nothing_is_lost() throws Exception {
-        try (AcknowledgedWrites writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 2 + 1).ports())) {
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(
+                10, attempt -> cluster.node(attempt % 2 + 1).ports())) {
             writes.start();
             Until.acknowledged(writes, 500);
             NodeProcess dead = cluster.node(3);
@@ -41,9 +42,17 @@ class NodesComeAndGoTest extends ThreeNodes {
 
     private static void remove(NodeProcess node, NodeProcess asked) {
         StringWriter said = new StringWriter();
-        int status = Balsa.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(
-                "cluster", "remove", node.ports().clusterAddress(), "--wait", "60",
-                "--addr", asked.ports().clusterAddress());
+        int status = Balsa.commandLine()
+                .setOut(new PrintWriter(said))
+                .setErr(new PrintWriter(said))
+                .execute(
+                        "cluster",
+                        "remove",
+                        node.ports().clusterAddress(),
+                        "--wait",
+                        "60",
+                        "--addr",
+                        asked.ports().clusterAddress());
         assertThat(status).as(said.toString()).isZero();
     }
 }

@@ -42,13 +42,19 @@ class OneServerTest {
 
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;
+
     private static TestCluster cluster;
     private static LocalProxy proxy;
     private final List<RawClient> opened = new CopyOnWriteArrayList<>();
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = TestCluster.create(directory, 3, 3, "spread-leaders-after-millis 0", "sentinel-port " + SENTINEL_PORT,
+        cluster = TestCluster.create(
+                directory,
+                3,
+                3,
+                "spread-leaders-after-millis 0",
+                "sentinel-port " + SENTINEL_PORT,
                 "sentinel-master-names mymaster other");
         cluster.startAll();
         Until.allServe(cluster);
@@ -67,8 +73,10 @@ class OneServerTest {
         Until.allServe(cluster);
         for (int process : ALL) {
             try (RawClient client = connect(process)) {
-                await().atMost(TIMEOUT).until(() -> items(ask(client, "SENTINEL SENTINELS mymaster")).size()
-                        == (process == PROXY ? 3 : 2));
+                await().atMost(TIMEOUT)
+                        .until(() -> items(ask(client, "SENTINEL SENTINELS mymaster"))
+                                        .size()
+                                == (process == PROXY ? 3 : 2));
             }
         }
     }
@@ -87,12 +95,16 @@ class OneServerTest {
     }
 
     private RawClient connect(int process) throws IOException {
-        return process == PROXY ? connect(LocalProxy.HOST, proxy.port())
-                : connect(cluster.node(process).ports().host(), cluster.node(process).ports().plain());
+        return process == PROXY
+                ? connect(LocalProxy.HOST, proxy.port())
+                : connect(
+                        cluster.node(process).ports().host(),
+                        cluster.node(process).ports().plain());
     }
 
     private RawClient clusterPort(int node) throws IOException {
-        return connect(cluster.node(node).ports().host(), cluster.node(node).ports().cluster());
+        return connect(
+                cluster.node(node).ports().host(), cluster.node(node).ports().cluster());
     }
 
     private static RespReply ask(RawClient client, String line) throws IOException {
@@ -115,8 +127,12 @@ class OneServerTest {
     }
 
     private static String field(RawClient client, String name) throws IOException {
-        return text(ask(client, "INFO everything")).lines().filter(line -> line.startsWith(name + ":")).findFirst()
-                .orElse(name + ":").substring(name.length() + 1);
+        return text(ask(client, "INFO everything"))
+                .lines()
+                .filter(line -> line.startsWith(name + ":"))
+                .findFirst()
+                .orElse(name + ":")
+                .substring(name.length() + 1);
     }
 
     private static int leader() {
@@ -127,20 +143,29 @@ class OneServerTest {
     void info_hello_and_role_agree_on_one_standalone_primary() throws IOException {
         for (int process : ALL) {
             RawClient client = connect(process);
-            assertThat(text(ask(client, "INFO")).lines()).as("process " + process)
-                    .contains("redis_mode:standalone", "cluster_enabled:0", "role:master", "redis_version:7.4.0",
+            assertThat(text(ask(client, "INFO")).lines())
+                    .as("process " + process)
+                    .contains(
+                            "redis_mode:standalone",
+                            "cluster_enabled:0",
+                            "role:master",
+                            "redis_version:7.4.0",
                             "connected_slaves:2")
                     .noneMatch(line -> line.startsWith("master_host") || line.startsWith("slave_r"));
             assertThat(client.call("HELLO 2")).contains("7.4.0", "standalone", "master");
             assertThat(text(items(ask(client, "ROLE")).getFirst())).isEqualTo("master");
-            assertThat(items(ask(client, "CLUSTER SLOTS"))).as("for cluster clients that are seeded here").hasSize(3);
+            assertThat(items(ask(client, "CLUSTER SLOTS")))
+                    .as("for cluster clients that are seeded here")
+                    .hasSize(3);
         }
         assertThat(text(ask(clusterPort(leader() % 3 + 1), "INFO")).lines())
                 .contains("redis_mode:cluster", "cluster_enabled:1");
         RawClient client = connect(1);
         assertThat(client.call("CONFIG SET info-cluster-enabled yes")).isEqualTo("+OK");
         for (int process : ALL) {
-            assertThat(field(connect(process), "cluster_enabled")).as("process " + process).isEqualTo("1");
+            assertThat(field(connect(process), "cluster_enabled"))
+                    .as("process " + process)
+                    .isEqualTo("1");
         }
         assertThat(client.call("BALSA CONFIG RESET info-cluster-enabled")).isEqualTo("+OK");
     }
@@ -185,8 +210,10 @@ class OneServerTest {
         RawClient admin = connect(3);
         await().atMost(TIMEOUT).untilAsserted(() -> {
             for (RawClient worker : workers) {
-                assertThat(text(ask(worker, "CLIENT LIST")).lines()).hasSize(5)
-                        .filteredOn(line -> line.contains(" name=worker ")).hasSize(4);
+                assertThat(text(ask(worker, "CLIENT LIST")).lines())
+                        .hasSize(5)
+                        .filteredOn(line -> line.contains(" name=worker "))
+                        .hasSize(4);
                 assertThat(field(worker, "connected_clients")).isEqualTo("5");
             }
         });
@@ -241,22 +268,41 @@ class OneServerTest {
     void redis_cli_copies_the_data_through_a_proxy(@TempDir Path to) throws Exception {
         connect(PROXY).call("SET copied through-the-proxy");
         Path dump = to.resolve("dump.rdb");
-        Tool.Result result = Tool.run("", List.of(Prerequisites.program("redis-cli"), "-p",
-                Integer.toString(proxy.port()), "--rdb", dump.toString()));
+        Tool.Result result = Tool.run(
+                "",
+                List.of(
+                        Prerequisites.program("redis-cli"),
+                        "-p",
+                        Integer.toString(proxy.port()),
+                        "--rdb",
+                        dump.toString()));
         assertThat(result.status()).as(result.output()).isZero();
-        assertThat(Files.readString(dump, StandardCharsets.ISO_8859_1)).startsWith("REDIS")
+        assertThat(Files.readString(dump, StandardCharsets.ISO_8859_1))
+                .startsWith("REDIS")
                 .contains("through-the-proxy");
 
         RawClient client = connect(PROXY);
         client.send("FUNCTION", "LOAD", "#!lua name=copied\nredis.register_function('only', function() end)");
         assertThat(text(client.tree())).isEqualTo("copied");
-        result = Tool.run("", List.of(Prerequisites.program("redis-cli"), "-p", Integer.toString(proxy.port()),
-                "--functions-rdb", dump.toString()));
+        result = Tool.run(
+                "",
+                List.of(
+                        Prerequisites.program("redis-cli"),
+                        "-p",
+                        Integer.toString(proxy.port()),
+                        "--functions-rdb",
+                        dump.toString()));
         assertThat(result.status()).as(result.output()).isZero();
-        assertThat(Files.readString(dump, StandardCharsets.ISO_8859_1)).contains("register_function")
+        assertThat(Files.readString(dump, StandardCharsets.ISO_8859_1))
+                .contains("register_function")
                 .doesNotContain("through-the-proxy");
-        assertThat(Cli.balsa("backup", "now", to.resolve("backups").toString(), "--addr",
-                "redis://" + LocalProxy.HOST + ":" + proxy.port())).contains("the state as of");
+        assertThat(Cli.balsa(
+                        "backup",
+                        "now",
+                        to.resolve("backups").toString(),
+                        "--addr",
+                        "redis://" + LocalProxy.HOST + ":" + proxy.port()))
+                .contains("the state as of");
     }
 
     @Test
@@ -265,7 +311,8 @@ class OneServerTest {
             int before = leader();
             // The other node first transfers the groups that it leads itself, and then asks the leaders.
             RawClient other = connect(before % 3 + 1);
-            await().atMost(TIMEOUT).until(() -> leader() != before || other.call("FAILOVER").isEmpty());
+            await().atMost(TIMEOUT)
+                    .until(() -> leader() != before || other.call("FAILOVER").isEmpty());
             traffic.assertComplete();
         }
     }
@@ -273,10 +320,15 @@ class OneServerTest {
     @Test
     void a_killed_leader_costs_no_message_and_no_setting_and_sentinels_switch() throws Exception {
         RawClient proxied = connect(PROXY);
-        String master = text(items(ask(proxied, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).getFirst());
+        String master = text(
+                items(ask(proxied, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).getFirst());
         NodeProcess victim = cluster.node(master.charAt(master.length() - 1) - '0');
-        await().atMost(TIMEOUT).until(() -> leader() == victim.number() || clusterPort(leader())
-                .call("FAILOVER TO " + master + " " + victim.ports().cluster()).isEmpty());
+        await().atMost(TIMEOUT)
+                .until(() -> leader() == victim.number()
+                        || clusterPort(leader())
+                                .call("FAILOVER TO " + master + " "
+                                        + victim.ports().cluster())
+                                .isEmpty());
         int survivor = victim.number() % 3 + 1;
         RawClient sentinel = connect(cluster.node(survivor).ports().host(), SENTINEL_PORT);
         assertThat(sentinel.call("GET probe")).startsWith("-ERR unknown command");
@@ -285,31 +337,38 @@ class OneServerTest {
         sentinel.call("SUBSCRIBE +switch-master");
         proxied.call("SUBSCRIBE +switch-master");
 
-        List<Integer> others = ALL.stream().filter(process -> process != victim.number()).toList();
+        List<Integer> others =
+                ALL.stream().filter(process -> process != victim.number()).toList();
         try (Traffic traffic = new Traffic(others)) {
             victim.kill();
             traffic.assertComplete();
         }
         for (RawClient listener : List.of(sentinel, proxied)) {
-            assertThat(message(listener)).startsWith("mymaster " + master + " " + victim.ports().plain() + " ");
+            assertThat(message(listener))
+                    .startsWith("mymaster " + master + " " + victim.ports().plain() + " ");
         }
-        assertThat(connect(survivor).call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).doesNotContain(master)
+        assertThat(connect(survivor).call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"))
+                .doesNotContain(master)
                 .isEqualTo(connect(PROXY).call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"));
 
-        assertThat(connect(PROXY).call("CONFIG SET maxmemory-samples 7")).as("with a node down").isEqualTo("+OK");
+        assertThat(connect(PROXY).call("CONFIG SET maxmemory-samples 7"))
+                .as("with a node down")
+                .isEqualTo("+OK");
         for (int process : others) {
             assertThat(connect(process).call("CONFIG GET maxmemory-samples")).endsWith(" 7");
         }
         heal();
         RawClient returned = connect(victim.number());
-        await().atMost(TIMEOUT).until(() -> returned.call("CONFIG GET maxmemory-samples").endsWith(" 7"));
+        await().atMost(TIMEOUT)
+                .until(() -> returned.call("CONFIG GET maxmemory-samples").endsWith(" 7"));
     }
 
     @Test
     void a_graceful_restart_closes_no_subscriber_of_other_processes_and_keeps_the_settings() throws Exception {
         assertThat(connect(2).call("CONFIG SET lfu-decay-time 3")).isEqualTo("+OK");
         int victim = leader();
-        try (Traffic traffic = new Traffic(ALL.stream().filter(process -> process != victim).toList())) {
+        try (Traffic traffic =
+                new Traffic(ALL.stream().filter(process -> process != victim).toList())) {
             cluster.node(victim).stop();
             heal();
             traffic.assertComplete();
@@ -320,10 +379,13 @@ class OneServerTest {
     @Test
     void a_setting_of_one_node_is_reported_until_the_cluster_sets_or_resets_it() throws IOException {
         RawClient client = connect(1);
-        assertThat(client.call("CONFIG SET lfu-log-factor 11 lfu-decay-time nonsense")).startsWith("-ERR CONFIG SET");
+        assertThat(client.call("CONFIG SET lfu-log-factor 11 lfu-decay-time nonsense"))
+                .startsWith("-ERR CONFIG SET");
         assertThat(client.call("CONFIG SET lfu-log-factor 12 loglevel verbose")).isEqualTo("+OK");
         assertThat(connect(3).call("CONFIG GET lfu-log-factor")).endsWith(" 12");
-        assertThat(connect(3).call("CONFIG GET loglevel")).as("a setting of one process").doesNotContain("verbose");
+        assertThat(connect(3).call("CONFIG GET loglevel"))
+                .as("a setting of one process")
+                .doesNotContain("verbose");
         assertThat(client.call("CONFIG SET loglevel notice")).isEqualTo("+OK");
         assertThat(client.call("BALSA CONFIG LIST")).contains("lfu-log-factor").doesNotContain("loglevel");
 
@@ -351,7 +413,8 @@ class OneServerTest {
 
         Traffic(List<Integer> processes) throws IOException {
             this.processes = processes;
-            assertThat(connect(PROXY).call("CONFIG SET notify-keyspace-events Ex")).isEqualTo("+OK");
+            assertThat(connect(PROXY).call("CONFIG SET notify-keyspace-events Ex"))
+                    .isEqualTo("+OK");
             for (int process : processes) {
                 subscribers.add(connect(process));
                 subscribers.getLast().call("SUBSCRIBE traffic");
@@ -383,7 +446,8 @@ class OneServerTest {
             for (int process : processes) {
                 int until = rounds.get(process) + ROUNDS_AFTER;
                 await().atMost(TIMEOUT)
-                        .until(() -> rounds.get(process) > until || publishers.stream().anyMatch(Future::isDone));
+                        .until(() -> rounds.get(process) > until
+                                || publishers.stream().anyMatch(Future::isDone));
             }
         }
 
@@ -402,7 +466,9 @@ class OneServerTest {
                 assertThat(received).doesNotHaveDuplicates().hasSameElementsAs(sent);
                 for (int process : processes) {
                     Predicate<String> own = text -> text.startsWith("multi:" + process + ":");
-                    assertThat(received).filteredOn(own).isEqualTo(sent.stream().filter(own).toList());
+                    assertThat(received)
+                            .filteredOn(own)
+                            .isEqualTo(sent.stream().filter(own).toList());
                 }
             }
         }

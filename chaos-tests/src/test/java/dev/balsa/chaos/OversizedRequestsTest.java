@@ -53,9 +53,11 @@ class OversizedRequestsTest {
     void every_command_gives_its_result_or_an_error_for_the_most_and_for_the_longest_arguments(int groups)
             throws IOException {
         start(groups);
-        List<CommandSpec> specs = Commands.TABLE.all().stream().map(row -> row.spec())
+        List<CommandSpec> specs = Commands.TABLE.all().stream()
+                .map(row -> row.spec())
                 .flatMap(spec -> spec.subcommands().isEmpty() ? Stream.of(spec) : spec.subcommands().stream())
-                .filter(spec -> !spec.has(CommandFlag.ADMIN) && !spec.doc().internal()).toList();
+                .filter(spec -> !spec.has(CommandFlag.ADMIN) && !spec.doc().internal())
+                .toList();
         assertThat(specs).hasSizeGreaterThan(350);
         List<String> failures = new ArrayList<>();
         for (CommandSpec spec : specs) {
@@ -63,8 +65,8 @@ class OversizedRequestsTest {
             int repeated = new Request(spec, 2, 1).words.size() - once;
             // Across groups, a blocking command takes one log entry for each run of keys.
             int most = groups > 1 && spec.has(CommandFlag.BLOCKING) ? ARGUMENTS_MAX / 64 : ARGUMENTS_MAX;
-            List<Integer> repetitions = repeated == 0 ? List.of(1)
-                    : List.of(1, (most / 16 - once) / repeated, (most - once) / repeated);
+            List<Integer> repetitions =
+                    repeated == 0 ? List.of(1) : List.of(1, (most / 16 - once) / repeated, (most - once) / repeated);
             for (int times : repetitions) {
                 int texts = Math.max(1, new Request(spec, times, 1).texts);
                 int width = (REQUEST_BYTES - 16 * (once + times * repeated)) / texts;
@@ -81,7 +83,8 @@ class OversizedRequestsTest {
 
     private boolean survives(List<String> request) {
         try {
-            return !call(request).startsWith("-ERR internal") && call(List.of("FLUSHALL")).equals("+OK");
+            return !call(request).startsWith("-ERR internal")
+                    && call(List.of("FLUSHALL")).equals("+OK");
         } catch (IOException | UncheckedIOException _) {
             return false;
         }
@@ -108,18 +111,30 @@ class OversizedRequestsTest {
         assertThat(pipeline(1, 5, i -> i == 0 ? List.of("MULTI") : repeated("DEL", ARGUMENTS_MAX - 1)))
                 .contains("limits a transaction to");
 
-        assertThat(pipeline(1_000, 80, i -> i == 0 ? List.of("MULTI") : i < 79_999 ? List.of("INCR", "k")
-                : List.of("EXEC"))).endsWith(":79998");
+        assertThat(pipeline(
+                        1_000,
+                        80,
+                        i -> i == 0 ? List.of("MULTI") : i < 79_999 ? List.of("INCR", "k") : List.of("EXEC")))
+                .endsWith(":79998");
     }
 
     @Test
     void what_requests_leave_on_the_heap_is_limited() throws IOException {
         start(1);
         String text = "x".repeat(200_000);
-        assertThat(pipeline(1, 1_000, i -> List.of("SCRIPT", "LOAD", "return 1 --" + i + text))).startsWith("-OOM");
-        assertThat(pipeline(1, 1_000, i -> List.of("EVAL", "return 2 --" + i + text, "0"))).isEqualTo(":2");
-        assertThat(pipeline(1, 1_000, i -> List.of("FUNCTION", "LOAD", "#!lua name=f" + i
-                + "\nredis.register_function('f" + i + "', function() end) --" + text))).startsWith("-OOM");
+        assertThat(pipeline(1, 1_000, i -> List.of("SCRIPT", "LOAD", "return 1 --" + i + text)))
+                .startsWith("-OOM");
+        assertThat(pipeline(1, 1_000, i -> List.of("EVAL", "return 2 --" + i + text, "0")))
+                .isEqualTo(":2");
+        assertThat(pipeline(
+                        1,
+                        1_000,
+                        i -> List.of(
+                                "FUNCTION",
+                                "LOAD",
+                                "#!lua name=f" + i + "\nredis.register_function('f" + i + "', function() end) --"
+                                        + text)))
+                .startsWith("-OOM");
         assertThat(pipeline(1, 1_000, i -> i == 0 ? List.of("CLIENT", "TRACKING", "ON") : List.of("GET", i + text)))
                 .isEqualTo("$-1");
         assertThat(pipeline(1, 1_000, i -> List.of("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", i + text)))
@@ -131,7 +146,8 @@ class OversizedRequestsTest {
     }
 
     private static List<String> repeated(String command, int times) {
-        return Stream.concat(Stream.of(command), Collections.nCopies(times, "k").stream()).toList();
+        return Stream.concat(Stream.of(command), Collections.nCopies(times, "k").stream())
+                .toList();
     }
 
     private void start(int groups) throws IOException {
@@ -160,7 +176,9 @@ class OversizedRequestsTest {
         try (RespSocket client = node.ports().connect((int) TIMEOUT.toMillis())) {
             String last = "";
             for (int round = 0; round < rounds; round++) {
-                last = client.calls(IntStream.range(round * depth, (round + 1) * depth).mapToObj(command).toList())
+                last = client.calls(IntStream.range(round * depth, (round + 1) * depth)
+                                .mapToObj(command)
+                                .toList())
                         .getLast();
             }
             return last;

@@ -27,6 +27,7 @@ class OversizedValuesTest {
     private static final int BYTES = 216_000_000;
     /** Shorter elements are slower, and reveal smaller amounts of heap for each element. */
     private static final int WIDTH = Integer.getInteger("balsa.width", 1_080);
+
     private static final int COUNT = BYTES / WIDTH;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -35,8 +36,8 @@ class OversizedValuesTest {
     @ParameterizedTest
     @MethodSource("dev.balsa.node.command.ScaledData#all")
     void every_command_gives_its_result_or_an_error(ScaledData data) throws Exception {
-        try (TestCluster cluster = TestCluster.create(directory, 1, 1, "enable-debug-command yes",
-                "rdbcompression no", "feed-max-bytes 1mb")) {
+        try (TestCluster cluster = TestCluster.create(
+                directory, 1, 1, "enable-debug-command yes", "rdbcompression no", "feed-max-bytes 1mb")) {
             cluster.jvmOptions(List.of("-Xmx72m", "-Xmn12m", "-XX:TieredStopAtLevel=4"));
             cluster.startAll();
             Until.allServe(cluster);
@@ -57,12 +58,14 @@ class OversizedValuesTest {
     }
 
     private static void runAll(Socket client, ScaledData data) {
-        data.filling(COUNT, WIDTH).forEach(words -> assertThat(call(client, words)).doesNotStartWith("-"));
+        data.filling(COUNT, WIDTH)
+                .forEach(words -> assertThat(call(client, words)).doesNotStartWith("-"));
         long fullBytes = bytes(client);
         call(client, List.of("COPY", ScaledData.KEY, "original"));
         for (ScaledData.Request request : data.requests()) {
             if (bytes(client) < fullBytes * 3 / 4) {
-                assertThat(call(client, List.of("COPY", "original", ScaledData.KEY, "REPLACE"))).isEqualTo(":1");
+                assertThat(call(client, List.of("COPY", "original", ScaledData.KEY, "REPLACE")))
+                        .isEqualTo(":1");
             }
             String reply = call(client, request.words(COUNT, WIDTH));
             assertThat(reply).as(request.line()).doesNotStartWith(request.mayBeRefused() ? "-ERR internal" : "-");
@@ -71,14 +74,20 @@ class OversizedValuesTest {
     }
 
     private static long bytes(Socket client) {
-        return Math.max(0, Long.parseLong(call(client, List.of("MEMORY", "USAGE", ScaledData.KEY)).substring(1)));
+        return Math.max(
+                0,
+                Long.parseLong(
+                        call(client, List.of("MEMORY", "USAGE", ScaledData.KEY)).substring(1)));
     }
 
     private static String digest(NodeProcess node) {
-        return await().atMost(TIMEOUT).until(() -> {
-            try (RespSocket client = node.ports().connect((int) TIMEOUT.toMillis())) {
-                return client.call("DEBUG", "DIGEST");
-            }
-        }, reply -> !reply.startsWith("-"));
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            try (RespSocket client = node.ports().connect((int) TIMEOUT.toMillis())) {
+                                return client.call("DEBUG", "DIGEST");
+                            }
+                        },
+                        reply -> !reply.startsWith("-"));
     }
 }

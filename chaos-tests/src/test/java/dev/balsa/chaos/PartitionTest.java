@@ -31,7 +31,8 @@ class PartitionTest {
     void a_leader_cut_off_answers_nothing_stale_and_nothing_acknowledged_is_lost() throws Exception {
         Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
         try (Namespaces network = Namespaces.create(3);
-                TestCluster cluster = TestCluster.createInNamespaces(directory, 3, 1, "spread-leaders-after-millis 0")) {
+                TestCluster cluster =
+                        TestCluster.createInNamespaces(directory, 3, 1, "spread-leaders-after-millis 0")) {
             cluster.startAll();
             await().atMost(TIMEOUT).until(() -> cluster.nodes().stream().allMatch(node -> set(node, "k", "before")));
             cutTheLeaderOff(network, cluster);
@@ -42,9 +43,17 @@ class PartitionTest {
     void a_second_run_is_refused_and_leaves_the_network_of_the_first_alone() throws Exception {
         Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
         try (Namespaces network = Namespaces.create(3)) {
-            Process second = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-cp",
-                    System.getProperty("java.class.path"), ChaosCommand.class.getName(), "--time", "1s", "--out",
-                    directory.toString()).redirectErrorStream(true).start();
+            Process second = new ProcessBuilder(
+                            System.getProperty("java.home") + "/bin/java",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            ChaosCommand.class.getName(),
+                            "--time",
+                            "1s",
+                            "--out",
+                            directory.toString())
+                    .redirectErrorStream(true)
+                    .start();
             assertThat(second.inputReader().lines()).last().asString().startsWith("balsa: another run on this machine");
             assertThat(second.waitFor()).isEqualTo(2);
             network.isolate(1);
@@ -52,8 +61,8 @@ class PartitionTest {
     }
 
     private static void cutTheLeaderOff(Namespaces network, TestCluster cluster) throws IOException {
-        try (AcknowledgedWrites writes =
-                new AcknowledgedWrites(50, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(
+                50, attempt -> cluster.node(attempt % 3 + 1).ports())) {
             writes.start();
             Until.acknowledged(writes, 2_000);
             NodeProcess old = Until.oneLeads(cluster);
@@ -61,12 +70,14 @@ class PartitionTest {
             network.isolate(old.number());
             long cut = System.nanoTime();
             await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> set(other, "k", "after"));
-            System.out.println("milliseconds from the cut to a write on the other side: "
-                    + (System.nanoTime() - cut) / 1_000_000);
+            System.out.println(
+                    "milliseconds from the cut to a write on the other side: " + (System.nanoTime() - cut) / 1_000_000);
 
             // Each request waits for a leader until it is rejected.
             CompletableFuture<String> read = CompletableFuture.supplyAsync(() -> answer(old, "GET", "k"));
-            assertThat(answer(old, "SET", "k", "lost")).as("a write at the old leader").isNotEqualTo("+OK");
+            assertThat(answer(old, "SET", "k", "lost"))
+                    .as("a write at the old leader")
+                    .isNotEqualTo("+OK");
             assertThat(read.join()).as("a read at the old leader").doesNotContain("before");
 
             network.heal(old.number());

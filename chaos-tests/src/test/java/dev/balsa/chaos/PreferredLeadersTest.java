@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class PreferredLeadersTest extends ThreeNodes {
     @Test
     void preferences_hold_when_leaders_die_and_a_node_is_replaced_and_nothing_is_lost() throws Exception {
-        try (AcknowledgedWrites writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 2 + 1).ports())) {
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(
+                10, attempt -> cluster.node(attempt % 2 + 1).ports())) {
             writes.start();
             Until.acknowledged(writes, 200);
             Cli.cluster(cluster.node(1), "lead", "0", name(2), "--wait", "60");
@@ -25,7 +26,8 @@ class PreferredLeadersTest extends ThreeNodes {
             assertThat(Cli.cluster(cluster.node(1), "lead", "0", name(2))).contains("already");
             // A drained node leads no group, so it cannot block one, whichever node fails.
             Cli.cluster(cluster.node(1), "drain", name(2), "--wait", "60");
-            assertThat(Cli.balsa("cluster", "lead", "0", name(2), "--addr", name(1))).contains("--undo");
+            assertThat(Cli.balsa("cluster", "lead", "0", name(2), "--addr", name(1)))
+                    .contains("--undo");
             Cli.cluster(cluster.node(1), "drain", name(3));
             awaitLeader(1);
             assertThat(Cli.balsa("cluster", "drain", name(1), "--addr", name(1)))

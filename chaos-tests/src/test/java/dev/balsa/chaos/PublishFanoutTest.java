@@ -48,9 +48,11 @@ class PublishFanoutTest {
     private static final int SECONDS = Integer.getInteger("balsa.seconds", 3);
     /** The first seconds are not measured, because the JVMs are cold. */
     private static final int WARM_UP_SECONDS = Integer.getInteger("balsa.warmup.seconds", 2);
+
     private static final int REDIS_PORT = Integer.getInteger("balsa.redis.port", 0);
     /** The latency limit; set it only on an otherwise idle machine. */
     private static final int WORST_MILLIS = Integer.getInteger("balsa.worst.millis", Integer.MAX_VALUE);
+
     private static final String TRANSPORT = "io-transport " + System.getProperty("balsa.io.transport", "auto");
     private static final int CHANNELS = 100;
     private static final int PER_SECOND = 1_000;
@@ -71,6 +73,7 @@ class PublishFanoutTest {
     private static final class Subscriber {
         /** The start of a partially received message. */
         final byte[] part = new byte[MESSAGE_BYTES];
+
         int partBytes;
         int confirmation = CONFIRMATION_BYTES;
     }
@@ -95,7 +98,10 @@ class PublishFanoutTest {
             start = System.nanoTime();
             Thread publisher = Thread.ofPlatform().daemon().start(() -> publish(address(cluster.node(1))));
             // A slow machine publishes later, but each message must still reach all subscribers.
-            long until = System.nanoTime() + Duration.ofSeconds(WARM_UP_SECONDS + SECONDS).plus(TIMEOUT).toNanos();
+            long until = System.nanoTime()
+                    + Duration.ofSeconds(WARM_UP_SECONDS + SECONDS)
+                            .plus(TIMEOUT)
+                            .toNanos();
             while (measuredFrom == Long.MAX_VALUE && System.nanoTime() < until) {
                 read(selector);
             }
@@ -110,12 +116,22 @@ class PublishFanoutTest {
             long woken = wakeUps(third) - before;
             long idle = (long) (idlePerSecond * secondsSince(start));
             Arrays.sort(nanos, 0, received);
-            System.out.printf(Locale.ROOT,
+            System.out.printf(
+                    Locale.ROOT,
                     "%d subscribers, %d messages of %d: ms to a subscriber p50 %.1f, p99 %.1f, worst %.1f; "
                             + "CPU us a message: nodes %.1f, the reading thread %.1f; "
                             + "node without subscribers: %d wake-ups of its loops in %.0f s idle, %d meanwhile%n",
-                    SUBSCRIBERS, received, nanos.length, millis(received / 2), millis(received - received / 100 - 1),
-                    millis(received - 1), cpu * 1e3 / received, ownCpu * 1e3 / received, idle, secondsSince(start), woken);
+                    SUBSCRIBERS,
+                    received,
+                    nanos.length,
+                    millis(received / 2),
+                    millis(received - received / 100 - 1),
+                    millis(received - 1),
+                    cpu * 1e3 / received,
+                    ownCpu * 1e3 / received,
+                    idle,
+                    secondsSince(start),
+                    woken);
             assertThat(received).isEqualTo(nanos.length);
             assertThat(millis(received - 1)).isLessThan(WORST_MILLIS);
             assertThat(receivedCold).isEqualTo(PER_SECOND * WARM_UP_SECONDS * (SUBSCRIBERS / CHANNELS));
@@ -154,7 +170,8 @@ class PublishFanoutTest {
     }
 
     private static InetSocketAddress address(NodeProcess node) {
-        return REDIS_PORT != 0 ? new InetSocketAddress(InetAddress.getLoopbackAddress(), REDIS_PORT)
+        return REDIS_PORT != 0
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), REDIS_PORT)
                 : new InetSocketAddress(node.ports().host(), node.ports().plain());
     }
 
@@ -244,7 +261,8 @@ class PublishFanoutTest {
                 if (status.lines().findFirst().orElse("").contains("balsa-io")) {
                     sum += status.lines()
                             .filter(line -> line.startsWith("voluntary_ctxt_switches:"))
-                            .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1).strip()))
+                            .mapToLong(line -> Long.parseLong(
+                                    line.substring(line.indexOf(':') + 1).strip()))
                             .sum();
                 }
             }

@@ -84,7 +84,9 @@ class QuietJoinTest {
     private static List<String> warnings(TestCluster cluster, Map<NodeProcess, Integer> before) throws IOException {
         List<String> warnings = new ArrayList<>();
         for (NodeProcess node : cluster.nodes()) {
-            Files.readString(node.log()).substring(before.getOrDefault(node, 0)).lines()
+            Files.readString(node.log())
+                    .substring(before.getOrDefault(node, 0))
+                    .lines()
                     .filter(line -> line.matches("\\S+ (WARN|ERROR) .*"))
                     .forEach(line -> warnings.add(node.ports().host() + " " + line));
         }

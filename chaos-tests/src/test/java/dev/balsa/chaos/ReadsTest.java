@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReadsTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;
+
     private static TestCluster cluster;
     private static final List<RawClient> CLIENTS = new ArrayList<>();
 
@@ -45,7 +46,8 @@ class ReadsTest {
         cluster.startAll();
         Until.allServe(cluster);
         for (NodeProcess node : cluster.nodes()) {
-            CLIENTS.add(new RawClient(new Socket(node.ports().host(), node.ports().plain())));
+            CLIENTS.add(
+                    new RawClient(new Socket(node.ports().host(), node.ports().plain())));
         }
     }
 
@@ -61,14 +63,19 @@ class ReadsTest {
     @CsvSource({"quorum, witnessed_reads, 1", "leader-lease, leased_reads, 1", "replica-lease, leased_reads, 3"})
     void reads_without_a_round_see_every_write_also_across_a_transfer(String mode, String counter, int nodes)
             throws IOException {
-        assertThat(CLIENTS.getFirst().call("CONFIG SET read-consistency " + mode)).isEqualTo("+OK");
+        assertThat(CLIENTS.getFirst().call("CONFIG SET read-consistency " + mode))
+                .isEqualTo("+OK");
         readUntilCounted(counter, nodes);
 
         int leader = Until.oneLeads(cluster).number();
-        await().atMost(TIMEOUT).pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
-            writeAndRead();
-            return cluster.leader() == leader % 3 + 1 || transfer(leader, leader % 3 + 1).isEmpty();
-        });
+        await().atMost(TIMEOUT)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> {
+                    writeAndRead();
+                    return cluster.leader() == leader % 3 + 1
+                            || transfer(leader, leader % 3 + 1).isEmpty();
+                });
 
         readUntilCounted(counter, nodes);
     }
@@ -81,11 +88,17 @@ class ReadsTest {
     /** Continues until the counter of group 0 has grown by some reads on that many nodes. */
     private void readUntilCounted(String counter, int nodes) throws IOException {
         List<Long> before = counts(counter);
-        await().atMost(TIMEOUT).pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
-            writeAndRead();
-            List<Long> now = counts(counter);
-            return IntStream.range(0, 3).filter(i -> now.get(i) > before.get(i) + 30).count() >= nodes;
-        });
+        await().atMost(TIMEOUT)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> {
+                    writeAndRead();
+                    List<Long> now = counts(counter);
+                    return IntStream.range(0, 3)
+                                    .filter(i -> now.get(i) > before.get(i) + 30)
+                                    .count()
+                            >= nodes;
+                });
     }
 
     /** The keys a and b are in different groups. */
@@ -111,13 +124,15 @@ class ReadsTest {
 
     @Test
     void a_key_is_missing_on_every_node_as_soon_as_it_has_expired() throws IOException {
-        assertThat(CLIENTS.getFirst().call("CONFIG SET read-consistency replica-lease")).isEqualTo("+OK");
+        assertThat(CLIENTS.getFirst().call("CONFIG SET read-consistency replica-lease"))
+                .isEqualTo("+OK");
         readUntilCounted("leased_reads", 3);
         for (RawClient reader : CLIENTS) {
             long expiry = System.currentTimeMillis() + 30;
             reader.call("SET b brief PXAT " + expiry);
             // The leader's log clock may lag by a few milliseconds.
-            await().pollInSameThread().pollInterval(Duration.ofMillis(1))
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
                     .until(() -> System.currentTimeMillis() > expiry + 5);
 
             assertThat(reader.call("GET b")).isEqualTo("$-1");

@@ -34,8 +34,8 @@ class RedisToolsTest {
     void redis_cli_checks_and_changes_a_cluster_whose_slots_move_and_nothing_is_lost() throws Exception {
         Prerequisites.program("redis-cli");
         try (TestCluster cluster = TestCluster.create(directory, 3, 2);
-                AcknowledgedWrites writes =
-                        new AcknowledgedWrites(5, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+                AcknowledgedWrites writes = new AcknowledgedWrites(
+                        5, attempt -> cluster.node(attempt % 3 + 1).ports())) {
             cluster.startAll();
             Until.allServe(cluster);
             writes.start();
@@ -88,7 +88,11 @@ class RedisToolsTest {
                     .doesNotContain("[ERR]", "[WARNING]");
             String info = redisCli("--cluster", "info", node.ports().clusterAddress());
             assertThat(info).contains("[OK]");
-            int slots = SLOTS_OF_A_MASTER.matcher(info).results().mapToInt(row -> Integer.parseInt(row.group(1))).sum();
+            int slots = SLOTS_OF_A_MASTER
+                    .matcher(info)
+                    .results()
+                    .mapToInt(row -> Integer.parseInt(row.group(1)))
+                    .sum();
             assertThat(slots).as(info).isEqualTo(16384);
         });
     }

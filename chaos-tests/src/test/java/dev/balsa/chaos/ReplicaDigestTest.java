@@ -49,7 +49,9 @@ class ReplicaDigestTest {
             write(cluster.node(2), writes, 2_000);
             // The node serves before it has caught up, by forwarding to the others.
             Until.allAreSame(cluster);
-            assertThat(Files.readString(cluster.node(3).log())).as("node 3 was restored").contains("loaded the snapshot");
+            assertThat(Files.readString(cluster.node(3).log()))
+                    .as("node 3 was restored")
+                    .contains("loaded the snapshot");
 
             // Node 2 replays its own snapshot and log.
             cluster.node(2).kill();
@@ -68,11 +70,16 @@ class ReplicaDigestTest {
         for (int attempt = 0; done < commands; attempt++) {
             try (RespSocket socket = node.ports().connect(20_000)) {
                 while (done < commands) {
-                    List<List<String>> some = Stream.generate(() -> List.of(writes.next())).limit(AT_ONCE).toList();
+                    List<List<String>> some = Stream.generate(() -> List.of(writes.next()))
+                            .limit(AT_ONCE)
+                            .toList();
                     done += AT_ONCE;
-                    assertThat(socket.calls(some)).allSatisfy(reply -> assertThat(reply).doesNotStartWith("-TRYAGAIN")
-                            .doesNotStartWith("-CLUSTERDOWN").doesNotStartWith("-ERR internal")
-                            .doesNotStartWith("-ERR unknown command"));
+                    assertThat(socket.calls(some))
+                            .allSatisfy(reply -> assertThat(reply)
+                                    .doesNotStartWith("-TRYAGAIN")
+                                    .doesNotStartWith("-CLUSTERDOWN")
+                                    .doesNotStartWith("-ERR internal")
+                                    .doesNotStartWith("-ERR unknown command"));
                 }
             } catch (IOException broken) {
                 // A leader change interrupted a write. Whatever its outcome, all replicas agree on it.

@@ -29,7 +29,9 @@ class ReplicasSpreadTest {
     void replicas_go_to_fewer_nodes_and_from_a_failed_one_to_others_and_nothing_is_lost() throws Exception {
         try (TestCluster cluster = TestCluster.create(directory, 3, GROUPS, REPLACED_SOON);
                 AcknowledgedWrites writes = new AcknowledgedWrites(
-                        8, attempt -> cluster.node(attempt % cluster.nodes().size() + 1).ports())) {
+                        8,
+                        attempt -> cluster.node(attempt % cluster.nodes().size() + 1)
+                                .ports())) {
             cluster.startAll();
             Until.allServe(cluster);
             writes.start();
@@ -39,8 +41,9 @@ class ReplicasSpreadTest {
             next.start();
             Until.allServe(cluster);
             // The new node takes its share of replicas from the others. The metadata group is on every node.
-            await().atMost(TIMEOUT).until(() -> replicas(cluster) == 4 + 3 * (GROUPS - 1)
-                    && TestCluster.applied(next).size() > 1);
+            await().atMost(TIMEOUT)
+                    .until(() -> replicas(cluster) == 4 + 3 * (GROUPS - 1)
+                            && TestCluster.applied(next).size() > 1);
             Until.allServe(cluster);
             NodeProcess dead = Until.oneLeads(cluster);
             dead.kill();
@@ -59,6 +62,8 @@ class ReplicasSpreadTest {
     }
 
     private static int replicas(TestCluster cluster) {
-        return cluster.nodes().stream().mapToInt(node -> TestCluster.applied(node).size()).sum();
+        return cluster.nodes().stream()
+                .mapToInt(node -> TestCluster.applied(node).size())
+                .sum();
     }
 }

@@ -26,6 +26,7 @@ class ScriptKillTest {
 
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;
+
     private static TestCluster cluster;
 
     @BeforeAll
@@ -33,8 +34,14 @@ class ScriptKillTest {
         cluster = TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0", "busy-reply-threshold 100");
         cluster.startAll();
         Until.allServe(cluster);
-        assertThat(cluster.node(1).ports().ask("FUNCTION", "LOAD", "#!lua name=library\nredis.register_function{"
-                + "function_name='endless', flags={'no-writes'}, callback=function() " + ENDLESS + " end}"))
+        assertThat(cluster.node(1)
+                        .ports()
+                        .ask(
+                                "FUNCTION",
+                                "LOAD",
+                                "#!lua name=library\nredis.register_function{"
+                                        + "function_name='endless', flags={'no-writes'}, callback=function() " + ENDLESS
+                                        + " end}"))
                 .contains("library");
     }
 
@@ -59,10 +66,14 @@ class ScriptKillTest {
             }
             awaitBusy(old, true);
             old.pause();
-            await().atMost(TIMEOUT).ignoreExceptions().until(() -> other.ports().ask("SET", "k", "v").equals("+OK"));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> other.ports().ask("SET", "k", "v").equals("+OK"));
             old.resume();
 
-            await().atMost(TIMEOUT).until(() -> client.hasMore() || other.ports().ask(kind, "KILL").equals("+OK"));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            client.hasMore() || other.ports().ask(kind, "KILL").equals("+OK"));
 
             assertThat(client.reply()).contains("killed by user");
             awaitBusy(old, false);
@@ -74,7 +85,9 @@ class ScriptKillTest {
     void the_script_of_a_follower_is_killed_through_each_of_its_ports(String kind, boolean plain) throws IOException {
         NodeProcess follower = cluster.node(Until.oneLeads(cluster).number() % 3 + 1);
         try (RawClient client = connect(follower, follower.ports().cluster());
-                RawClient killer = connect(follower, plain ? follower.ports().plain() : follower.ports().cluster())) {
+                RawClient killer = connect(
+                        follower,
+                        plain ? follower.ports().plain() : follower.ports().cluster())) {
             client.call("READONLY");
             startScript(client, kind);
             awaitBusy(follower, true);

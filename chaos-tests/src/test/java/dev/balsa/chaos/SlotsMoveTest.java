@@ -28,8 +28,8 @@ class SlotsMoveTest {
     @Test
     void slots_move_while_leaders_die_and_nothing_is_lost() throws Exception {
         try (TestCluster cluster = TestCluster.create(directory, 3, GROUPS);
-                AcknowledgedWrites writes =
-                        new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+                AcknowledgedWrites writes = new AcknowledgedWrites(
+                        10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
             cluster.startAll();
             Until.allServe(cluster);
             writes.start();
@@ -45,7 +45,9 @@ class SlotsMoveTest {
             }
             Until.acknowledged(writes, 200);
             writes.stop();
-            assertThat(writes.verify(cluster.node(1).ports())).as(cluster.logs()).isEmpty();
+            assertThat(writes.verify(cluster.node(1).ports()))
+                    .as(cluster.logs())
+                    .isEmpty();
             assertEachSlotIsInOneGroup(cluster);
             Until.allAreSame(cluster);
         }
@@ -53,8 +55,14 @@ class SlotsMoveTest {
 
     /** @param timeout 0 requests the migration and returns without waiting */
     private static void move(TestCluster cluster, int target, int timeout) {
-        Cli.cluster(cluster.node(1), "move", "0-16383", "--to", Integer.toString(target),
-                "--wait", Integer.toString(timeout));
+        Cli.cluster(
+                cluster.node(1),
+                "move",
+                "0-16383",
+                "--to",
+                Integer.toString(target),
+                "--wait",
+                Integer.toString(timeout));
     }
 
     private static void assertEachSlotIsInOneGroup(TestCluster cluster) throws IOException {

@@ -44,8 +44,10 @@ class SlowReaderTest {
         try (TestCluster cluster = TestCluster.create(directory, 3, 1)) {
             cluster.startAll();
             Until.allServe(cluster);
-            assertThat(cluster.node(1).ports().ask("SET", "large", "x".repeat(VALUE_BYTES))).isEqualTo("+OK");
-            try (AcknowledgedWrites writes = new AcknowledgedWrites(5, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+            assertThat(cluster.node(1).ports().ask("SET", "large", "x".repeat(VALUE_BYTES)))
+                    .isEqualTo("+OK");
+            try (AcknowledgedWrites writes = new AcknowledgedWrites(
+                    5, attempt -> cluster.node(attempt % 3 + 1).ports())) {
                 writes.start();
                 for (NodeProcess node : cluster.nodes()) {
                     for (int i = 0; i < READERS; i++) {
@@ -57,7 +59,8 @@ class SlowReaderTest {
                         send(half, "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000000\r\nbegun");
                     }
                 }
-                await().atMost(TIMEOUT).during(Duration.ofSeconds(3))
+                await().atMost(TIMEOUT)
+                        .during(Duration.ofSeconds(3))
                         .until(() -> cluster.nodes().stream().allMatch(NodeProcess::isAlive));
                 Until.acknowledged(writes, 500);
                 // A client that reads receives everything, regardless of the others.
@@ -67,7 +70,9 @@ class SlowReaderTest {
                 }
                 writes.stop();
                 assertThat(cluster.nodes()).as(cluster.logs()).allMatch(NodeProcess::isAlive);
-                assertThat(writes.verify(cluster.node(3).ports())).as(cluster.logs()).isEmpty();
+                assertThat(writes.verify(cluster.node(3).ports()))
+                        .as(cluster.logs())
+                        .isEmpty();
             }
         }
     }
@@ -80,7 +85,8 @@ class SlowReaderTest {
             cluster.startAll();
             NodeProcess node = cluster.node(1);
             Until.serves(node);
-            assertThat(node.ports().ask("SET", "medium", "x".repeat(MEDIUM_BYTES))).isEqualTo("+OK");
+            assertThat(node.ports().ask("SET", "medium", "x".repeat(MEDIUM_BYTES)))
+                    .isEqualTo("+OK");
             for (int i = 0; i < LATE_READERS; i++) {
                 Socket reader = connect(node);
                 readers.add(reader);
@@ -105,7 +111,8 @@ class SlowReaderTest {
         InputStream in = new BufferedInputStream(reader.getInputStream(), 1 << 16);
         String head = "$" + bytes + "\r\n";
         for (int i = 0; i < replies; i++) {
-            assertThat(new String(in.readNBytes(head.length()), StandardCharsets.US_ASCII)).isEqualTo(head);
+            assertThat(new String(in.readNBytes(head.length()), StandardCharsets.US_ASCII))
+                    .isEqualTo(head);
             in.skipNBytes(bytes + 2L);
         }
     }

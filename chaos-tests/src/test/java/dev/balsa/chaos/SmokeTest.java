@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class SmokeTest extends ThreeNodes {
     @Test
     void three_nodes_keep_every_acknowledged_write_when_the_leader_is_killed() throws Exception {
-        try (AcknowledgedWrites writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+        try (AcknowledgedWrites writes = new AcknowledgedWrites(
+                10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
             writes.start();
             Until.acknowledged(writes, 500);
             NodeProcess leader = Until.oneLeads(cluster);

@@ -44,7 +44,10 @@ class SpreadTest {
         directives.add("spread-leaders-after-millis 500");
         cluster = TestCluster.create(directory, 3, 3, directives.toArray(String[]::new));
         cluster.startAll();
-        await().atMost(TIMEOUT).until(() -> leaders(1).size() == 3 && leaders(2).size() == 3 && leaders(3).size() == 3);
+        await().atMost(TIMEOUT)
+                .until(() -> leaders(1).size() == 3
+                        && leaders(2).size() == 3
+                        && leaders(3).size() == 3);
     }
 
     @AfterEach
@@ -59,7 +62,8 @@ class SpreadTest {
         start();
         awaitSpread();
         cluster.node(2).kill();
-        await().atMost(TIMEOUT).until(() -> leaders(1).size() == 3 && !leaders(1).contains(2));
+        await().atMost(TIMEOUT)
+                .until(() -> leaders(1).size() == 3 && !leaders(1).contains(2));
         cluster.node(2).start();
         awaitSpread();
     }
@@ -137,7 +141,8 @@ class SpreadTest {
     }
 
     private void awaitSpread() {
-        await().atMost(TIMEOUT).until(() -> leaders(1).equals(List.of(1, 2, 3)) && leaders(3).equals(List.of(1, 2, 3)));
+        await().atMost(TIMEOUT)
+                .until(() -> leaders(1).equals(List.of(1, 2, 3)) && leaders(3).equals(List.of(1, 2, 3)));
     }
 
     /**
@@ -148,7 +153,8 @@ class SpreadTest {
         NodeProcess.Ports ports = cluster.node(asked).ports();
         try (RespSocket socket = ports.connectCluster(2_000)) {
             // Each range names its leader first: ":first :last *$host".
-            Matcher host = Pattern.compile(":\\d+ :\\d+ \\*\\$127\\.0\\.1\\.(\\d)").matcher(socket.call("CLUSTER", "SLOTS"));
+            Matcher host =
+                    Pattern.compile(":\\d+ :\\d+ \\*\\$127\\.0\\.1\\.(\\d)").matcher(socket.call("CLUSTER", "SLOTS"));
             while (host.find()) {
                 leaders.add(Integer.parseInt(host.group(1)));
             }

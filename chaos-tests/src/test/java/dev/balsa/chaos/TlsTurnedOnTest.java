@@ -63,8 +63,11 @@ class TlsTurnedOnTest {
     }
 
     private static void become(Path configuration, String mode) throws IOException {
-        Files.write(configuration, Files.readAllLines(configuration).stream()
-                .map(line -> line.replaceFirst("^(tls-cluster|tls-replication) .*", "$1 " + mode)).toList());
+        Files.write(
+                configuration,
+                Files.readAllLines(configuration).stream()
+                        .map(line -> line.replaceFirst("^(tls-cluster|tls-replication) .*", "$1 " + mode))
+                        .toList());
     }
 
     private static void restart(TestCluster cluster, NodeProcess node, String mode) throws IOException {
@@ -83,13 +86,17 @@ class TlsTurnedOnTest {
 
     private static List<Long> applied(NodeProcess node) throws IOException {
         try (RespSocket socket = node.ports().connect(5_000)) {
-            return Pattern.compile("applied=(\\d+)").matcher(socket.call("INFO", "balsa_groups")).results()
-                    .map(found -> Long.parseLong(found.group(1))).toList();
+            return Pattern.compile("applied=(\\d+)")
+                    .matcher(socket.call("INFO", "balsa_groups"))
+                    .results()
+                    .map(found -> Long.parseLong(found.group(1)))
+                    .toList();
         }
     }
 
     private static RespSocket connect(ProxyProcess proxy) throws IOException {
-        return RespSocket.connect(proxy.address().getHostString(), proxy.address().getPort(), 20_000);
+        return RespSocket.connect(
+                proxy.address().getHostString(), proxy.address().getPort(), 20_000);
     }
 
     private void write(ProxyProcess proxy) {
@@ -138,7 +145,8 @@ class TlsTurnedOnTest {
                 writer.join();
             }
             assertThat(wrong).as(cluster.logs()).isEmpty();
-            assertThat(TimeUnit.NANOSECONDS.toMillis(longestNanos.get())).as("ms without a write")
+            assertThat(TimeUnit.NANOSECONDS.toMillis(longestNanos.get()))
+                    .as("ms without a write")
                     .isLessThan(GAP_MAX_MILLIS);
             for (NodeProcess node : cluster.nodes()) {
                 assertThatThrownBy(() -> node.ports().connectCluster(5_000).call("PING"))

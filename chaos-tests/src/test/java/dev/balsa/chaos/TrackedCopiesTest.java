@@ -45,6 +45,7 @@ class TrackedCopiesTest {
     private final AtomicBoolean running = new AtomicBoolean(true);
     /** The latest acknowledged value of each key, and the time of the acknowledgement. */
     private final AtomicLongArray written = new AtomicLongArray(KEYS);
+
     private final AtomicLongArray writtenNanos = new AtomicLongArray(KEYS);
 
     @Test
@@ -66,7 +67,8 @@ class TrackedCopiesTest {
             NodeProcess readersNode = cluster.node(leader % 3 + 1);
             NodeProcess writersNode = cluster.node((leader + 1) % 3 + 1);
             LocalProxy proxy = behindProxy ? new LocalProxy(readersNode) : null;
-            Reader reader = proxy == null ? new Reader(readersNode.ports().host(), readersNode.ports().plain())
+            Reader reader = proxy == null
+                    ? new Reader(readersNode.ports().host(), readersNode.ports().plain())
                     : new Reader("127.0.0.1", proxy.port());
             assertThat(reader.call("HELLO", "3")).isNotEmpty();
             assertThat(reader.call("CLIENT", "TRACKING", "ON")).isEqualTo("OK");
@@ -82,9 +84,16 @@ class TrackedCopiesTest {
                 assertThat(reader.call("PING")).isEqualTo("PONG");
                 reader.copies.forEach((key, value) -> assertThat(value).isGreaterThanOrEqualTo(written.get(key)));
             });
-            System.out.printf("%s: %d reads, %d of copies, %d invalidations, %d of everything (%d by the kill), oldest copy %d us "
-                            + "without and %d ms with the kill%n", behindProxy ? "proxy" : "node", reader.reads, reader.fromCopies, reader.invalid,
-                    reader.allInvalid, reader.allInvalid - before, reader.oldestNanos[0] / 1_000,
+            System.out.printf(
+                    "%s: %d reads, %d of copies, %d invalidations, %d of everything (%d by the kill), oldest copy %d us "
+                            + "without and %d ms with the kill%n",
+                    behindProxy ? "proxy" : "node",
+                    reader.reads,
+                    reader.fromCopies,
+                    reader.invalid,
+                    reader.allInvalid,
+                    reader.allInvalid - before,
+                    reader.oldestNanos[0] / 1_000,
                     reader.oldestNanos[1] / 1_000_000);
             assertThat(reader.invalid).isGreaterThan(INVALID_MIN);
             assertThat(reader.fromCopies).isGreaterThan(reader.reads);
@@ -99,7 +108,7 @@ class TrackedCopiesTest {
     /** Writes increasing numbers through a follower and, while it is alive, through the leader. */
     private void write(NodeProcess follower, NodeProcess leader) {
         Random random = new Random(1);
-        for (long number = 1; running.get();) {
+        for (long number = 1; running.get(); ) {
             NodeProcess to = leader.isAlive() && number % 2 == 0 ? leader : follower;
             try (RespSocket socket = to.ports().connect(5_000)) {
                 for (int i = 0; i < 50 && running.get(); i++) {
@@ -148,6 +157,7 @@ class TrackedCopiesTest {
         private final Map<Integer, Long> copies = new HashMap<>();
         /** The time since which each cached value is known to be stale. */
         private final Map<Integer, Long> oldSince = new HashMap<>();
+
         private final long[] oldestNanos = new long[2];
         private int half;
         private int reads;

@@ -27,6 +27,7 @@ final class Transfers {
     private static final String TAKE = "if tonumber(redis.call('HGET',KEYS[1],'out') or 0) < tonumber(ARGV[1]) then "
             + "redis.call('HINCRBY',KEYS[1],'money',-ARGV[2]) "
             + "redis.call('HSET',KEYS[1],'out',ARGV[1],'amount',ARGV[2]) end return 1";
+
     private static final String GIVE = "if tonumber(redis.call('HGET',KEYS[1],'in') or 0) < tonumber(ARGV[1]) then "
             + "redis.call('HINCRBY',KEYS[1],'money',ARGV[2]) redis.call('HSET',KEYS[1],'in',ARGV[1]) end return 1";
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -82,6 +83,7 @@ final class Transfers {
         private final Thread thread;
         /** The start and end time of each transfer. */
         private long[] began = new long[1024];
+
         private long[] ended = new long[1024];
         private int begun;
         private int done;
@@ -165,7 +167,8 @@ final class Transfers {
                 wrong.add("client " + number + ": half of an MSET");
             }
             if (in < done && ended[(int) in + 1] < moment) {
-                wrong.add("client " + number + ": transfer " + (in + 1) + " was done before " + moment + " and is lost");
+                wrong.add(
+                        "client " + number + ": transfer " + (in + 1) + " was done before " + moment + " and is lost");
             }
             if (out > 0 && began[(int) out] > moment) {
                 wrong.add("client " + number + ": transfer " + out + " began after " + moment + " and is there");

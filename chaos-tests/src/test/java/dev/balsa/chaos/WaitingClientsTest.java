@@ -47,6 +47,7 @@ class WaitingClientsTest {
     private static final int PUSHES_PER_SECOND_MIN = Integer.getInteger("balsa.pushes.min", 0);
     /** The maximum number of pushes in flight. */
     private static final int PIPELINE_MAX = 2_000;
+
     private static final int KILLED_AFTER = 2_000;
     private static final int PUSHED_AFTERWARDS_MIN = 1_000;
     private static final long KILLED_AFTER_NANOS = SECONDS * 1_000_000_000L / 2;
@@ -79,7 +80,8 @@ class WaitingClientsTest {
             Until.allServe(cluster);
             if (stream) {
                 try (Link link = new Link(cluster.node(1).ports())) {
-                    assertThat(link.call("XGROUP", "CREATE", "q", "g", "$", "MKSTREAM")).containsExactly("OK");
+                    assertThat(link.call("XGROUP", "CREATE", "q", "g", "$", "MKSTREAM"))
+                            .containsExactly("OK");
                 }
             }
             List<Thread> threads = new ArrayList<>();
@@ -95,8 +97,9 @@ class WaitingClientsTest {
             int first = pushed.size();
             measuredSinceNanos = System.nanoTime();
             measured = true;
-            await().atMost(TIMEOUT).until(() -> System.nanoTime() - measuredSinceNanos > KILLED_AFTER_NANOS
-                    && delivered.size() > KILLED_AFTER);
+            await().atMost(TIMEOUT)
+                    .until(() -> System.nanoTime() - measuredSinceNanos > KILLED_AFTER_NANOS
+                            && delivered.size() > KILLED_AFTER);
             int before = pushed.size();
             pushedBeforePerSecond = (before - first) * 1_000_000_000L / (System.nanoTime() - measuredSinceNanos);
             cluster.node(leader).kill();
@@ -115,7 +118,9 @@ class WaitingClientsTest {
     /** Warms up the JVMs until one second reaches the target rate or the warm-up time is over. */
     private void warmUp() {
         int last = pushed.size();
-        for (int second = 0; second < WARM_UP_SECONDS_MAX && pushed.size() - last < PUSHES_PER_SECOND * 0.98; second++) {
+        for (int second = 0;
+                second < WARM_UP_SECONDS_MAX && pushed.size() - last < PUSHES_PER_SECOND * 0.98;
+                second++) {
             last = pushed.size();
             long since = System.nanoTime();
             await().atMost(TIMEOUT).until(() -> System.nanoTime() - since > 1_000_000_000L);
@@ -128,16 +133,24 @@ class WaitingClientsTest {
         missing.removeAll(left);
         Set<String> both = new HashSet<>(delivered);
         both.retainAll(left);
-        System.out.printf("%s: %d pushed, %d delivered, %d left, %d popped for a client whose connection broke, "
+        System.out.printf(
+                "%s: %d pushed, %d delivered, %d left, %d popped for a client whose connection broke, "
                         + "%d connections broke, %d clients got -UNBLOCKED; %d pushes/s, %d before the kill, %d from it on%n",
-                kind, pushed.size(), delivered.size(), left.size(), missing.size(), broken.get(), unblocked.get(),
-                pushedPerSecond, pushedBeforePerSecond, pushedAfterPerSecond);
+                kind,
+                pushed.size(),
+                delivered.size(),
+                left.size(),
+                missing.size(),
+                broken.get(),
+                unblocked.get(),
+                pushedPerSecond,
+                pushedBeforePerSecond,
+                pushedAfterPerSecond);
         assertThat(twice).isEmpty();
         assertThat(both).isEmpty();
         assertThat(missing).hasSizeLessThanOrEqualTo(broken.get());
         assertThat(pushed).hasSizeGreaterThanOrEqualTo(pushedMin);
-        assertThat(Math.min(pushedBeforePerSecond, pushedAfterPerSecond))
-                .isGreaterThanOrEqualTo(PUSHES_PER_SECOND_MIN);
+        assertThat(Math.min(pushedBeforePerSecond, pushedAfterPerSecond)).isGreaterThanOrEqualTo(PUSHES_PER_SECOND_MIN);
     }
 
     /** Returns the elements that remain after the consumers have stopped. */
@@ -146,16 +159,21 @@ class WaitingClientsTest {
             Set<String> left = new HashSet<>();
             if (stream) {
                 List<String> rest = link.call("XREADGROUP", "GROUP", "g", "end", "STREAMS", "q", ">");
-                IntStream.range(0, rest.size() - 1).filter(i -> rest.get(i).equals("v"))
+                IntStream.range(0, rest.size() - 1)
+                        .filter(i -> rest.get(i).equals("v"))
                         .forEach(i -> left.add(rest.get(i + 1)));
                 // Every entry is pending for exactly one consumer: none was delivered without being recorded.
-                assertThat(link.call("XPENDING", "q", "g").getFirst()).isEqualTo(link.call("XLEN", "q").getFirst());
+                assertThat(link.call("XPENDING", "q", "g").getFirst())
+                        .isEqualTo(link.call("XLEN", "q").getFirst());
             } else {
                 left.addAll(link.call("LRANGE", "q", "0", "-1"));
             }
             // Release each client that is still blocked with an extra element.
             for (int i = 0; takers.stream().anyMatch(Thread::isAlive); i++) {
-                link.call(stream ? new String[] {"XADD", "q", "*", "v", "end" + i} : new String[] {"RPUSH", "q", "end" + i});
+                link.call(
+                        stream
+                                ? new String[] {"XADD", "q", "*", "v", "end" + i}
+                                : new String[] {"RPUSH", "q", "end" + i});
             }
             left.removeIf(delivered::contains);
             return left;
@@ -164,7 +182,9 @@ class WaitingClientsTest {
 
     private void take(TestCluster cluster, int number, boolean stream) {
         String[] command = stream
-                ? new String[] {"XREADGROUP", "GROUP", "g", "c" + number, "COUNT", "1", "BLOCK", "0", "STREAMS", "q", ">"}
+                ? new String[] {
+                    "XREADGROUP", "GROUP", "g", "c" + number, "COUNT", "1", "BLOCK", "0", "STREAMS", "q", ">"
+                }
                 : new String[] {"BLPOP", "q", "0"};
         for (int node = number; running.get(); node++) {
             boolean sent = false;
@@ -211,7 +231,10 @@ class WaitingClientsTest {
                     }
                     for (; next < due && room.tryAcquire(); next++) {
                         String value = "e" + next;
-                        link.add(stream ? new String[] {"XADD", "q", "*", "v", value} : new String[] {"RPUSH", "q", value});
+                        link.add(
+                                stream
+                                        ? new String[] {"XADD", "q", "*", "v", value}
+                                        : new String[] {"RPUSH", "q", value});
                     }
                     link.flush();
                     LockSupport.parkNanos(1_000_000);

@@ -52,10 +52,14 @@ final class ArchitectureTest {
     static final ArchRule what_replicas_ask_has_no_hash_order = noClasses()
             .that()
             .resideInAnyPackage("dev.balsa.proto.acl", "dev.balsa.proto.command", "dev.balsa.proto.search")
-            .and().doNotHaveSimpleName("Functions") // It only looks up functions.
-            .and().doNotHaveSimpleName("TimeFormat") // It only looks up patterns.
-            .and().doNotHaveSimpleName("IndexInfo") // It sorts its Map.of.
-            .and().doNotHaveSimpleName("IndexDefinition") // It collects into a LinkedHashSet.
+            .and()
+            .doNotHaveSimpleName("Functions") // It only looks up functions.
+            .and()
+            .doNotHaveSimpleName("TimeFormat") // It only looks up patterns.
+            .and()
+            .doNotHaveSimpleName("IndexInfo") // It sorts its Map.of.
+            .and()
+            .doNotHaveSimpleName("IndexDefinition") // It collects into a LinkedHashSet.
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|SplittableRandom|Date)"
@@ -70,7 +74,6 @@ final class ArchitectureTest {
             .orShould()
             .accessTargetWhere(target(owner(equivalentTo(Set.class))).and(target(nameMatching("of|copyOf"))))
             .orShould()
-            .accessTargetWhere(
-                    target(owner(equivalentTo(Map.class))).and(target(nameMatching("of|copyOf|ofEntries"))))
+            .accessTargetWhere(target(owner(equivalentTo(Map.class))).and(target(nameMatching("of|copyOf|ofEntries"))))
             .because("a logged script checks permissions and searches: each replica must get the same answer");
 }

@@ -43,7 +43,8 @@ public final class GeneratedPage {
     }
 
     public void row(String... cells) {
-        text.append(Arrays.stream(cells).map(cell -> cell.replace("|", "\\|").replace("<", "&lt;"))
+        text.append(Arrays.stream(cells)
+                .map(cell -> cell.replace("|", "\\|").replace("<", "&lt;"))
                 .collect(Collectors.joining(" | ", "| ", " |\n")));
     }
 
@@ -57,6 +58,8 @@ public final class GeneratedPage {
         if (Boolean.getBoolean("balsa.docs.rewrite")) {
             Files.writeString(file, expected);
         }
-        assertThat(Files.readString(file)).as("%s; -Dbalsa.docs.rewrite=true regenerates it", name).isEqualTo(expected);
+        assertThat(Files.readString(file))
+                .as("%s; -Dbalsa.docs.rewrite=true regenerates it", name)
+                .isEqualTo(expected);
     }
 }

@@ -22,6 +22,7 @@ public final class Ports {
     private static final boolean HELD = System.getProperty("os.name", "").equals("Linux");
     /** Below the ephemeral port range, in which {@code balsa up} would substitute other ports. */
     private static final int FROM = 10_000;
+
     private static final int TO = 32_000;
     private static final int RAFT_PORT_DISTANCE = 10_000;
 

@@ -32,13 +32,15 @@ public final class Prerequisites {
 
     /** Fails a test that uses {@code what} without a tier annotation, even on a machine that has it. */
     public static void forbidInUnitTier(String what) {
-        Assertions.assertFalse(Boolean.getBoolean("balsa.tier.unit"),
+        Assertions.assertFalse(
+                Boolean.getBoolean("balsa.tier.unit"),
                 "the unit tier must not use " + what + ": annotate the test with @Integration");
     }
 
     /** Returns the path of a program on {@code PATH}. */
     public static String program(String name) {
-        Optional<Path> found = Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+        Optional<Path> found = Arrays.stream(
+                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst();

@@ -16,9 +16,11 @@ class PrerequisitesTest {
     @Test
     void a_missing_prerequisite_fails_in_ci_and_skips_elsewhere() {
         assertThatThrownBy(() -> Prerequisites.require(false, "lua5.1", true))
-                .isInstanceOf(AssertionFailedError.class).hasMessageContaining("needs lua5.1");
+                .isInstanceOf(AssertionFailedError.class)
+                .hasMessageContaining("needs lua5.1");
         assertThatThrownBy(() -> Prerequisites.require(false, "lua5.1", false))
-                .isInstanceOf(TestAbortedException.class).hasMessageContaining("needs lua5.1");
+                .isInstanceOf(TestAbortedException.class)
+                .hasMessageContaining("needs lua5.1");
     }
 
     @Integration

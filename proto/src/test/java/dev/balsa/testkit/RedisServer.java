@@ -36,8 +36,18 @@ public final class RedisServer implements AutoCloseable {
     public static RedisServer start(Reference reference, Path directory, String... options) throws IOException {
         String binary = reference.program("server");
         int port = Ports.free();
-        List<String> command = new ArrayList<>(List.of(binary, "--port", "" + port, "--bind", "127.0.0.1",
-                "--save", "", "--dir", directory.toString(), "--enable-debug-command", "yes"));
+        List<String> command = new ArrayList<>(List.of(
+                binary,
+                "--port",
+                "" + port,
+                "--bind",
+                "127.0.0.1",
+                "--save",
+                "",
+                "--dir",
+                directory.toString(),
+                "--enable-debug-command",
+                "yes"));
         command.addAll(List.of(options));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)

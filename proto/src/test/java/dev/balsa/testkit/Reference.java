@@ -24,7 +24,9 @@ public enum Reference {
         String name = product + "-" + suffix;
         String substitute = System.getProperty("balsa.redis");
         if (this == REDIS_7_2 && substitute != null) {
-            return suffix.equals("server") ? substitute : Path.of(substitute).resolveSibling(name).toString();
+            return suffix.equals("server")
+                    ? substitute
+                    : Path.of(substitute).resolveSibling(name).toString();
         }
         return Prerequisites.pinned(product + "-" + version, name);
     }

@@ -14,15 +14,22 @@ public final class S3Server implements AutoCloseable {
     public S3Server() throws IOException {
         String python = Prerequisites.pinned("moto-5.1", "python");
         try (InputStream script = Objects.requireNonNull(S3Server.class.getResourceAsStream("s3server.py"))) {
-            ProcessBuilder builder = new ProcessBuilder(python, "-c",
-                    new String(script.readAllBytes(), StandardCharsets.UTF_8));
+            ProcessBuilder builder =
+                    new ProcessBuilder(python, "-c", new String(script.readAllBytes(), StandardCharsets.UTF_8));
             builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
             process = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         }
         String line = process.inputReader(StandardCharsets.US_ASCII).readLine();
         String[] words = Objects.requireNonNull(line, "moto did not start").split(" ", -1);
-        environment = Map.of("AWS_ENDPOINT_URL", "http://127.0.0.1:" + words[0], "AWS_ACCESS_KEY_ID", words[1],
-                "AWS_SECRET_ACCESS_KEY", words[2], "AWS_EC2_METADATA_DISABLED", "true");
+        environment = Map.of(
+                "AWS_ENDPOINT_URL",
+                "http://127.0.0.1:" + words[0],
+                "AWS_ACCESS_KEY_ID",
+                words[1],
+                "AWS_SECRET_ACCESS_KEY",
+                words[2],
+                "AWS_EC2_METADATA_DISABLED",
+                "true");
     }
 
     /** Returns the variables that point a client at this server. */

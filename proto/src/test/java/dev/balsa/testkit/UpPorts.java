@@ -17,7 +17,8 @@ public record UpPorts(int frontend) {
 
     /** Reserves a free set of ports. */
     public static UpPorts free() {
-        return new UpPorts(Ports.free(new UpPorts(0).all().stream().mapToInt(distance -> distance).toArray()));
+        return new UpPorts(Ports.free(
+                new UpPorts(0).all().stream().mapToInt(distance -> distance).toArray()));
     }
 
     /** Returns the non-cluster port of node {@code i}, counting from 1. */

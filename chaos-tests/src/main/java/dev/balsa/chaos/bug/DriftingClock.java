@@ -13,6 +13,7 @@ public final class DriftingClock {
 
     /** The slowest rate is 0.9 of the fastest. */
     private static final double[] RATES = {0.95, 1, 0.95 / 0.9};
+
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Random RANDOM = new Random();
 

@@ -47,12 +47,24 @@ public final class PlantedBug {
     /** A bug planted by configuration instead of bytecode: nodes acknowledge writes before they are on disk. */
     public static final String NO_FSYNC = "no-fsync";
 
-    private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
-            "ignores-locks", "returns-early", "resumes-blind", "drops-changes", "hides-gaps", "early-commit",
-            "stale-lease", "stale-index", NO_FSYNC);
+    private static final List<String> NAMES = List.of(
+            "stale-reads",
+            "lost-ack",
+            "double-apply",
+            "forgets-void",
+            "ignores-locks",
+            "returns-early",
+            "resumes-blind",
+            "drops-changes",
+            "hides-gaps",
+            "early-commit",
+            "stale-lease",
+            "stale-index",
+            NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
-    private static final ClassDesc DRIFTING = DriftingClock.class.describeConstable().orElseThrow();
+    private static final ClassDesc DRIFTING =
+            DriftingClock.class.describeConstable().orElseThrow();
     private static final ClassDesc RUNNABLE = Runnable.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
     private static final ClassDesc RAFT_GROUP = ClassDesc.of("dev.balsa.raft.RaftGroup");
@@ -63,8 +75,8 @@ public final class PlantedBug {
     /** @throws IllegalArgumentException if the name is neither empty nor a known bug */
     public static void check(String name) {
         if (!name.isEmpty() && !NAMES.contains(name)) {
-            throw new IllegalArgumentException("unknown bug '" + name + "'; expected one of " + String.join(
-                    ", ", NAMES));
+            throw new IllegalArgumentException(
+                    "unknown bug '" + name + "'; expected one of " + String.join(", ", NAMES));
         }
     }
 
@@ -91,15 +103,20 @@ public final class PlantedBug {
         System.out.println("*** planted: " + name + " ***");
         instrumentation.addTransformer(new ClassFileTransformer() {
             @Override
-            public byte @Nullable [] transform(@Nullable ClassLoader loader, String type, @Nullable Class<?> before,
-                    @Nullable ProtectionDomain domain, byte[] bytes) {
+            public byte @Nullable [] transform(
+                    @Nullable ClassLoader loader,
+                    String type,
+                    @Nullable Class<?> before,
+                    @Nullable ProtectionDomain domain,
+                    byte[] bytes) {
                 // Examining a class of the JDK could load that same class.
                 if (!type.startsWith("dev/balsa/") || type.startsWith("dev/balsa/chaos/")) {
                     return null;
                 }
                 if (name.equals(Tripwire.AGENT)) {
                     return type.startsWith("dev/balsa/node/") || type.startsWith("dev/balsa/proxy/")
-                            ? withTripwires(type, bytes) : null;
+                            ? withTripwires(type, bytes)
+                            : null;
                 }
                 ClassTransform change = change(name, type);
                 return change == null ? null : rewrite(bytes, change);
@@ -111,9 +128,15 @@ public final class PlantedBug {
         byte[] changed = null;
         for (Tripwire.Step step : Tripwire.Step.values()) {
             if (step.type.equals(type)) {
-                changed = rewrite(changed == null ? bytes : changed, first(step.method, code -> code
-                        .loadConstant(step.name())
-                        .invokestatic(TRIPWIRE, "pass", MethodTypeDesc.ofDescriptor("(Ljava/lang/String;)V"))));
+                changed = rewrite(
+                        changed == null ? bytes : changed,
+                        first(
+                                step.method,
+                                code -> code.loadConstant(step.name())
+                                        .invokestatic(
+                                                TRIPWIRE,
+                                                "pass",
+                                                MethodTypeDesc.ofDescriptor("(Ljava/lang/String;)V"))));
             }
         }
         return changed;
@@ -127,32 +150,45 @@ public final class PlantedBug {
     private static @Nullable ClassTransform change(String name, String type) {
         return switch (name + " " + type) {
             case "stale-reads dev/balsa/node/replica/ReadRounds" ->
-                    ClassTransform.transformingMethodBodies(PlantedBug::readAtOnce);
-            case "lost-ack dev/balsa/proxy/route/Pending" -> first("outcomeUnknown", code -> code.aload(0)
-                    .invokestatic(WRONG, "acknowledge", MethodTypeDesc.of(ConstantDescs.CD_void, REQUEST)).return_());
-            case "double-apply dev/balsa/node/replica/BatchRefusal",
-                    "double-apply dev/balsa/proxy/upstream/NodeLink" ->
-                    ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
+                ClassTransform.transformingMethodBodies(PlantedBug::readAtOnce);
+            case "lost-ack dev/balsa/proxy/route/Pending" ->
+                first(
+                        "outcomeUnknown",
+                        code -> code.aload(0)
+                                .invokestatic(WRONG, "acknowledge", MethodTypeDesc.of(ConstantDescs.CD_void, REQUEST))
+                                .return_());
+            case "double-apply dev/balsa/node/replica/BatchRefusal", "double-apply dev/balsa/proxy/upstream/NodeLink" ->
+                ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
             case "forgets-void dev/balsa/node/state/TransactionTable" -> always("mayCommit", 1);
             case "ignores-locks dev/balsa/node/replica/SlotLockQueue" -> always("mustWait", 0);
             case "ignores-locks dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
-            case "returns-early dev/balsa/proxy/twophase/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
-                    .invokevirtual(ClassDesc.ofInternalName(type), "release", MethodTypeDesc.ofDescriptor("()V")));
-            case "resumes-blind dev/balsa/node/state/SessionTable$Generation" ->
-                    first("replay", CodeBuilder::return_);
+            case "returns-early dev/balsa/proxy/twophase/CrossGroupTransaction" ->
+                first(
+                        "commit",
+                        code -> code.aload(0)
+                                .invokevirtual(
+                                        ClassDesc.ofInternalName(type), "release", MethodTypeDesc.ofDescriptor("()V")));
+            case "resumes-blind dev/balsa/node/state/SessionTable$Generation" -> first("replay", CodeBuilder::return_);
             case "drops-changes dev/balsa/node/psync/GroupEffects" -> always("accepts", 0);
             case "hides-gaps dev/balsa/proxy/pubsub/Inbox" -> first("gap", CodeBuilder::return_);
-            case "hides-gaps dev/balsa/proxy/pubsub/MessageLog" -> first("after", code -> code
-                    .invokestatic(ConstantDescs.CD_List, "of", MethodTypeDesc.of(ConstantDescs.CD_List), true)
-                    .areturn());
-            case "early-commit dev/balsa/raft/jraft/lease/Leases" -> first("acknowledged", code -> code.aload(6)
-                    .invokeinterface(RUNNABLE, "run", ConstantDescs.MTD_void)
-                    .invokestatic(WRONG, "nothing", MethodTypeDesc.of(RUNNABLE)).astore(6));
+            case "hides-gaps dev/balsa/proxy/pubsub/MessageLog" ->
+                first(
+                        "after",
+                        code -> code.invokestatic(
+                                        ConstantDescs.CD_List, "of", MethodTypeDesc.of(ConstantDescs.CD_List), true)
+                                .areturn());
+            case "early-commit dev/balsa/raft/jraft/lease/Leases" ->
+                first(
+                        "acknowledged",
+                        code -> code.aload(6)
+                                .invokeinterface(RUNNABLE, "run", ConstantDescs.MTD_void)
+                                .invokestatic(WRONG, "nothing", MethodTypeDesc.of(RUNNABLE))
+                                .astore(6));
             case "stale-lease dev/balsa/raft/jraft/lease/Lease" ->
-                    first("remainingNanos", code -> code.loadConstant(200_000_000L).lreturn());
+                first("remainingNanos", code -> code.loadConstant(200_000_000L).lreturn());
             case "stale-index dev/balsa/node/search/Indexes" -> always("complete", 1);
             case "drift dev/balsa/raft/jraft/JRaftLocalReads" ->
-                    ClassTransform.transformingMethodBodies(PlantedBug::drift);
+                ClassTransform.transformingMethodBodies(PlantedBug::drift);
             default -> null;
         };
     }
@@ -164,8 +200,8 @@ public final class PlantedBug {
 
     /** Inserts instructions at the start of the named method. */
     private static ClassTransform first(String name, Consumer<CodeBuilder> instructions) {
-        return ClassTransform.transformingMethodBodies(method -> method.methodName().equalsString(name),
-                new CodeTransform() {
+        return ClassTransform.transformingMethodBodies(
+                method -> method.methodName().equalsString(name), new CodeTransform() {
                     @Override
                     public void atStart(CodeBuilder code) {
                         instructions.accept(code);
@@ -180,8 +216,7 @@ public final class PlantedBug {
 
     private static void readAtOnce(CodeBuilder code, CodeElement element) {
         if (element instanceof InvokeInstruction call && call.name().equalsString("readIndex")) {
-            code.invokestatic(WRONG, "readAtOnce",
-                    MethodTypeDesc.of(ConstantDescs.CD_void, RAFT_GROUP, READ_DONE));
+            code.invokestatic(WRONG, "readAtOnce", MethodTypeDesc.of(ConstantDescs.CD_void, RAFT_GROUP, READ_DONE));
         } else {
             code.with(element);
         }
@@ -196,7 +231,8 @@ public final class PlantedBug {
     }
 
     private static void neverUnknown(CodeBuilder code, CodeElement element) {
-        if (element instanceof TypeCheckInstruction check && check.opcode() == Opcode.INSTANCEOF
+        if (element instanceof TypeCheckInstruction check
+                && check.opcode() == Opcode.INSTANCEOF
                 && check.type().asInternalName().endsWith("RaftFailure$OutcomeUnknown")) {
             code.pop().iconst_0();
         } else if (element instanceof InvokeInstruction call && call.name().equalsString("isReadOnly")) {

@@ -18,6 +18,7 @@ public final class Tripwire {
     public static final String DIRECTORY = "balsa.chaos.tripwires";
     /** The file name prefix before the id of the paused process. */
     public static final String HIT = "hit-";
+
     private static final String FRONTEND = "dev/balsa/proxy/twophase/CrossGroupTransaction";
     private static final String GROUP = "dev/balsa/node/command/server/TwoPhaseCommitCommands";
     private static final String MOVING = "dev/balsa/node/reshard/";
@@ -38,7 +39,8 @@ public final class Tripwire {
         BEFORE_MAP("dev/balsa/node/controller/MetadataStore", "compareAndSetMap");
 
         /** The steps of a cross-group transaction. */
-        public static final List<Step> OF_TRANSACTIONS = List.copyOf(EnumSet.range(PARTICIPANT_AT_PREPARE, PARTICIPANT_AT_RELEASE));
+        public static final List<Step> OF_TRANSACTIONS =
+                List.copyOf(EnumSet.range(PARTICIPANT_AT_PREPARE, PARTICIPANT_AT_RELEASE));
         /** The steps of a slot migration. */
         public static final List<Step> OF_MOVES = List.copyOf(EnumSet.range(BEFORE_TAKE, BEFORE_MAP));
 

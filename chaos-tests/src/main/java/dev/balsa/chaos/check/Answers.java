@@ -42,7 +42,8 @@ public record Answers(Checker effects) implements Checker {
             }
         }
         String summary = verdict.summary() + ", " + answered + " answers";
-        return anomalies.isEmpty() ? new Verdict(verdict.outcome(), summary, List.of())
+        return anomalies.isEmpty()
+                ? new Verdict(verdict.outcome(), summary, List.of())
                 : Verdict.of(summary, anomalies);
     }
 }

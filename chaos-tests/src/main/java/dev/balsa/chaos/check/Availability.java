@@ -28,17 +28,28 @@ public record Availability(long recoveryMaxMillis) implements Checker {
     @Override
     public Verdict check(History history) {
         Stats figures = stats(history);
-        String summary = String.format(Locale.ROOT, "%d ok, %d failed, %d unknown; available %.1f %% of the time, "
-                + "longest gap %d ms, recovered %s", figures.ok, figures.failed, figures.unknown, figures.share * 100,
-                figures.longestGapMillis, figures.recoveryMillis < 0 ? "immediately" : "in " + figures.recoveryMillis
-                        + " ms");
+        String summary = String.format(
+                Locale.ROOT,
+                "%d ok, %d failed, %d unknown; available %.1f %% of the time, " + "longest gap %d ms, recovered %s",
+                figures.ok,
+                figures.failed,
+                figures.unknown,
+                figures.share * 100,
+                figures.longestGapMillis,
+                figures.recoveryMillis < 0 ? "immediately" : "in " + figures.recoveryMillis + " ms");
         boolean late = figures.recoveryMillis > recoveryMaxMillis;
         boolean never = figures.ok == 0;
-        return Verdict.of(summary, never
-                ? List.of(new Verdict.Anomaly("never available", "No operation succeeded", List.of()))
-                : late ? List.of(new Verdict.Anomaly("late recovery", "Operations failed until "
-                        + figures.recoveryMillis + " ms after the last fault had ended", lastTrouble(history)))
-                        : List.of());
+        return Verdict.of(
+                summary,
+                never
+                        ? List.of(new Verdict.Anomaly("never available", "No operation succeeded", List.of()))
+                        : late
+                                ? List.of(new Verdict.Anomaly(
+                                        "late recovery",
+                                        "Operations failed until " + figures.recoveryMillis
+                                                + " ms after the last fault had ended",
+                                        lastTrouble(history)))
+                                : List.of());
     }
 
     private static List<Pair> lastTrouble(History history) {
@@ -73,9 +84,13 @@ public record Availability(long recoveryMaxMillis) implements Checker {
             }
         }
         long end = history.ops().isEmpty() ? 0 : history.ops().getLast().nanos();
-        return new Stats(share(successes, end), longestGap(successes, end) / 1_000_000,
-                lastFault < 0 || lastTrouble < 0 ? -1 : (lastTrouble - lastFault) / 1_000_000, successes.size(),
-                failed, unknown);
+        return new Stats(
+                share(successes, end),
+                longestGap(successes, end) / 1_000_000,
+                lastFault < 0 || lastTrouble < 0 ? -1 : (lastTrouble - lastFault) / 1_000_000,
+                successes.size(),
+                failed,
+                unknown);
     }
 
     private static double share(List<Long> successes, long end) {
@@ -84,7 +99,10 @@ public record Availability(long recoveryMaxMillis) implements Checker {
         }
         long first = successes.getFirst() / SLICE_NANOS;
         long slices = end / SLICE_NANOS - first + 1;
-        long served = successes.stream().mapToLong(nanos -> nanos / SLICE_NANOS).distinct().count();
+        long served = successes.stream()
+                .mapToLong(nanos -> nanos / SLICE_NANOS)
+                .distinct()
+                .count();
         return (double) served / slices;
     }
 

@@ -34,8 +34,10 @@ public record BankTotal(long total) implements Checker {
                 negative |= account.getValue().asLong() < 0;
             }
             if (sum != total) {
-                anomalies.add(new Verdict.Anomaly("wrong total", "The accounts hold " + sum + ", not " + total + ": "
-                        + Edn.write(pair.value()), List.of(pair)));
+                anomalies.add(new Verdict.Anomaly(
+                        "wrong total",
+                        "The accounts hold " + sum + ", not " + total + ": " + Edn.write(pair.value()),
+                        List.of(pair)));
             } else if (negative) {
                 anomalies.add(new Verdict.Anomaly("negative account", Edn.write(pair.value()), List.of(pair)));
             }

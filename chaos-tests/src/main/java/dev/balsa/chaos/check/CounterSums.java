@@ -26,8 +26,10 @@ final class CounterSums {
     static Outcome decide(Value initial, List<Pair> ops) {
         // For each amount, in descending order, the queue holds the indexes at which unused increments began.
         Map<Long, Queue<Long>> spare = new TreeMap<>(Comparator.reverseOrder());
-        ops.stream().filter(op -> op.unknown() && op.f().equals("add")).forEach(add ->
-                spare.computeIfAbsent(add.value().asLong(), _ -> new PriorityQueue<>()).add(add.startIndex()));
+        ops.stream()
+                .filter(op -> op.unknown() && op.f().equals("add"))
+                .forEach(add -> spare.computeIfAbsent(add.value().asLong(), _ -> new PriorityQueue<>())
+                        .add(add.startIndex()));
         long larger = 0;
         for (long amount : spare.keySet()) {
             if (amount <= 0 || larger % amount != 0) {
@@ -35,8 +37,12 @@ final class CounterSums {
             }
             larger = amount;
         }
-        List<Pair> order = ops.stream().filter(Pair::ok).sorted(Comparator.comparingLong(CounterSums::before)
-                .thenComparingLong(CounterSums::after).thenComparingLong(Pair::startIndex)).toList();
+        List<Pair> order = ops.stream()
+                .filter(Pair::ok)
+                .sorted(Comparator.comparingLong(CounterSums::before)
+                        .thenComparingLong(CounterSums::after)
+                        .thenComparingLong(Pair::startIndex))
+                .toList();
         long[] firstEndFrom = new long[order.size()];
         long firstEnd = Long.MAX_VALUE;
         for (int i = order.size() - 1; i >= 0; i--) {
@@ -68,7 +74,9 @@ final class CounterSums {
 
     /** Returns the value of the counter before a completed operation. */
     static long before(Pair op) {
-        return op.f().equals("read") ? after(op) : after(op) - op.value().asList().getFirst().asLong();
+        return op.f().equals("read")
+                ? after(op)
+                : after(op) - op.value().asList().getFirst().asLong();
     }
 
     private static long after(Pair op) {

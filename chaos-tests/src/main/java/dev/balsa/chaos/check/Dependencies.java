@@ -43,7 +43,8 @@ final class Dependencies {
 
     void add(int from, int to, Kind kind, String why) {
         if (from != to) {
-            edges.get(from).computeIfAbsent(to, t -> new EnumMap<>(Kind.class))
+            edges.get(from)
+                    .computeIfAbsent(to, t -> new EnumMap<>(Kind.class))
                     .putIfAbsent(kind, new Edge(from, to, kind, why));
         }
     }
@@ -61,9 +62,10 @@ final class Dependencies {
         for (int from = 0; from < edges.size(); from++) {
             for (EnumMap<Kind, Edge> between : edges.get(from).values()) {
                 for (Edge edge : between.values()) {
-                    boolean candidate = (once.isEmpty() ? kinds : once).contains(edge.kind)
-                            && knots[edge.from] == knots[edge.to];
-                    if (candidate && shortest.getOrDefault(knots[from], List.of()).size() != 2) {
+                    boolean candidate =
+                            (once.isEmpty() ? kinds : once).contains(edge.kind) && knots[edge.from] == knots[edge.to];
+                    if (candidate
+                            && shortest.getOrDefault(knots[from], List.of()).size() != 2) {
                         List<Edge> cycle = close(edge, kinds, knots);
                         List<Edge> known = shortest.get(knots[from]);
                         if (!cycle.isEmpty() && (known == null || cycle.size() < known.size())) {
@@ -84,8 +86,10 @@ final class Dependencies {
             int at = next.remove();
             for (EnumMap<Kind, Edge> between : edges.get(at).values()) {
                 for (Edge edge : between.values()) {
-                    if (!kinds.contains(edge.kind) || knots[edge.to] != knots[first.from]
-                            || edge.to == first.to || reachedBy.putIfAbsent(edge.to, edge) != null) {
+                    if (!kinds.contains(edge.kind)
+                            || knots[edge.to] != knots[first.from]
+                            || edge.to == first.to
+                            || reachedBy.putIfAbsent(edge.to, edge) != null) {
                         continue;
                     }
                     if (edge.to == first.from) {

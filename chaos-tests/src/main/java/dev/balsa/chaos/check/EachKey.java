@@ -27,13 +27,15 @@ public record EachKey(Checker checker, Set<String> names) implements Checker {
         for (Op op : history.ops()) {
             if (op.process() != Op.NEMESIS && names.contains(op.f())) {
                 List<Value> pair = op.value().asList();
-                keys.computeIfAbsent(pair.getFirst(), key -> new ArrayList<>()).add(new Op(op.index(), op.process(),
-                        op.type(), op.f(), pair.getLast(), op.nanos(), op.error()));
+                keys.computeIfAbsent(pair.getFirst(), key -> new ArrayList<>())
+                        .add(new Op(
+                                op.index(), op.process(), op.type(), op.f(), pair.getLast(), op.nanos(), op.error()));
                 count += op.type() == Op.Type.INVOKE ? 0 : 1;
             }
         }
         List<Verdict.Anomaly> anomalies = new ArrayList<>();
-        keys.values().forEach(ops -> anomalies.addAll(checker.check(new History(ops)).anomalies()));
+        keys.values()
+                .forEach(ops -> anomalies.addAll(checker.check(new History(ops)).anomalies()));
         return Verdict.of(count + " operations on " + keys.size() + " keys", anomalies);
     }
 }

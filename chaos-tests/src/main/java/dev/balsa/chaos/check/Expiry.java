@@ -46,8 +46,8 @@ public record Expiry(long slackMillis) implements Checker {
     private static void never(Value key, List<Pair> reads, List<Verdict.Anomaly> anomalies) {
         for (Pair read : reads) {
             if (!read.value().asList().getLast().isNil()) {
-                anomalies.add(new Verdict.Anomaly("unexpected", "Key " + Edn.write(key) + " was never set",
-                        List.of(read)));
+                anomalies.add(
+                        new Verdict.Anomaly("unexpected", "Key " + Edn.write(key) + " was never set", List.of(read)));
             }
         }
     }
@@ -61,18 +61,23 @@ public record Expiry(long slackMillis) implements Checker {
             boolean alive = !read.value().asList().getLast().isNil();
             boolean certainlySet = set.ok() && set.endIndex() < read.startIndex();
             if (alive && dead != null && dead.endIndex() < read.startIndex()) {
-                anomalies.add(new Verdict.Anomaly("resurrected",
+                anomalies.add(new Verdict.Anomaly(
+                        "resurrected",
                         "Key " + Edn.write(key) + " reappeared after it had expired",
                         List.of(set, dead, read)));
             }
             if (alive && set.ok() && read.startNanos() > set.endNanos() + (millis + slackMillis) * NANOS) {
-                anomalies.add(new Verdict.Anomaly("expired too late", "Key " + Edn.write(key) + " still exists "
-                        + (read.startNanos() - set.endNanos()) / NANOS + " ms after it was set with a TTL of " + millis,
+                anomalies.add(new Verdict.Anomaly(
+                        "expired too late",
+                        "Key " + Edn.write(key) + " still exists " + (read.startNanos() - set.endNanos()) / NANOS
+                                + " ms after it was set with a TTL of " + millis,
                         List.of(set, read)));
             }
             if (!alive && certainlySet && read.endNanos() < early) {
-                anomalies.add(new Verdict.Anomaly("expired too early", "Key " + Edn.write(key) + " is gone "
-                        + (read.endNanos() - set.startNanos()) / NANOS + " ms after it was set with a TTL of " + millis,
+                anomalies.add(new Verdict.Anomaly(
+                        "expired too early",
+                        "Key " + Edn.write(key) + " is gone " + (read.endNanos() - set.startNanos()) / NANOS
+                                + " ms after it was set with a TTL of " + millis,
                         List.of(set, read)));
             }
             if (!alive && certainlySet && (dead == null || read.endIndex() < dead.endIndex())) {

@@ -1,6 +1,5 @@
 package dev.balsa.chaos.check;
 
-import dev.balsa.chaos.check.Checker;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.History.Pair;
 import dev.balsa.chaos.history.Value;
@@ -21,10 +20,14 @@ public final class FreshSearches implements Checker {
     @Override
     public Verdict check(History history) {
         List<Pair> done = history.pairs().stream().filter(Pair::ok).toList();
-        List<Pair> searches = done.stream().filter(op -> op.f().equals("search"))
-                .sorted(Comparator.comparingLong(Pair::startNanos)).toList();
-        ArrayDeque<Pair> raises = done.stream().filter(op -> op.f().equals("raise"))
-                .sorted(Comparator.comparingLong(Pair::endNanos)).collect(Collectors.toCollection(ArrayDeque::new));
+        List<Pair> searches = done.stream()
+                .filter(op -> op.f().equals("search"))
+                .sorted(Comparator.comparingLong(Pair::startNanos))
+                .toList();
+        ArrayDeque<Pair> raises = done.stream()
+                .filter(op -> op.f().equals("raise"))
+                .sorted(Comparator.comparingLong(Pair::endNanos))
+                .collect(Collectors.toCollection(ArrayDeque::new));
         String summary = raises.size() + " transactions, " + searches.size() + " searches";
         Map<Long, Long> levels = new TreeMap<>();
         List<Verdict.Anomaly> anomalies = new ArrayList<>();
@@ -45,13 +48,14 @@ public final class FreshSearches implements Checker {
         for (Value match : search.value().asList().getLast().asList()) {
             long document = match.asList().getFirst().asLong();
             if (found.put(document, match.asList().getLast().asLong()) != null) {
-                anomalies.add(new Verdict.Anomaly("duplicate", "document " + document + " appears twice",
-                        List.of(search)));
+                anomalies.add(
+                        new Verdict.Anomaly("duplicate", "document " + document + " appears twice", List.of(search)));
             }
         }
         levels.forEach((document, level) -> {
             if (level >= least && found.getOrDefault(document, 0L) < level) {
-                anomalies.add(new Verdict.Anomaly("stale search",
+                anomalies.add(new Verdict.Anomaly(
+                        "stale search",
                         "document " + document + " had reached level " + level + " before the search began",
                         List.of(search)));
             }

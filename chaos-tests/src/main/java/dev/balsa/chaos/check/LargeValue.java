@@ -22,14 +22,28 @@ public final class LargeValue implements Model {
     public @Nullable Value step(Value state, Pair op) {
         List<Value> given = op.f().equals("read") ? List.of() : op.value().asList();
         return switch (op.f()) {
-            case "read" -> op.unknown() || state.equals(ANY) || state.equals(op.value())
-                    ? op.unknown() ? state : op.value() : null;
-            case "write" -> Value.vector(run(given.get(0).asLong(), 0, given.get(1).asLong()));
+            case "read" ->
+                op.unknown() || state.equals(ANY) || state.equals(op.value())
+                        ? op.unknown() ? state : op.value()
+                        : null;
+            case "write" ->
+                Value.vector(run(given.get(0).asLong(), 0, given.get(1).asLong()));
             case "delete" -> Value.vector();
-            case "append" -> state.equals(ANY) ? ANY
-                    : joined(state.asList(), List.of(run(given.get(0).asLong(), 0, given.get(1).asLong())));
-            case "range" -> state.equals(ANY) ? ANY
-                    : over(state.asList(), given.get(0).asLong(), given.get(1).asLong(), given.get(2).asLong());
+            case "append" ->
+                state.equals(ANY)
+                        ? ANY
+                        : joined(
+                                state.asList(),
+                                List.of(run(
+                                        given.get(0).asLong(), 0, given.get(1).asLong())));
+            case "range" ->
+                state.equals(ANY)
+                        ? ANY
+                        : over(
+                                state.asList(),
+                                given.get(0).asLong(),
+                                given.get(1).asLong(),
+                                given.get(2).asLong());
             default -> throw new IllegalArgumentException("unknown operation on a large value: " + op.f());
         };
     }
@@ -94,13 +108,16 @@ public final class LargeValue implements Model {
         if (write.f().equals("delete")) {
             return runs.isEmpty();
         }
-        long written = write.value().asList().get(write.f().equals("range") ? 1 : 0).asLong();
+        long written =
+                write.value().asList().get(write.f().equals("range") ? 1 : 0).asLong();
         return runs.stream().anyMatch(run -> number(run) == written);
     }
 
     /** Any indeterminate write may matter: even an append that was overwritten has shifted later appends. */
     @Override
     public List<Pair> relevant(List<Pair> ops) {
-        return ops.stream().filter(op -> !op.unknown() || !op.f().equals("read")).toList();
+        return ops.stream()
+                .filter(op -> !op.unknown() || !op.f().equals("read"))
+                .toList();
     }
 }

@@ -49,8 +49,9 @@ public record Linearizability(Model model, int configurationsMax) implements Che
             }
         }
         String summary = count + " operations on " + keys.size() + " keys"
-                + (undecided == 0 ? "" : ", " + undecided + " of them undecided: more than " + configurationsMax
-                        + " configurations");
+                + (undecided == 0
+                        ? ""
+                        : ", " + undecided + " of them undecided: more than " + configurationsMax + " configurations");
         return undecided > 0 && anomalies.isEmpty()
                 ? new Verdict(Verdict.Outcome.UNDECIDED, summary, List.of())
                 : Verdict.of(summary, anomalies);

@@ -35,6 +35,7 @@ public final class ListAppend implements Checker {
     private final Map<Append, Pair> failedAppends = new HashMap<>();
     /** The value that the same transaction appends to the same key next. */
     private final Map<Append, Append> appendedNext = new HashMap<>();
+
     private final List<Read> reads = new ArrayList<>();
     private final Map<Value, List<Value>> longest = new LinkedHashMap<>();
     private final List<Verdict.Anomaly> anomalies = new ArrayList<>();
@@ -59,8 +60,9 @@ public final class ListAppend implements Checker {
             dependOnTime(graph);
             cycles(graph);
         }
-        return Verdict.of(transactions.size() + " transactions, " + reads.size() + " reads of " + longest.size()
-                + " lists", anomalies);
+        return Verdict.of(
+                transactions.size() + " transactions, " + reads.size() + " reads of " + longest.size() + " lists",
+                anomalies);
     }
 
     private void collect(List<Pair> pairs) {
@@ -93,8 +95,7 @@ public final class ListAppend implements Checker {
             }
         }
         for (Read read : reads) {
-            if (read.list.size() > longest.getOrDefault(read.key, List.of()).size()
-                    || !longest.containsKey(read.key)) {
+            if (read.list.size() > longest.getOrDefault(read.key, List.of()).size() || !longest.containsKey(read.key)) {
                 longest.put(read.key, read.list);
             }
         }
@@ -132,23 +133,34 @@ public final class ListAppend implements Checker {
         Pair reader = transactions.get(read.by);
         List<Value> all = longest.getOrDefault(read.key, List.of());
         if (!all.subList(0, read.list.size()).equals(read.list)) {
-            found("incompatible order",
+            found(
+                    "incompatible order",
                     "Two reads of key " + Edn.write(read.key) + " are not prefixes of the same list: "
-                    + Edn.write(Value.vector(read.list)) + " and " + Edn.write(Value.vector(all)), reader);
+                            + Edn.write(Value.vector(read.list)) + " and " + Edn.write(Value.vector(all)),
+                    reader);
         }
         Set<Value> seen = new HashSet<>();
         for (Value value : read.list) {
             Append append = new Append(read.key, value);
             Pair failed = failedAppends.get(append);
             if (!seen.add(value)) {
-                found("duplicate", Edn.write(value) + " was appended once to key " + Edn.write(read.key)
-                        + " and is there twice", reader, appender(append));
+                found(
+                        "duplicate",
+                        Edn.write(value) + " was appended once to key " + Edn.write(read.key) + " and is there twice",
+                        reader,
+                        appender(append));
             } else if (failed != null) {
-                found("G1a", "Aborted read: " + Edn.write(value) + " in key " + Edn.write(read.key)
-                        + " was appended by a failed transaction", reader, failed);
+                found(
+                        "G1a",
+                        "Aborted read: " + Edn.write(value) + " in key " + Edn.write(read.key)
+                                + " was appended by a failed transaction",
+                        reader,
+                        failed);
             } else if (!appenders.containsKey(append)) {
-                found("unknown value", Edn.write(value) + " in key " + Edn.write(read.key)
-                        + " was never appended", reader);
+                found(
+                        "unknown value",
+                        Edn.write(value) + " in key " + Edn.write(read.key) + " was never appended",
+                        reader);
             }
         }
         intermediate(read, reader);
@@ -161,8 +173,12 @@ public final class ListAppend implements Checker {
         Append last = new Append(read.key, read.list.getLast());
         Integer by = appenders.get(last);
         if (by != null && by != read.by && appendedNext.containsKey(last)) {
-            found("G1b", "Intermediate read: " + Edn.write(read.list.getLast()) + " in key " + Edn.write(read.key)
-                    + " is not the last that its transaction appended", reader, transactions.get(by));
+            found(
+                    "G1b",
+                    "Intermediate read: " + Edn.write(read.list.getLast()) + " in key " + Edn.write(read.key)
+                            + " is not the last that its transaction appended",
+                    reader,
+                    transactions.get(by));
         }
     }
 
@@ -180,8 +196,11 @@ public final class ListAppend implements Checker {
             }
             Integer other = first.putIfAbsent(List.of(read.key, read.list), read.by);
             if (other != null && other != read.by) {
-                found("lost update", "Both read the same list of key " + Edn.write(read.key)
-                        + " and appended to it", transactions.get(other), transactions.get(read.by));
+                found(
+                        "lost update",
+                        "Both read the same list of key " + Edn.write(read.key) + " and appended to it",
+                        transactions.get(other),
+                        transactions.get(read.by));
             }
         }
     }
@@ -189,9 +208,9 @@ public final class ListAppend implements Checker {
     /** Returns whether the reading transaction appends to the same list after the read and not before it. */
     private boolean appendsAfter(Read read) {
         for (Value step : transactions.get(read.by).value().asList()) {
-            if (step.asList().get(1).equals(read.key) && step.asList().getFirst().asText().equals("append")) {
-                Integer last = read.list.isEmpty() ? null
-                        : appenders.get(new Append(read.key, read.list.getLast()));
+            if (step.asList().get(1).equals(read.key)
+                    && step.asList().getFirst().asText().equals("append")) {
+                Integer last = read.list.isEmpty() ? null : appenders.get(new Append(read.key, read.list.getLast()));
                 return last == null || last != read.by;
             }
         }
@@ -207,8 +226,12 @@ public final class ListAppend implements Checker {
             for (int i = 0; i < list.size(); i++) {
                 seen.add(new Append(key, list.get(i)));
                 if (i > 0) {
-                    graph.add(by(key, list.get(i - 1)), by(key, list.get(i)), Kind.WW, "key " + Edn.write(key)
-                            + ": " + Edn.write(list.get(i - 1)) + " before " + Edn.write(list.get(i)));
+                    graph.add(
+                            by(key, list.get(i - 1)),
+                            by(key, list.get(i)),
+                            Kind.WW,
+                            "key " + Edn.write(key) + ": " + Edn.write(list.get(i - 1)) + " before "
+                                    + Edn.write(list.get(i)));
                 }
             }
         });
@@ -220,18 +243,27 @@ public final class ListAppend implements Checker {
         for (Read read : reads) {
             List<Value> all = longest.getOrDefault(read.key, List.of());
             if (!read.list.isEmpty()) {
-                graph.add(by(read.key, read.list.getLast()), read.by, Kind.WR,
+                graph.add(
+                        by(read.key, read.list.getLast()),
+                        read.by,
+                        Kind.WR,
                         "key " + Edn.write(read.key) + ": saw " + Edn.write(read.list.getLast()));
             }
             if (read.list.size() < all.size()) {
                 Value next = all.get(read.list.size());
-                graph.add(read.by, by(read.key, next), Kind.RW,
+                graph.add(
+                        read.by,
+                        by(read.key, next),
+                        Kind.RW,
                         "key " + Edn.write(read.key) + ": did not see " + Edn.write(next));
             } else {
                 // An append that was never read follows all appends that were.
                 for (int appender : unseen.getOrDefault(read.key, List.of())) {
-                    graph.add(read.by, appender, Kind.RW, "key " + Edn.write(read.key)
-                            + ": did not see its append, which was never read");
+                    graph.add(
+                            read.by,
+                            appender,
+                            Kind.RW,
+                            "key " + Edn.write(read.key) + ": did not see its append, which was never read");
                 }
             }
         }
@@ -296,13 +328,18 @@ public final class ListAppend implements Checker {
             return;
         }
         for (List<Edge> cycle : graph.cycles(kinds, once)) {
-            StringBuilder text = new StringBuilder("A cycle: each of these came before the next, and the last before "
-                    + "the first.");
+            StringBuilder text = new StringBuilder(
+                    "A cycle: each of these came before the next, and the last before " + "the first.");
             List<Pair> involved = new ArrayList<>();
             for (Edge edge : cycle) {
                 involved.add(transactions.get(edge.from()));
-                text.append("\n  ").append(transactions.get(edge.from()).text())
-                        .append("\n    ").append(edge.kind().words).append(" (").append(edge.why()).append(')');
+                text.append("\n  ")
+                        .append(transactions.get(edge.from()).text())
+                        .append("\n    ")
+                        .append(edge.kind().words)
+                        .append(" (")
+                        .append(edge.why())
+                        .append(')');
             }
             text.append("\n  ").append(transactions.get(cycle.getFirst().from()).text());
             add(new Verdict.Anomaly(name, text.toString(), involved));

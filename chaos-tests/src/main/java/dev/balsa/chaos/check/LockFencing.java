@@ -35,7 +35,10 @@ public record LockFencing(long slackMillis) implements Checker {
             Value token = acquire.value().get("token");
             long until = acquire.startNanos() + (acquire.value().get("millis").asLong() - slackMillis) * 1_000_000;
             Pair release = releases.get(token);
-            held.add(new Held(acquire, token.asLong(), acquire.endNanos(),
+            held.add(new Held(
+                    acquire,
+                    token.asLong(),
+                    acquire.endNanos(),
                     release == null ? until : Math.min(until, release.startNanos())));
         }
         List<Verdict.Anomaly> anomalies = new ArrayList<>();
@@ -52,9 +55,11 @@ public record LockFencing(long slackMillis) implements Checker {
                 continue;
             }
             if (longest != null && next.fromNanos < longest.untilNanos) {
-                anomalies.add(new Verdict.Anomaly("held twice", "Tokens " + longest.token + " and " + next.token
-                        + " held the lock together for "
-                        + (Math.min(longest.untilNanos, next.untilNanos) - next.fromNanos) / 1_000_000 + " ms",
+                anomalies.add(new Verdict.Anomaly(
+                        "held twice",
+                        "Tokens " + longest.token + " and " + next.token
+                                + " held the lock together for "
+                                + (Math.min(longest.untilNanos, next.untilNanos) - next.fromNanos) / 1_000_000 + " ms",
                         List.of(longest.by, next.by)));
             }
             if (longest == null || next.untilNanos > longest.untilNanos) {
@@ -77,8 +82,10 @@ public record LockFencing(long slackMillis) implements Checker {
                 }
             }
             if (largest != null && largest.token >= next.token) {
-                anomalies.add(new Verdict.Anomaly("token went back", "Token " + next.token + " was issued after "
-                        + largest.token, List.of(largest.by, next.by)));
+                anomalies.add(new Verdict.Anomaly(
+                        "token went back",
+                        "Token " + next.token + " was issued after " + largest.token,
+                        List.of(largest.by, next.by)));
             }
         }
     }

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class MessageOrder implements Checker {
     public static final long NO_ORDER = 0;
     /** Faults that delay no message. */
-    private static final Set<String> HARMLESS = Set.of("transfer", "snapshot", "cut", "half-command", "proxy-kill",
-            "clock-jump", "clock-strobe");
+    private static final Set<String> HARMLESS =
+            Set.of("transfer", "snapshot", "cut", "half-command", "proxy-kill", "clock-jump", "clock-strobe");
+
     private static final long LATE_NANOS = 5_000_000_000L;
     private static final int SHOWN_MAX = 20;
 
@@ -51,14 +52,14 @@ public final class MessageOrder implements Checker {
         }
         listens.sort(Comparator.comparingLong(Pair::endIndex));
         for (Pair listen : listens) {
-            Session session = sessions.computeIfAbsent(listen.value().get("session"),
-                    s -> new Session(new ArrayList<>(), new HashMap<>()));
+            Session session = sessions.computeIfAbsent(
+                    listen.value().get("session"), s -> new Session(new ArrayList<>(), new HashMap<>()));
             session.listens.add(listen);
             for (Value message : listen.value().get("messages").asList()) {
                 Pair before = session.heard.putIfAbsent(message, listen);
                 if (before != null) {
-                    anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(message) + " was delivered twice",
-                            List.of(before, listen)));
+                    anomalies.add(new Verdict.Anomaly(
+                            "duplicate", Edn.write(message) + " was delivered twice", List.of(before, listen)));
                 }
                 strangers(message, published.get(message), listen, anomalies);
             }
@@ -69,23 +70,25 @@ public final class MessageOrder implements Checker {
             order(session, published, anomalies);
         }
         int due = lost(history, sessions, published, anomalies);
-        return Verdict.of(published.size() + " published, " + heard + " received in " + sessions.size() + " sessions, "
-                + due + " had to arrive",
+        return Verdict.of(
+                published.size() + " published, " + heard + " received in " + sessions.size() + " sessions, " + due
+                        + " had to arrive",
                 anomalies.subList(0, Math.min(SHOWN_MAX, anomalies.size())));
     }
 
-    private static void strangers(Value message, @Nullable Pair publish, Pair listen,
-            List<Verdict.Anomaly> anomalies) {
+    private static void strangers(Value message, @Nullable Pair publish, Pair listen, List<Verdict.Anomaly> anomalies) {
         if (publish == null) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(message) + " was never published",
-                    List.of(listen)));
+            anomalies.add(
+                    new Verdict.Anomaly("unexpected", Edn.write(message) + " was never published", List.of(listen)));
         } else if (publish.failed()) {
             anomalies.add(new Verdict.Anomaly(
-                    "unexpected", Edn.write(message) + " was delivered, but its publish failed",
+                    "unexpected",
+                    Edn.write(message) + " was delivered, but its publish failed",
                     List.of(publish, listen)));
         } else if (listen.endIndex() < publish.startIndex()) {
             anomalies.add(new Verdict.Anomaly(
-                    "unexpected", Edn.write(message) + " was delivered before it was published",
+                    "unexpected",
+                    Edn.write(message) + " was delivered before it was published",
                     List.of(listen, publish)));
         }
     }
@@ -103,8 +106,10 @@ public final class MessageOrder implements Checker {
                 Pair earlier = before == null ? null : published.get(before);
                 Pair heard = before == null ? null : session.heard.get(before);
                 if (before != null && earlier != null && heard != null && before.asLong() > message.asLong()) {
-                    anomalies.add(new Verdict.Anomaly("out of order", Edn.write(message) + " was delivered after "
-                            + Edn.write(before) + " of the same publisher", List.of(publish, earlier, heard, listen)));
+                    anomalies.add(new Verdict.Anomaly(
+                            "out of order",
+                            Edn.write(message) + " was delivered after " + Edn.write(before) + " of the same publisher",
+                            List.of(publish, earlier, heard, listen)));
                 }
             }
         }
@@ -115,7 +120,10 @@ public final class MessageOrder implements Checker {
     }
 
     /** Returns the number of deliveries that were due. */
-    private static int lost(History history, Map<Value, Session> sessions, Map<Value, Pair> published,
+    private static int lost(
+            History history,
+            Map<Value, Session> sessions,
+            Map<Value, Pair> published,
             List<Verdict.Anomaly> anomalies) {
         List<Span> breaks = breaks(history);
         Set<Value> told = new HashSet<>();
@@ -123,23 +131,28 @@ public final class MessageOrder implements Checker {
         for (Session session : sessions.values()) {
             Pair last = session.listens.getLast();
             Map<Value, Long> newest = new HashMap<>();
-            session.heard.keySet().stream().map(published::get).filter(publish -> publish != null && publish.ok())
+            session.heard.keySet().stream()
+                    .map(published::get)
+                    .filter(publish -> publish != null && publish.ok())
                     .forEach(publish -> newest.merge(publisher(publish), publish.startIndex(), Math::max));
             newest.remove(Value.of(NO_ORDER));
             for (Map.Entry<Value, Pair> one : published.entrySet()) {
                 Pair publish = one.getValue();
-                if (!publish.ok() || publish.startIndex() < session.listens.getFirst().endIndex()) {
+                if (!publish.ok()
+                        || publish.startIndex() < session.listens.getFirst().endIndex()) {
                     continue;
                 }
                 Pair heard = session.heard.get(one.getKey());
                 boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex();
-                boolean late = calmNanos(breaks, publish.endNanos(), (heard == null ? last : heard).startNanos())
-                        > LATE_NANOS;
+                boolean late =
+                        calmNanos(breaks, publish.endNanos(), (heard == null ? last : heard).startNanos()) > LATE_NANOS;
                 due += heard != null || passed || late ? 1 : 0;
                 if ((late || passed && heard == null) && told.add(one.getKey())) {
-                    anomalies.add(new Verdict.Anomaly(heard == null ? "lost" : "late", Edn.write(one.getKey())
-                            + " was published while a session was subscribed, and "
-                            + (heard == null ? "never arrived" : "arrived late"),
+                    anomalies.add(new Verdict.Anomaly(
+                            heard == null ? "lost" : "late",
+                            Edn.write(one.getKey())
+                                    + " was published while a session was subscribed, and "
+                                    + (heard == null ? "never arrived" : "arrived late"),
                             List.of(publish, heard == null ? last : heard)));
                 }
             }

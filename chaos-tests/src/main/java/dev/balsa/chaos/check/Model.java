@@ -18,7 +18,8 @@ public interface Model {
      * Returns the state after the operation, or null if the operation is not legal in this state. An indeterminate
      * operation may return anything.
      */
-    @Nullable Value step(Value state, Pair op);
+    @Nullable
+    Value step(Value state, Pair op);
 
     /**
      * Returns whether no sequence of operations leads from this state to one in which the completed operation
@@ -55,13 +56,16 @@ public interface Model {
         public Verdict.Outcome decide(Value initial, List<Pair> ops) {
             return UniqueWrites.decide(initial, ops);
         }
+
         @Override
         public @Nullable Value step(Value state, Pair op) {
             return switch (op.f()) {
                 case "read" -> op.unknown() || agrees(state, op.value()) ? op.value() : null;
                 case "write" -> op.value();
                 case "cas" ->
-                        agrees(state, op.value().asList().getFirst()) ? op.value().asList().getLast() : null;
+                    agrees(state, op.value().asList().getFirst())
+                            ? op.value().asList().getLast()
+                            : null;
                 default -> throw new IllegalArgumentException("unknown register operation: " + op.f());
             };
         }
@@ -100,6 +104,7 @@ public interface Model {
         public Verdict.Outcome decide(Value initial, List<Pair> ops) {
             return CounterSums.decide(initial, ops);
         }
+
         @Override
         public @Nullable Value step(Value state, Pair op) {
             if (op.f().equals("read")) {
@@ -109,9 +114,13 @@ public interface Model {
                 throw new IllegalArgumentException("unknown counter operation: " + op.f());
             }
             if (op.unknown()) {
-                return state.equals(ANY) ? ANY : Value.of(state.asLong() + op.value().asLong());
+                return state.equals(ANY)
+                        ? ANY
+                        : Value.of(state.asLong() + op.value().asLong());
             }
-            return agrees(state, Value.of(CounterSums.before(op))) ? op.value().asList().getLast() : null;
+            return agrees(state, Value.of(CounterSums.before(op)))
+                    ? op.value().asList().getLast()
+                    : null;
         }
 
         @Override
@@ -121,7 +130,9 @@ public interface Model {
 
         @Override
         public List<Pair> relevant(List<Pair> ops) {
-            return ops.stream().filter(op -> !op.unknown() || op.f().equals("add")).toList();
+            return ops.stream()
+                    .filter(op -> !op.unknown() || op.f().equals("add"))
+                    .toList();
         }
     };
 

@@ -19,12 +19,16 @@ public record NoErrors(Checker effects) implements Checker {
     @Override
     public Verdict check(History history) {
         Verdict verdict = effects.check(history);
-        List<Op> errors =
-                history.ops().stream().filter(op -> op.process() != Op.NEMESIS && !op.error().isEmpty()).toList();
+        List<Op> errors = history.ops().stream()
+                .filter(op -> op.process() != Op.NEMESIS && !op.error().isEmpty())
+                .toList();
         List<Verdict.Anomaly> anomalies = new ArrayList<>(verdict.anomalies());
-        errors.stream().limit(TOLD_MAX).forEach(op -> anomalies.add(new Verdict.Anomaly("error",
-                String.format(Locale.ROOT, "%s at %.1f s: %s", op.f(), op.nanos() / 1e9, op.error()),
-                List.of(new Pair(op, null)))));
+        errors.stream()
+                .limit(TOLD_MAX)
+                .forEach(op -> anomalies.add(new Verdict.Anomaly(
+                        "error",
+                        String.format(Locale.ROOT, "%s at %.1f s: %s", op.f(), op.nanos() / 1e9, op.error()),
+                        List.of(new Pair(op, null)))));
         String summary = verdict.summary() + ", " + errors.size() + " errors";
         return errors.isEmpty() ? new Verdict(verdict.outcome(), summary, anomalies) : Verdict.of(summary, anomalies);
     }

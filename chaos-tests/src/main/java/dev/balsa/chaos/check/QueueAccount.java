@@ -38,8 +38,8 @@ public final class QueueAccount implements Checker {
                 for (Value value : pair.f().equals("drain") ? pair.value().asList() : one(pair.value())) {
                     Pair before = out.putIfAbsent(value, pair);
                     if (before != null) {
-                        anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(value) + " was dequeued twice",
-                                List.of(before, pair)));
+                        anomalies.add(new Verdict.Anomaly(
+                                "duplicate", Edn.write(value) + " was dequeued twice", List.of(before, pair)));
                     }
                 }
             }
@@ -49,8 +49,9 @@ public final class QueueAccount implements Checker {
             lost(in, out, unknown, anomalies);
         }
         order(in, out, anomalies);
-        return Verdict.of(in.size() + " enqueued, " + out.size() + " dequeued, " + unknown
-                + " indeterminate dequeues" + (drained ? "" : ", never drained"),
+        return Verdict.of(
+                in.size() + " enqueued, " + out.size() + " dequeued, " + unknown + " indeterminate dequeues"
+                        + (drained ? "" : ", never drained"),
                 anomalies.subList(0, Math.min(SHOWN_MAX, anomalies.size())));
     }
 
@@ -58,21 +59,19 @@ public final class QueueAccount implements Checker {
         return value.isNil() ? List.of() : List.of(value);
     }
 
-    private static void strangers(Value value, @Nullable Pair enqueue, Pair by,
-            List<Verdict.Anomaly> anomalies) {
+    private static void strangers(Value value, @Nullable Pair enqueue, Pair by, List<Verdict.Anomaly> anomalies) {
         if (enqueue == null) {
             anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " was never enqueued", List.of(by)));
         } else if (enqueue.failed()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " was dequeued, but its enqueue failed",
-                    List.of(enqueue, by)));
+            anomalies.add(new Verdict.Anomaly(
+                    "unexpected", Edn.write(value) + " was dequeued, but its enqueue failed", List.of(enqueue, by)));
         } else if (by.endIndex() < enqueue.startIndex()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " was dequeued before it was enqueued",
-                    List.of(by, enqueue)));
+            anomalies.add(new Verdict.Anomaly(
+                    "unexpected", Edn.write(value) + " was dequeued before it was enqueued", List.of(by, enqueue)));
         }
     }
 
-    private static void lost(Map<Value, Pair> in, Map<Value, Pair> out, int unknown,
-            List<Verdict.Anomaly> anomalies) {
+    private static void lost(Map<Value, Pair> in, Map<Value, Pair> out, int unknown, List<Verdict.Anomaly> anomalies) {
         List<Pair> lost = new ArrayList<>();
         in.forEach((value, enqueue) -> {
             if (enqueue.ok() && !out.containsKey(value)) {
@@ -80,8 +79,10 @@ public final class QueueAccount implements Checker {
             }
         });
         if (lost.size() > unknown) {
-            anomalies.add(new Verdict.Anomaly("lost", lost.size() + " were enqueued and never dequeued; only " + unknown
-                    + " dequeues are indeterminate", lost.subList(0, Math.min(SHOWN_MAX, lost.size()))));
+            anomalies.add(new Verdict.Anomaly(
+                    "lost",
+                    lost.size() + " were enqueued and never dequeued; only " + unknown + " dequeues are indeterminate",
+                    lost.subList(0, Math.min(SHOWN_MAX, lost.size()))));
         }
     }
 
@@ -108,9 +109,10 @@ public final class QueueAccount implements Checker {
                 }
             }
             if (!earliest.isNil() && end(out, earliest) < start(out, value) && anomalies.size() < SHOWN_MAX) {
-                anomalies.add(new Verdict.Anomaly("out of order", Edn.write(earliest) + " was enqueued after "
-                        + Edn.write(value) + " and dequeued before it", List.of(pair(in, value), pair(in, earliest),
-                                pair(out, earliest), pair(out, value))));
+                anomalies.add(new Verdict.Anomaly(
+                        "out of order",
+                        Edn.write(earliest) + " was enqueued after " + Edn.write(value) + " and dequeued before it",
+                        List.of(pair(in, value), pair(in, earliest), pair(out, earliest), pair(out, value))));
             }
         }
     }

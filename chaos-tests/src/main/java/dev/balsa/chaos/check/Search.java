@@ -28,9 +28,15 @@ final class Search {
         final int number;
         final boolean call;
         final long index;
-        @Nullable Entry before;
-        @Nullable Entry after;
-        @Nullable Entry end;
+
+        @Nullable
+        Entry before;
+
+        @Nullable
+        Entry after;
+
+        @Nullable
+        Entry end;
 
         Entry(int number, boolean call, long index) {
             this.number = number;
@@ -49,6 +55,7 @@ final class Search {
      * they are linearized in order.
      */
     private final int[] sameBefore;
+
     private final int configurationsMax;
     private int known;
 

@@ -43,13 +43,15 @@ public final class SetMembers implements Checker {
         for (Value member : read.value().asList()) {
             Pair add = adds.get(member);
             if (!seen.add(member)) {
-                anomalies.add(new Verdict.Anomaly("twice", Edn.write(member) + " is there more than once",
+                anomalies.add(new Verdict.Anomaly(
+                        "twice",
+                        Edn.write(member) + " is there more than once",
                         add == null ? List.of(read) : List.of(add, read)));
             } else if (add == null) {
                 anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(member) + " was never added", List.of(read)));
             } else if (add.failed()) {
-                anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(member) + " is there, but its add failed",
-                        List.of(add, read)));
+                anomalies.add(new Verdict.Anomaly(
+                        "unexpected", Edn.write(member) + " is there, but its add failed", List.of(add, read)));
             }
         }
     }
@@ -84,7 +86,8 @@ public final class SetMembers implements Checker {
             }
             certain.forEach((member, proof) -> {
                 if (!members.contains(member) && told.add(member)) {
-                    anomalies.add(new Verdict.Anomaly(proof.f().equals("add") ? "lost" : "vanished",
+                    anomalies.add(new Verdict.Anomaly(
+                            proof.f().equals("add") ? "lost" : "vanished",
                             Edn.write(member) + " was there after " + proof.f() + " (index " + proof.endIndex()
                                     + "), and is missing in a read that began later (index " + read.startIndex() + ")",
                             List.of(proof, read)));

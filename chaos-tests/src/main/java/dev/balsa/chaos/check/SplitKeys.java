@@ -46,17 +46,23 @@ public final class SplitKeys implements Checker {
     }
 
     private static void place(Pair where, List<Verdict.Anomaly> anomalies) {
-        long taken = where.ok() ? where.value().asList().stream().filter(place -> !place.isNil()).count() : 1;
+        long taken = where.ok()
+                ? where.value().asList().stream()
+                        .filter(place -> !place.isNil())
+                        .count()
+                : 1;
         if (taken != 1) {
-            anomalies.add(new Verdict.Anomaly(taken == 0 ? "vanished" : "doubled", "A key that is only ever renamed "
-                    + "is at " + taken + " places: " + Edn.write(where.value()), List.of(where)));
+            anomalies.add(new Verdict.Anomaly(
+                    taken == 0 ? "vanished" : "doubled",
+                    "A key that is only ever renamed " + "is at " + taken + " places: " + Edn.write(where.value()),
+                    List.of(where)));
         }
     }
 
     private static void count(Pair pair, List<Verdict.Anomaly> anomalies) {
         if (pair.ok() && pair.value().asList().getLast().asLong() % 2 != 0) {
-            anomalies.add(new Verdict.Anomaly("torn", pair.f() + " found half a pair: " + Edn.write(pair.value()),
-                    List.of(pair)));
+            anomalies.add(new Verdict.Anomaly(
+                    "torn", pair.f() + " found half a pair: " + Edn.write(pair.value()), List.of(pair)));
         }
     }
 
@@ -64,8 +70,8 @@ public final class SplitKeys implements Checker {
         List<Value> values = read.value().asList().getLast().asList();
         for (int group = 0; group < GROUPS; group++) {
             if (!values.get(group).equals(values.get(group + GROUPS))) {
-                anomalies.add(new Verdict.Anomaly("torn", "The keys of one group differ in one read: "
-                        + Edn.write(read.value()), List.of(read)));
+                anomalies.add(new Verdict.Anomaly(
+                        "torn", "The keys of one group differ in one read: " + Edn.write(read.value()), List.of(read)));
                 return true;
             }
         }
@@ -91,7 +97,8 @@ public final class SplitKeys implements Checker {
         Op end = pair.end();
         if (end != null) {
             Value result = f.equals("read") && pair.ok()
-                    ? end.value().asList().getLast().asList().get(group) : argument;
+                    ? end.value().asList().getLast().asList().get(group)
+                    : argument;
             to.add(op(end, process, f, Value.vector(register, result)));
         }
     }

@@ -40,8 +40,8 @@ public final class StreamDelivery implements Checker {
                     seen.putIfAbsent(value, pair);
                     Pair before = pair.f().equals("pending") ? null : taken.putIfAbsent(value, pair);
                     if (before != null) {
-                        anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(entry)
-                                + " was delivered as new twice", List.of(before, pair)));
+                        anomalies.add(new Verdict.Anomaly(
+                                "duplicate", Edn.write(entry) + " was delivered as new twice", List.of(before, pair)));
                     }
                     checkAdd(entry, adds.get(value), pair, anomalies);
                 }
@@ -50,30 +50,36 @@ public final class StreamDelivery implements Checker {
         if (drained && pendingKnown) {
             adds.forEach((value, add) -> {
                 if (add.ok() && !seen.containsKey(value)) {
-                    anomalies.add(new Verdict.Anomaly("lost", Edn.write(value)
-                            + " was added, and is neither delivered nor pending nor left", List.of(add)));
+                    anomalies.add(new Verdict.Anomaly(
+                            "lost",
+                            Edn.write(value) + " was added, and is neither delivered nor pending nor left",
+                            List.of(add)));
                 }
             });
         }
         ids(adds, anomalies);
-        return Verdict.of(adds.size() + " entries, " + taken.size() + " delivered"
-                + (drained ? "" : ", never drained"), anomalies);
+        return Verdict.of(
+                adds.size() + " entries, " + taken.size() + " delivered" + (drained ? "" : ", never drained"),
+                anomalies);
     }
 
-    private static void checkAdd(Value entry, @Nullable Pair add, Pair by,
-            List<Verdict.Anomaly> anomalies) {
+    private static void checkAdd(Value entry, @Nullable Pair add, Pair by, List<Verdict.Anomaly> anomalies) {
         if (add == null || add.failed()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(entry) + " was delivered, but "
-                    + (add == null ? "never added" : "its add failed"), List.of(by)));
-        } else if (add.ok() && !add.value().asList().getLast().equals(entry.asList().getFirst())) {
-            anomalies.add(new Verdict.Anomaly("another id", Edn.write(entry) + " was added as "
-                    + Edn.write(add.value()), List.of(add, by)));
+            anomalies.add(new Verdict.Anomaly(
+                    "unexpected",
+                    Edn.write(entry) + " was delivered, but " + (add == null ? "never added" : "its add failed"),
+                    List.of(by)));
+        } else if (add.ok()
+                && !add.value().asList().getLast().equals(entry.asList().getFirst())) {
+            anomalies.add(new Verdict.Anomaly(
+                    "another id", Edn.write(entry) + " was added as " + Edn.write(add.value()), List.of(add, by)));
         }
     }
 
     /** Checks that an add that completed before another began has a smaller id. */
     private static void ids(Map<Value, Pair> adds, List<Verdict.Anomaly> anomalies) {
-        List<Pair> byStart = new ArrayList<>(adds.values().stream().filter(Pair::ok).toList());
+        List<Pair> byStart =
+                new ArrayList<>(adds.values().stream().filter(Pair::ok).toList());
         byStart.sort((a, b) -> Long.compare(a.startIndex(), b.startIndex()));
         List<Pair> byEnd = new ArrayList<>(byStart);
         byEnd.sort((a, b) -> Long.compare(a.endIndex(), b.endIndex()));
@@ -86,8 +92,10 @@ public final class StreamDelivery implements Checker {
                 }
             }
             if (largest != null && compare(largest, add) >= 0) {
-                anomalies.add(new Verdict.Anomaly("id went back", Edn.write(add.value()) + " was added after "
-                        + Edn.write(largest.value()), List.of(largest, add)));
+                anomalies.add(new Verdict.Anomaly(
+                        "id went back",
+                        Edn.write(add.value()) + " was added after " + Edn.write(largest.value()),
+                        List.of(largest, add)));
             }
         }
     }

@@ -36,12 +36,22 @@ public final class Timeline {
         List<Long> places = new ArrayList<>(cuts);
         int width = LEFT + STEP * Math.max(1, places.size()) + 20;
         int height = ROW * Math.max(1, rows.size()) + 10;
-        StringBuilder svg = new StringBuilder(String.format(Locale.ROOT,
+        StringBuilder svg = new StringBuilder(String.format(
+                Locale.ROOT,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" font-family=\"monospace\" "
-                        + "font-size=\"11\">%n", width, height));
-        rows.forEach((process, at) -> svg.append(String.format(Locale.ROOT,
+                        + "font-size=\"11\">%n",
+                width,
+                height));
+        rows.forEach((process, at) -> svg.append(String.format(
+                Locale.ROOT,
                 "<text x=\"4\" y=\"%d\">process %d</text><line x1=\"%d\" x2=\"%d\" y1=\"%d\" y2=\"%d\" "
-                        + "stroke=\"#ddd\"/>%n", at * ROW + 24, process, LEFT, width, at * ROW + 32, at * ROW + 32)));
+                        + "stroke=\"#ddd\"/>%n",
+                at * ROW + 24,
+                process,
+                LEFT,
+                width,
+                at * ROW + 32,
+                at * ROW + 32)));
         List<Pair> sorted = new ArrayList<>(ops);
         sorted.sort(Comparator.comparingLong(Pair::startIndex));
         for (Pair op : sorted) {
@@ -58,14 +68,25 @@ public final class Timeline {
         String label = op.f() + " " + Edn.write(op.value());
         int letters = Math.max(3, (to - from - 8) / 7);
         String shown = label.length() <= letters ? label : label.substring(0, letters - 1) + "…";
-        return String.format(Locale.ROOT,
+        return String.format(
+                Locale.ROOT,
                 "<g><title>%s</title><rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"22\" rx=\"3\" fill=\"%s\" "
                         + "stroke=\"#678\"/><text x=\"%d\" y=\"%d\">%s</text></g>%n",
-                escape(op.text()), from, top, Math.max(4, to - from - 4), colour, from + 4, top + 15, escape(shown));
+                escape(op.text()),
+                from,
+                top,
+                Math.max(4, to - from - 4),
+                colour,
+                from + 4,
+                top + 15,
+                escape(shown));
     }
 
     /** Escapes text for HTML. */
     public static String escape(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\"", "&quot;");
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&quot;");
     }
 }

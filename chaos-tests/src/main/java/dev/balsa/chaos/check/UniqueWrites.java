@@ -31,6 +31,7 @@ final class UniqueWrites {
     private final Set<Value> held = new HashSet<>();
     /** Maps a value to the one that a compare-and-set replaced it with. */
     private final Map<Value, Value> successors = new HashMap<>();
+
     private final ZoneSchedule schedule = new ZoneSchedule();
     private int valuesInClusters;
 

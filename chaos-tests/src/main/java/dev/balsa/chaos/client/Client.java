@@ -78,8 +78,9 @@ public final class Client implements AutoCloseable {
         unsure = true;
         byte[] words = Wire.text(command);
         int begin = new String(words, StandardCharsets.ISO_8859_1).indexOf('\n') + 1;
-        String head = "*" + (command.length + 1) + "\r\n" + new String(words, begin, words.length - begin,
-                StandardCharsets.ISO_8859_1) + "$" + last.length() + "\r\n";
+        String head = "*" + (command.length + 1) + "\r\n"
+                + new String(words, begin, words.length - begin, StandardCharsets.ISO_8859_1) + "$" + last.length()
+                + "\r\n";
         send(head.getBytes(StandardCharsets.ISO_8859_1));
         last.writeTo(out);
         out.write(CRLF);
@@ -233,13 +234,14 @@ public final class Client implements AutoCloseable {
             case Value.Text(String text) -> Long.parseLong(text);
             case Value.Nil() -> otherwise;
             case Value.Word _, Value.Vector _, Value.Table _ ->
-                    throw new IllegalArgumentException("not a number: " + reply);
+                throw new IllegalArgumentException("not a number: " + reply);
         };
     }
 
     /** Converts the elements of an array reply to numbers. */
     public static Value numbers(Value array) {
-        return Value.numbers(array.asList().stream().map(item -> number(item, 0)).toList());
+        return Value.numbers(
+                array.asList().stream().map(item -> number(item, 0)).toList());
     }
 
     /**

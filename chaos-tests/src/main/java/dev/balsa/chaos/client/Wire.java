@@ -29,7 +29,11 @@ record Wire(Socket socket, InputStream in, OutputStream out) {
     static byte[] text(String... arguments) {
         StringBuilder request = new StringBuilder("*").append(arguments.length).append("\r\n");
         for (String argument : arguments) {
-            request.append('$').append(argument.length()).append("\r\n").append(argument).append("\r\n");
+            request.append('$')
+                    .append(argument.length())
+                    .append("\r\n")
+                    .append(argument)
+                    .append("\r\n");
         }
         return request.toString().getBytes(StandardCharsets.ISO_8859_1);
     }

@@ -65,8 +65,12 @@ public final class BlockDisk implements AutoCloseable {
      * which was shut down.
      */
     private void mount() throws IOException {
-        Shell.run("sh", "-c", "loop=$(losetup --find --show \"$0\") && mount \"$loop\" \"$1\" && losetup --detach \"$loop\"",
-                image.toString(), directory.toString());
+        Shell.run(
+                "sh",
+                "-c",
+                "loop=$(losetup --find --show \"$0\") && mount \"$loop\" \"$1\" && losetup --detach \"$loop\"",
+                image.toString(),
+                directory.toString());
     }
 
     /** Makes everything written so far durable. */
@@ -80,7 +84,11 @@ public final class BlockDisk implements AutoCloseable {
         // The last blocks are allocated in smaller steps, because the file system needs some for metadata.
         for (long bytes = left; bytes >= 4096; bytes /= 2) {
             try {
-                Shell.run("fallocate", "-l", Long.toString(bytes), directory.resolve("filler-" + bytes).toString());
+                Shell.run(
+                        "fallocate",
+                        "-l",
+                        Long.toString(bytes),
+                        directory.resolve("filler-" + bytes).toString());
             } catch (IOException full) {
                 // Retry with a smaller size.
             }
@@ -103,8 +111,10 @@ public final class BlockDisk implements AutoCloseable {
      */
     public void stall(int millis, int times) throws IOException {
         String seconds = String.format(Locale.ROOT, "%.3f", millis / 1000.0);
-        String once = "fsfreeze -f " + directory + "; sleep " + seconds + "; fsfreeze -u " + directory + "; sleep 0.2; ";
-        stalling = new ProcessBuilder("sh", "-c", once.repeat(times)).inheritIO().start();
+        String once =
+                "fsfreeze -f " + directory + "; sleep " + seconds + "; fsfreeze -u " + directory + "; sleep 0.2; ";
+        stalling =
+                new ProcessBuilder("sh", "-c", once.repeat(times)).inheritIO().start();
     }
 
     /** Waits until {@link #stall} is over. */
@@ -127,13 +137,17 @@ public final class BlockDisk implements AutoCloseable {
 
     private void shutDown() throws IOException {
         Linker linker = Linker.nativeLinker();
-        MethodHandle open = linker.downcallHandle(linker.defaultLookup().findOrThrow("open"),
+        MethodHandle open = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("open"),
                 FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
                 Linker.Option.firstVariadicArg(2));
-        MethodHandle ioctl = linker.downcallHandle(linker.defaultLookup().findOrThrow("ioctl"),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG,
-                        ValueLayout.ADDRESS), Linker.Option.firstVariadicArg(2));
-        MethodHandle close = linker.downcallHandle(linker.defaultLookup().findOrThrow("close"),
+        MethodHandle ioctl = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("ioctl"),
+                FunctionDescriptor.of(
+                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.ADDRESS),
+                Linker.Option.firstVariadicArg(2));
+        MethodHandle close = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("close"),
                 FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
         int result;
         try (Arena arena = Arena.ofConfined()) {

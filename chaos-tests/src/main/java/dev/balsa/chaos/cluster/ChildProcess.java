@@ -132,12 +132,14 @@ final class ChildProcess implements Machine {
         Process running = running();
         told = running.pid();
         running.destroy();
-        running.onExit().completeOnTimeout(running, STOP_MAX_SECONDS, TimeUnit.SECONDS).join();
+        running.onExit()
+                .completeOnTimeout(running, STOP_MAX_SECONDS, TimeUnit.SECONDS)
+                .join();
         Clocks.forget(running.pid());
         if (running.isAlive()) {
             running.destroyForcibly();
-            throw new IllegalStateException(words + " did not stop within " + STOP_MAX_SECONDS + " s of SIGTERM; see "
-                    + log);
+            throw new IllegalStateException(
+                    words + " did not stop within " + STOP_MAX_SECONDS + " s of SIGTERM; see " + log);
         }
     }
 
@@ -152,7 +154,9 @@ final class ChildProcess implements Machine {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, Long.toString(running().pid())).start().waitFor();
+        new ProcessBuilder("kill", "-" + name, Long.toString(running().pid()))
+                .start()
+                .waitFor();
     }
 
     /** Returns the end of the log, or the lines from the last error if there is a recent one. */

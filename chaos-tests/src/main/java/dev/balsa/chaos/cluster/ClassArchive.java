@@ -22,6 +22,7 @@ final class ClassArchive {
 
     /** Only jars, because the JVM does not archive classes from directories. */
     private final List<String> classPath;
+
     private final Path file;
 
     private ClassArchive(List<String> classPath, Path file) {
@@ -32,7 +33,9 @@ final class ClassArchive {
     /** Creates a larger archive, with the classes of a cluster under load. That pays off before a long run. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ClassArchive archive = Objects.requireNonNull(ofThisProcess(), "Balsa must run from jars");
-        System.exit(archive.recording(JavaCommand.java(), archive.file, "train", "--seconds", "1").inheritIO().start()
+        System.exit(archive.recording(JavaCommand.java(), archive.file, "train", "--seconds", "1")
+                .inheritIO()
+                .start()
                 .waitFor());
     }
 
@@ -52,8 +55,13 @@ final class ClassArchive {
 
     /** Returns the options and class path of a JVM that uses the archive. */
     List<String> options() {
-        return List.of("-XX:SharedArchiveFile=" + file, "-Xlog:cds=off", "-Xlog:cds+dynamic=off",
-                "-Dbalsa.archive=" + file, "-cp", String.join(File.pathSeparator, classPath));
+        return List.of(
+                "-XX:SharedArchiveFile=" + file,
+                "-Xlog:cds=off",
+                "-Xlog:cds+dynamic=off",
+                "-Dbalsa.archive=" + file,
+                "-cp",
+                String.join(File.pathSeparator, classPath));
     }
 
     /** Creates the archive if it is missing or stale. Nodes also work without it. */
@@ -65,8 +73,16 @@ final class ClassArchive {
         Path directory = Files.createTempDirectory("balsa-classes");
         Path made = directory.resolve("made.jsa");
         int port = TestCluster.freePorts("127.0.0.1", 1)[0];
-        Process server = recording(java, made, "server", "--port", Integer.toString(port), "--dir",
-                directory.resolve("data").toString()).redirectOutput(directory.resolve("log").toFile()).start();
+        Process server = recording(
+                        java,
+                        made,
+                        "server",
+                        "--port",
+                        Integer.toString(port),
+                        "--dir",
+                        directory.resolve("data").toString())
+                .redirectOutput(directory.resolve("log").toFile())
+                .start();
         try {
             awaitServing(server, port);
             server.destroy();
@@ -82,8 +98,12 @@ final class ClassArchive {
 
     private ProcessBuilder recording(List<String> java, Path to, String... arguments) {
         List<String> command = new ArrayList<>(java);
-        command.addAll(List.of("-XX:ArchiveClassesAtExit=" + to, "-Xlog:disable", "-cp",
-                String.join(File.pathSeparator, classPath), JavaCommand.MAIN));
+        command.addAll(List.of(
+                "-XX:ArchiveClassesAtExit=" + to,
+                "-Xlog:disable",
+                "-cp",
+                String.join(File.pathSeparator, classPath),
+                JavaCommand.MAIN));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true);
     }

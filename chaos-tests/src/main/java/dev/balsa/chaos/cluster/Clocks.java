@@ -39,7 +39,8 @@ public record Clocks(Path directory) {
             clocks.set(node, 0);
             node.environment(Map.of(
                     "LD_PRELOAD", library,
-                    "FAKETIME_TIMESTAMP_FILE", clocks.file(node).toAbsolutePath().toString(),
+                    "FAKETIME_TIMESTAMP_FILE",
+                            clocks.file(node).toAbsolutePath().toString(),
                     // Otherwise the file is read every ten seconds.
                     "FAKETIME_NO_CACHE", "1",
                     "FAKETIME_DONT_FAKE_MONOTONIC", "1",

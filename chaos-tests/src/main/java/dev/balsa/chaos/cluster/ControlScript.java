@@ -33,7 +33,8 @@ public record ControlScript(Path program, int nodes) implements Network {
     }
 
     private String[] command(String... words) {
-        return Stream.concat(Stream.of(program.toAbsolutePath().toString()), Stream.of(words)).toArray(String[]::new);
+        return Stream.concat(Stream.of(program.toAbsolutePath().toString()), Stream.of(words))
+                .toArray(String[]::new);
     }
 
     @Override

@@ -22,6 +22,7 @@ public final class Namespaces implements Network, AutoCloseable {
     private static final String BRIDGE = "balsabr0";
     /** Locked by the run that owns the bridge. */
     private static final Path LOCK = Path.of("/run/balsa-chaos.lock");
+
     private static final String NETWORK = "10.77.0.";
     private static final int HOST = 254;
 
@@ -152,16 +153,42 @@ public final class Namespaces implements Network, AutoCloseable {
     public void lose(int number, double probability) throws IOException {
         for (int peer = 1; peer <= nodes; peer++) {
             if (peer != number) {
-                inside(number, "iptables", "-A", "INPUT", "-s", address(peer), "-m", "statistic", "--mode", "random",
-                        "--probability", Double.toString(probability), "-j", "DROP");
+                inside(
+                        number,
+                        "iptables",
+                        "-A",
+                        "INPUT",
+                        "-s",
+                        address(peer),
+                        "-m",
+                        "statistic",
+                        "--mode",
+                        "random",
+                        "--probability",
+                        Double.toString(probability),
+                        "-j",
+                        "DROP");
             }
         }
     }
 
     @Override
     public void slow(int number, int kilobitsPerSecond) throws IOException {
-        inside(number, "tc", "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", kilobitsPerSecond + "kbit",
-                "burst", "4kb", "latency", "400ms");
+        inside(
+                number,
+                "tc",
+                "qdisc",
+                "replace",
+                "dev",
+                "eth0",
+                "root",
+                "tbf",
+                "rate",
+                kilobitsPerSecond + "kbit",
+                "burst",
+                "4kb",
+                "latency",
+                "400ms");
     }
 
     @Override

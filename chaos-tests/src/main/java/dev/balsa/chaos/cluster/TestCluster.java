@@ -32,6 +32,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
     /** All nodes by number, including removed ones. */
     private final List<NodeProcess> ever = new CopyOnWriteArrayList<>();
+
     private final List<String> jvmOptions = new ArrayList<>();
     private final List<ProxyProcess> proxies = new ArrayList<>();
 
@@ -61,12 +62,23 @@ public final class TestCluster implements AutoCloseable {
         int number = ever.size() + 1;
         Path home = Files.createDirectories(directory.resolve("node" + number)).toAbsolutePath();
         Path config = home.resolve("node.conf");
-        Files.write(config, Stream.of(List.of("node-id " + id(number), "bind " + own.host(), "port " + own.plain(),
-                "cluster-port " + own.cluster(), "raft-port " + own.raft(), "dir " + home), lines, directives)
-                .flatMap(List::stream).toList());
+        Files.write(
+                config,
+                Stream.of(
+                                List.of(
+                                        "node-id " + id(number),
+                                        "bind " + own.host(),
+                                        "port " + own.plain(),
+                                        "cluster-port " + own.cluster(),
+                                        "raft-port " + own.raft(),
+                                        "dir " + home),
+                                lines,
+                                directives)
+                        .flatMap(List::stream)
+                        .toList());
         Path log = directory.resolve("node" + number + ".log");
-        ChildProcess process = new ChildProcess(List.of("node", config.toString()), log,
-                namespaces ? Namespaces.prefix(number) : List.of());
+        ChildProcess process = new ChildProcess(
+                List.of("node", config.toString()), log, namespaces ? Namespaces.prefix(number) : List.of());
         process.jvmOptions(jvmOptions);
         return add(new NodeProcess(number, home, log, own, process));
     }
@@ -77,7 +89,8 @@ public final class TestCluster implements AutoCloseable {
      *
      * @param directives further lines for every node's configuration
      */
-    public static TestCluster create(Path directory, int nodeCount, int groupCount, String... directives) throws IOException {
+    public static TestCluster create(Path directory, int nodeCount, int groupCount, String... directives)
+            throws IOException {
         return create(new TestCluster(directory, false, List.of(directives)), nodeCount, groupCount);
     }
 
@@ -132,8 +145,12 @@ public final class TestCluster implements AutoCloseable {
     public static TestCluster given(Path directory, List<NodeProcess.Ports> ports, ControlScript script) {
         TestCluster cluster = new TestCluster(directory, false, List.of());
         for (int i = 1; i <= ports.size(); i++) {
-            NodeProcess _ = cluster.add(new NodeProcess(i, directory.resolve("node" + i),
-                    directory.resolve("node" + i + ".log"), ports.get(i - 1), new ScriptedMachine(script, i)));
+            NodeProcess _ = cluster.add(new NodeProcess(
+                    i,
+                    directory.resolve("node" + i),
+                    directory.resolve("node" + i + ".log"),
+                    ports.get(i - 1),
+                    new ScriptedMachine(script, i)));
         }
         return cluster;
     }
@@ -152,11 +169,20 @@ public final class TestCluster implements AutoCloseable {
         }
         Path config = directory.resolve("proxy.conf");
         List<String> lines = new ArrayList<>(List.of(directives));
-        lines.addAll(List.of("bind " + host, "port " + port, "seeds " + String.join(" ", nodes.stream()
-                .map(node -> node.ports().clusterAddress()).toList())));
+        lines.addAll(List.of(
+                "bind " + host,
+                "port " + port,
+                "seeds "
+                        + String.join(
+                                " ",
+                                nodes.stream()
+                                        .map(node -> node.ports().clusterAddress())
+                                        .toList())));
         Files.write(config, lines);
         Path log = directory.resolve("proxy.log");
-        ProxyProcess proxy = new ProxyProcess(new InetSocketAddress(host, port), log,
+        ProxyProcess proxy = new ProxyProcess(
+                new InetSocketAddress(host, port),
+                log,
                 new ChildProcess(List.of("proxy", config.toString()), log, List.of()));
         proxies.add(proxy);
         return proxy;
@@ -250,7 +276,8 @@ public final class TestCluster implements AutoCloseable {
     /** Returns whether the node acknowledges a write and answers a read of every group. */
     public static boolean serves(NodeProcess node) {
         try (RespSocket socket = node.ports().connect(2_000)) {
-            return socket.call("SET", "probe", "1").equals("+OK") && socket.call("DBSIZE").startsWith(":");
+            return socket.call("SET", "probe", "1").equals("+OK")
+                    && socket.call("DBSIZE").startsWith(":");
         } catch (IOException notYet) {
             return false;
         }
@@ -260,21 +287,26 @@ public final class TestCluster implements AutoCloseable {
      * Returns the applied index of each of the node's groups, in order, or an empty list if the node is unreachable.
      */
     public static List<Long> applied(NodeProcess node) {
-        return matchReplicas(node, "applied=(\\d+)").map(found -> Long.parseLong(found.group(1))).toList();
+        return matchReplicas(node, "applied=(\\d+)")
+                .map(found -> Long.parseLong(found.group(1)))
+                .toList();
     }
 
     /** Returns whether a reachable node leads each group. */
     public boolean hasAllLeaders() {
-        Map<String, Boolean> led = nodes().stream().filter(NodeProcess::isAlive)
+        Map<String, Boolean> led = nodes().stream()
+                .filter(NodeProcess::isAlive)
                 .flatMap(node -> matchReplicas(node, "(group\\d+):.*?role=(\\w+)"))
-                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2).equals("leader"),
-                        Boolean::logicalOr));
+                .collect(Collectors.toMap(
+                        found -> found.group(1), found -> found.group(2).equals("leader"), Boolean::logicalOr));
         return !led.isEmpty() && !led.containsValue(false);
     }
 
     private static Stream<MatchResult> matchReplicas(NodeProcess node, String pattern) {
         try (RespSocket socket = node.ports().connectCluster(2_000)) {
-            return Pattern.compile(pattern).matcher(socket.call("INFO", "balsa_groups")).results();
+            return Pattern.compile(pattern)
+                    .matcher(socket.call("INFO", "balsa_groups"))
+                    .results();
         } catch (IOException down) {
             return Stream.empty();
         }
@@ -291,7 +323,11 @@ public final class TestCluster implements AutoCloseable {
     public String logs() {
         StringBuilder text = new StringBuilder();
         for (NodeProcess node : nodes) {
-            text.append("--- node ").append(node.number()).append('\n').append(node.tail()).append('\n');
+            text.append("--- node ")
+                    .append(node.number())
+                    .append('\n')
+                    .append(node.tail())
+                    .append('\n');
         }
         return text.toString();
     }

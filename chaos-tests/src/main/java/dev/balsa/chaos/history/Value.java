@@ -93,7 +93,7 @@ public sealed interface Value {
             case Vector(List<Value> items) -> items;
             case Nil() -> List.of();
             case Int _, Word _, Text _, Table _ ->
-                    throw new IllegalArgumentException(Edn.write(this) + " is not a vector");
+                throw new IllegalArgumentException(Edn.write(this) + " is not a vector");
         };
     }
 
@@ -119,7 +119,7 @@ public sealed interface Value {
             case Word(String name) -> name;
             case Text(String text) -> text;
             case Nil _, Int _, Vector _, Table _ ->
-                    throw new IllegalArgumentException(Edn.write(this) + " is not a string or keyword");
+                throw new IllegalArgumentException(Edn.write(this) + " is not a string or keyword");
         };
     }
 }

@@ -25,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  * @param tripwires the directory in which processes check for tripwire files
  */
 public record Arena(
-        TestCluster cluster, @Nullable Network network, List<BlockDisk> disks, @Nullable Clocks clocks,
-        Connections connections, Path tripwires) {
+        TestCluster cluster,
+        @Nullable Network network,
+        List<BlockDisk> disks,
+        @Nullable Clocks clocks,
+        Connections connections,
+        Path tripwires) {
     /** All client connections. */
     public interface Connections {
         /** Closes the connections, regardless of requests in flight. */
@@ -135,7 +139,8 @@ public record Arena(
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<Long> target = List.of();
         do {
-            List<List<Long>> all = cluster.nodes().stream().map(TestCluster::applied).toList();
+            List<List<Long>> all =
+                    cluster.nodes().stream().map(TestCluster::applied).toList();
             if (reached(all, target)) {
                 return true;
             }
@@ -148,8 +153,10 @@ public record Arena(
     }
 
     private static boolean reached(List<List<Long>> all, List<Long> target) {
-        return !target.isEmpty() && all.stream().allMatch(applied -> applied.size() == target.size()
-                && IntStream.range(0, target.size()).allMatch(i -> applied.get(i) >= target.get(i)));
+        return !target.isEmpty()
+                && all.stream()
+                        .allMatch(applied -> applied.size() == target.size()
+                                && IntStream.range(0, target.size()).allMatch(i -> applied.get(i) >= target.get(i)));
     }
 
     /**
@@ -170,7 +177,8 @@ public record Arena(
     private static List<Long> maximum(List<List<Long>> all) {
         int groups = all.stream().mapToInt(List::size).min().orElse(0);
         return IntStream.range(0, groups)
-                .mapToObj(i -> all.stream().mapToLong(applied -> applied.get(i)).max().orElse(0))
+                .mapToObj(i ->
+                        all.stream().mapToLong(applied -> applied.get(i)).max().orElse(0))
                 .toList();
     }
 

@@ -19,7 +19,11 @@ final class AtMoveStep implements Breakage {
     /** The number of polls. The cluster map is updated three seconds after the last step. */
     private static final int LOOKS = 100;
 
-    private enum Whom { SOURCE, TARGET, FIRST_GROUP }
+    private enum Whom {
+        SOURCE,
+        TARGET,
+        FIRST_GROUP
+    }
 
     private final Harm harm;
     private int turn;
@@ -66,7 +70,8 @@ final class AtMoveStep implements Breakage {
         ClusterReport report = Operator.report(held);
         int group = 0;
         for (ClusterReport.Answer answer : report.answers()) {
-            Matcher moving = MOVING.matcher(answer.report() == null ? "" : answer.report().text("moving"));
+            Matcher moving = MOVING.matcher(
+                    answer.report() == null ? "" : answer.report().text("moving"));
             if (whom == Whom.TARGET && held.isAt(answer.node().clusterAddress()) && moving.find()) {
                 group = Integer.parseInt(moving.group(2));
             }
@@ -75,10 +80,13 @@ final class AtMoveStep implements Breakage {
     }
 
     static NodeProcess leader(Arena arena, ClusterReport report, int group, NodeProcess otherwise) {
-        return report.leads().stream().filter(lead -> lead.group().id() == group).map(ClusterReport.Lead::leader)
+        return report.leads().stream()
+                .filter(lead -> lead.group().id() == group)
+                .map(ClusterReport.Lead::leader)
                 .filter(Objects::nonNull)
                 .flatMap(leader -> arena.alive().stream().filter(node -> node.isAt(leader.clusterAddress())))
-                .findFirst().orElse(otherwise);
+                .findFirst()
+                .orElse(otherwise);
     }
 
     @Override

@@ -33,7 +33,10 @@ final class DamagedLog implements Breakage {
         Path group = victim.group(0);
         List<Path> files;
         try (Stream<Path> all = Files.walk(group)) {
-            files = all.filter(Files::isRegularFile).filter(DamagedLog::holdsData).sorted().toList();
+            files = all.filter(Files::isRegularFile)
+                    .filter(DamagedLog::holdsData)
+                    .sorted()
+                    .toList();
         }
         if (files.isEmpty()) {
             throw new FaultMissedException(Victims.names(List.of(victim)) + " has no file to damage");
@@ -63,7 +66,11 @@ final class DamagedLog implements Breakage {
             NodeProcess victim = arena.cluster().node(Integer.parseInt(refusal));
             refusal = "";
             // On a busy machine, the node may take a while to detect the damage.
-            for (int i = 0; i < REFUSAL_MAX_TENTHS && victim.isAlive() && TestCluster.applied(victim).isEmpty(); i++) {
+            for (int i = 0;
+                    i < REFUSAL_MAX_TENTHS
+                            && victim.isAlive()
+                            && TestCluster.applied(victim).isEmpty();
+                    i++) {
                 arena.rest();
             }
             if (!victim.isAlive()) {

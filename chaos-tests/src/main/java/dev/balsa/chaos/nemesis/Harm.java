@@ -14,8 +14,13 @@ enum Harm {
         switch (this) {
             case KILL -> node.kill();
             case PAUSE -> node.pause();
-            case CUT -> Partition.apart(arena, List.of(node),
-                    arena.cluster().nodes().stream().filter(other -> !other.equals(node)).toList());
+            case CUT ->
+                Partition.apart(
+                        arena,
+                        List.of(node),
+                        arena.cluster().nodes().stream()
+                                .filter(other -> !other.equals(node))
+                                .toList());
         }
     }
 

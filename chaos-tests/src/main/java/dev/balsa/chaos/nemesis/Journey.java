@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Journey {
     /** The number of nodes that are added temporarily. */
     private static final int MORE_NODES = 2;
+
     private static final int TIMEOUT_SECONDS = 180;
 
     private final Arena arena;
@@ -43,7 +44,9 @@ public final class Journey {
         this.random = random;
         this.stage = stage;
         this.atSteps = possible("move-kill", "move-pause", "move-cut");
-        this.atLeader = List.of(Harm.values()).subList(0, atSteps.size()).stream().map(Journey::atLeader).toList();
+        this.atLeader = List.of(Harm.values()).subList(0, atSteps.size()).stream()
+                .map(Journey::atLeader)
+                .toList();
     }
 
     /** Returns the total number of nodes that the journey uses. */
@@ -52,24 +55,27 @@ public final class Journey {
     }
 
     private List<Fault> possible(String... names) {
-        return Faults.named(List.of(names)).stream().filter(fault -> fault.impossible(arena).isEmpty()).toList();
+        return Faults.named(List.of(names)).stream()
+                .filter(fault -> fault.impossible(arena).isEmpty())
+                .toList();
     }
 
     private static Fault atLeader(Harm harm) {
-        return new Fault("first-group",
-                "kill, pause or isolate the leader of the metadata group", Need.NOTHING, new Breakage() {
-            @Override
-            public String inject(Arena arena, Random random) throws IOException, InterruptedException {
-                NodeProcess leader = AtMoveStep.leader(arena, Operator.report(arena.any(random)), 0, arena.any(random));
-                harm.to(leader, arena);
-                return Victims.names(List.of(leader)) + ", " + harm;
-            }
+        return new Fault(
+                "first-group", "kill, pause or isolate the leader of the metadata group", Need.NOTHING, new Breakage() {
+                    @Override
+                    public String inject(Arena arena, Random random) throws IOException, InterruptedException {
+                        NodeProcess leader =
+                                AtMoveStep.leader(arena, Operator.report(arena.any(random)), 0, arena.any(random));
+                        harm.to(leader, arena);
+                        return Victims.names(List.of(leader)) + ", " + harm;
+                    }
 
-            @Override
-            public void heal(Arena arena) throws IOException, InterruptedException {
-                harm.heal(arena);
-            }
-        });
+                    @Override
+                    public void heal(Arena arena) throws IOException, InterruptedException {
+                        harm.heal(arena);
+                    }
+                });
     }
 
     /**

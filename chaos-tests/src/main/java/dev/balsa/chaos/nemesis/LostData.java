@@ -29,12 +29,15 @@ final class LostData {
 
     /** Returns the node's group directories. */
     static List<Path> groups(NodeProcess node) throws IOException {
-        return files(node.home(), "g").stream().filter(file -> file.getFileName().toString().matches("g\\d+")).toList();
+        return files(node.home(), "g").stream()
+                .filter(file -> file.getFileName().toString().matches("g\\d+"))
+                .toList();
     }
 
     private static List<Path> files(Path home, String prefix) throws IOException {
         try (Stream<Path> files = Files.list(home)) {
-            return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix))
+                    .toList();
         }
     }
 

@@ -23,13 +23,18 @@ final class MovedSlots implements Breakage {
         String slots = first + "-" + Math.min(Slots.COUNT - 1, first + 1 + random.nextInt(Slots.COUNT / 3));
         try {
             ClusterMap map = Operator.report(asked).map();
-            List<ClusterMap.Group> others =
-                    map.groups().stream().filter(group -> !group.equals(map.groupOf(first))).toList();
+            List<ClusterMap.Group> others = map.groups().stream()
+                    .filter(group -> !group.equals(map.groupOf(first)))
+                    .toList();
             if (others.isEmpty()) {
                 return new Operator.Said(false, "there is no other group");
             }
-            Operator.Said said = Operator.cluster(asked, "move", slots,
-                    "--to", Integer.toString(others.get(random.nextInt(others.size())).id()));
+            Operator.Said said = Operator.cluster(
+                    asked,
+                    "move",
+                    slots,
+                    "--to",
+                    Integer.toString(others.get(random.nextInt(others.size())).id()));
             return new Operator.Said(said.done(), slots + ": " + said.line());
         } catch (IllegalStateException hit) {
             // Another fault has made the node unreachable.

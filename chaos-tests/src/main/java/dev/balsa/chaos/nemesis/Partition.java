@@ -26,7 +26,10 @@ record Partition(Shape shape) implements Breakage {
         return switch (shape) {
             case LEADER -> {
                 NodeProcess leader = arena.leader(random);
-                apart(arena, List.of(leader), nodes.stream().filter(node -> node != leader).toList());
+                apart(
+                        arena,
+                        List.of(leader),
+                        nodes.stream().filter(node -> node != leader).toList());
                 yield Victims.names(List.of(leader)) + " isolated";
             }
             case HALVES -> {
@@ -48,8 +51,8 @@ record Partition(Shape shape) implements Breakage {
                 boolean mute = random.nextBoolean();
                 for (NodeProcess other : nodes) {
                     if (other != leader) {
-                        arena.wires().cut(mute ? leader.number() : other.number(),
-                                mute ? other.number() : leader.number());
+                        arena.wires()
+                                .cut(mute ? leader.number() : other.number(), mute ? other.number() : leader.number());
                     }
                 }
                 yield Victims.names(List.of(leader)) + (mute ? " cannot send" : " cannot receive");

@@ -9,7 +9,10 @@ final class Victims {
     private Victims() {}
 
     static String names(List<NodeProcess> nodes) {
-        return "node " + nodes.stream().map(node -> Integer.toString(node.number())).sorted()
-                .collect(Collectors.joining(", "));
+        return "node "
+                + nodes.stream()
+                        .map(node -> Integer.toString(node.number()))
+                        .sorted()
+                        .collect(Collectors.joining(", "));
     }
 }

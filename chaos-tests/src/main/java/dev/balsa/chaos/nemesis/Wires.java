@@ -22,13 +22,17 @@ record Wires(Arena arena) {
      * @return the paused nodes, an empty list if a proxy is paused, or null on timeout, in which case the tripwire is
      *     removed
      */
-    @Nullable List<NodeProcess> await(Tripwire.Step step, int looks) throws IOException, InterruptedException {
+    @Nullable
+    List<NodeProcess> await(Tripwire.Step step, int looks) throws IOException, InterruptedException {
         Path laid = arena.tripwires().resolve(step.name());
         for (int i = 0; i < looks && Files.exists(laid); i++) {
             arena.rest();
         }
-        return Files.deleteIfExists(laid) ? null : arena.alive().stream()
-                .filter(node -> Files.exists(arena.tripwires().resolve(Tripwire.HIT + node.pid()))).toList();
+        return Files.deleteIfExists(laid)
+                ? null
+                : arena.alive().stream()
+                        .filter(node -> Files.exists(arena.tripwires().resolve(Tripwire.HIT + node.pid())))
+                        .toList();
     }
 
     /** Resumes all processes that are paused at a tripwire. */

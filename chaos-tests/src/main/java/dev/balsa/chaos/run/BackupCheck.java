@@ -156,7 +156,8 @@ final class BackupCheck {
         if (!arena.awaitWhole(CATCH_UP_SECONDS)) {
             throw new IOException("the replicas did not catch up");
         }
-        SourceAddress address = new SourceAddress(node.ports().host(), node.ports().plain(), "", false);
+        SourceAddress address =
+                new SourceAddress(node.ports().host(), node.ports().plain(), "", false);
         try (SourceLink link = new SourceLink(address, new ConnectOptions("", "", null));
                 OutputStream out = Files.newOutputStream(file)) {
             link.configure("REPLCONF", "rdb-only", "1");
@@ -170,8 +171,10 @@ final class BackupCheck {
         while (Instant.now().isBefore(deadline)) {
             Archive.Catalog catalog = archive.catalog();
             // A clock fault may have left a recovery point that lies in the future.
-            List<Instant> points = catalog.backups().stream().map(catalog.log()::end)
-                    .filter(end -> end.isAfter(since) && end.isBefore(Instant.now())).toList();
+            List<Instant> points = catalog.backups().stream()
+                    .map(catalog.log()::end)
+                    .filter(end -> end.isAfter(since) && end.isBefore(Instant.now()))
+                    .toList();
             if (!points.isEmpty()) {
                 return points.getLast();
             }
@@ -183,8 +186,10 @@ final class BackupCheck {
     /** Returns the latest log time of all groups, which is ahead of the clock after a clock fault. */
     private static long logTime(NodeProcess node) throws IOException {
         try (RespSocket socket = node.ports().connectCluster(SOCKET_TIMEOUT_MILLIS)) {
-            return LOG_TIME.matcher(socket.call("INFO", "balsa_groups")).results()
-                    .mapToLong(found -> Long.parseLong(found.group(1))).max()
+            return LOG_TIME.matcher(socket.call("INFO", "balsa_groups"))
+                    .results()
+                    .mapToLong(found -> Long.parseLong(found.group(1)))
+                    .max()
                     .orElseThrow(() -> new IOException("INFO reports no log time"));
         }
     }
@@ -195,7 +200,8 @@ final class BackupCheck {
         for (Capture capture : captures) {
             int number = points.size() + 1;
             progress.accept("restoring recovery point " + number);
-            points.add(new Result.RecoveryPoint(capture.point(),
+            points.add(new Result.RecoveryPoint(
+                    capture.point(),
                     capture.digests().values().stream().reduce(ContentDigest.NOTHING, ContentDigest::plus),
                     capture.failure().isEmpty() ? compare(number, capture) : capture.failure()));
         }
@@ -206,8 +212,17 @@ final class BackupCheck {
         Path restored = plan.out().resolve("point" + number + "-restored.rdb");
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output, true);
-        if (Balsa.commandLine().setOut(out).setErr(out).execute("restore", destination(plan).toString(),
-                "--at", capture.point().toString(), "--rdb", restored.toString()) != 0) {
+        if (Balsa.commandLine()
+                        .setOut(out)
+                        .setErr(out)
+                        .execute(
+                                "restore",
+                                destination(plan).toString(),
+                                "--at",
+                                capture.point().toString(),
+                                "--rdb",
+                                restored.toString())
+                != 0) {
             return "the restore failed: " + output.toString().strip();
         }
         List<String> different = differences(capture.digests(), digests(restored, capture.expiredBy()));
@@ -230,8 +245,11 @@ final class BackupCheck {
     }
 
     private static List<String> differences(Map<String, ContentDigest> one, Map<String, ContentDigest> other) {
-        return Stream.concat(one.keySet().stream(), other.keySet().stream()).distinct()
-                .filter(key -> !Objects.equals(one.get(key), other.get(key))).sorted().toList();
+        return Stream.concat(one.keySet().stream(), other.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(one.get(key), other.get(key)))
+                .sorted()
+                .toList();
     }
 
     private static String shown(List<String> keys) {

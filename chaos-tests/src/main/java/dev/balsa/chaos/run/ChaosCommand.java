@@ -72,68 +72,105 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "5", paramLabel = "N", description = "Number of nodes (default 5).")
     private int nodes;
 
-    @Option(names = "--groups", defaultValue = "2", paramLabel = "N",
+    @Option(
+            names = "--groups",
+            defaultValue = "2",
+            paramLabel = "N",
             description = "Number of Raft groups (default 2).")
     private int groups;
 
-    @Option(names = "--hosts", split = ",", paramLabel = "HOST[:PORT[:CLUSTER-PORT]]",
+    @Option(
+            names = "--hosts",
+            split = ",",
+            paramLabel = "HOST[:PORT[:CLUSTER-PORT]]",
             description = "Test these running nodes, node 1 first, instead of a local cluster (default ports 6379 and"
                     + " 6479). Deletes all their data with FLUSHALL.")
     private List<String> hosts = List.of();
 
-    @Option(names = "--control", paramLabel = "PROGRAM",
+    @Option(
+            names = "--control",
+            paramLabel = "PROGRAM",
             description = "With --hosts: the program that starts, stops and partitions nodes; see"
                     + " docs/development/chaos.md.")
     private @Nullable Path control;
 
-    @Option(names = "--time", defaultValue = "60s", paramLabel = "TIME",
+    @Option(
+            names = "--time",
+            defaultValue = "60s",
+            paramLabel = "TIME",
             description = "Duration of the run, such as 90s, 10m or 1h (default 60s).")
     @SuppressWarnings("NullAway.Init")
     private String time;
 
-    @Option(names = "--workload", split = ",", defaultValue = "all", paramLabel = "NAME",
+    @Option(
+            names = "--workload",
+            split = ",",
+            defaultValue = "all",
+            paramLabel = "NAME",
             description = "Workloads to run concurrently; see --list (default all).")
     @SuppressWarnings("NullAway.Init")
     private List<String> workloads;
 
-    @Option(names = "--faults", split = ",", defaultValue = "all", paramLabel = "NAME",
+    @Option(
+            names = "--faults",
+            split = ",",
+            defaultValue = "all",
+            paramLabel = "NAME",
             description = "Faults to inject in turn, sometimes two at a time; see --list (default all).")
     @SuppressWarnings("NullAway.Init")
     private List<String> faults;
 
-    @Option(names = "--every-fault",
+    @Option(
+            names = "--every-fault",
             description = "Continue past --time until each fault has been injected, and fail if one was not.")
     private boolean everyFault;
 
-    @Option(names = "--backup-points", defaultValue = "0", paramLabel = "N",
+    @Option(
+            names = "--backup-points",
+            defaultValue = "0",
+            paramLabel = "N",
             description = "Turn continuous backup on, and compare restores at N recovery points with the cluster. "
                     + "Clients pause for a few seconds at each point.")
     private int backupPoints;
 
-    @Option(names = "--journey",
+    @Option(
+            names = "--journey",
             description = "Instead of --faults, upgrade the cluster, add two nodes, double the groups, replace every"
                     + " node and shrink it again, while one node at a time is killed, paused or isolated. Clients use"
                     + " the proxy and must see no errors. Faults target slot migration steps for at most --time; the"
                     + " rest takes a few minutes.")
     private boolean journey;
 
-    @Option(names = "--from", paramLabel = "LAUNCHER",
+    @Option(
+            names = "--from",
+            paramLabel = "LAUNCHER",
             description = "With --journey: the launcher of the release that the nodes start with.")
     private @Nullable Path from;
 
-    @Option(names = "--clients", defaultValue = "5", paramLabel = "N",
+    @Option(
+            names = "--clients",
+            defaultValue = "5",
+            paramLabel = "N",
             description = "Number of clients per workload (default 5).")
     private int clients;
 
-    @Option(names = "--rate", defaultValue = "30", paramLabel = "N",
+    @Option(
+            names = "--rate",
+            defaultValue = "30",
+            paramLabel = "N",
             description = "Maximum operations per second of each client (default 30).")
     private int rate;
 
-    @Option(names = "--value-max", defaultValue = "16", paramLabel = "MEBIBYTES",
+    @Option(
+            names = "--value-max",
+            defaultValue = "16",
+            paramLabel = "MEBIBYTES",
             description = "Maximum size of a value in the workload 'large', 1 to 64 (default 16).")
     private int mebibytesMax;
 
-    @Option(names = "--seed", paramLabel = "N",
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
             description = "Random seed. The same seed chooses the same operations and faults, but their timing still"
                     + " varies.")
     private @Nullable Long seed;
@@ -141,12 +178,17 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--out", paramLabel = "DIR", description = "Output directory (default chaos-<date>).")
     private @Nullable Path out;
 
-    @Option(names = "--bug", defaultValue = "", paramLabel = "NAME",
+    @Option(
+            names = "--bug",
+            defaultValue = "",
+            paramLabel = "NAME",
             description = "Plant a bug in the nodes; see below.")
     @SuppressWarnings("NullAway.Init")
     private String bug;
 
-    @Option(names = "--set", paramLabel = "'NAME VALUE'",
+    @Option(
+            names = "--set",
+            paramLabel = "'NAME VALUE'",
             description = "Add a directive to every node's configuration, such as 'election-timeout-millis 2000' on a"
                     + " busy machine.")
     private List<String> directives = List.of();
@@ -157,7 +199,10 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--list", description = "List the workloads and faults.")
     private boolean list;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean unusedHelp;
 
     @Spec
@@ -190,9 +235,10 @@ public final class ChaosCommand implements Callable<Integer> {
         messages.flush();
         long start = System.nanoTime();
         Result result = new Runner(plan, line -> {
-            messages.printf(Locale.ROOT, "%7.1f s  %s%n", (System.nanoTime() - start) / 1e9, line);
-            messages.flush();
-        }).run();
+                    messages.printf(Locale.ROOT, "%7.1f s  %s%n", (System.nanoTime() - start) / 1e9, line);
+                    messages.flush();
+                })
+                .run();
         print.println(json ? json(result) : table(result));
         print.flush();
         return result.good() ? 0 : 1;
@@ -230,9 +276,23 @@ public final class ChaosCommand implements Callable<Integer> {
             }
             String date = LocalDateTime.now(ZoneId.systemDefault())
                     .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
-            return new Plan(nodes, groups, seconds(), names, chosen, everyFault, backupPoints, clients, rate,
-                    mebibytesMax, seed == null ? System.nanoTime() & 0xffffffffL : seed, bug,
-                    out == null ? Path.of("chaos-" + date) : out, directives, travel(), given());
+            return new Plan(
+                    nodes,
+                    groups,
+                    seconds(),
+                    names,
+                    chosen,
+                    everyFault,
+                    backupPoints,
+                    clients,
+                    rate,
+                    mebibytesMax,
+                    seed == null ? System.nanoTime() & 0xffffffffL : seed,
+                    bug,
+                    out == null ? Path.of("chaos-" + date) : out,
+                    directives,
+                    travel(),
+                    given());
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
@@ -263,8 +323,11 @@ public final class ChaosCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--hosts " + host + " is not of the form HOST[:PORT[:CLUSTER-PORT]]");
         }
         // The harness does not use the Raft port of remote nodes.
-        return new NodeProcess.Ports(words[0], words.length > 1 ? Integer.parseInt(words[1]) : 6379,
-                words.length > 2 ? Integer.parseInt(words[2]) : 6479, 0);
+        return new NodeProcess.Ports(
+                words[0],
+                words.length > 1 ? Integer.parseInt(words[1]) : 6379,
+                words.length > 2 ? Integer.parseInt(words[2]) : 6479,
+                0);
     }
 
     private int seconds() {
@@ -278,18 +341,30 @@ public final class ChaosCommand implements Callable<Integer> {
     static String table(Result result) {
         StringBuilder text = new StringBuilder();
         for (Result.Part part : result.parts()) {
-            text.append(String.format(Locale.ROOT, "%n%-13s %-9s %s%n%24s%s%s%n", part.workload(),
-                    part.verdict().outcome(), part.verdict().summary(), "", part.service().valid() ? "" : "INVALID: ",
+            text.append(String.format(
+                    Locale.ROOT,
+                    "%n%-13s %-9s %s%n%24s%s%s%n",
+                    part.workload(),
+                    part.verdict().outcome(),
+                    part.verdict().summary(),
+                    "",
+                    part.service().valid() ? "" : "INVALID: ",
                     part.service().summary()));
             for (Verdict.Anomaly anomaly : Stream.of(part.verdict(), part.service())
-                    .flatMap(verdict -> verdict.anomalies().stream()).toList()) {
-                text.append("    ").append(anomaly.name()).append(": ")
-                        .append(anomaly.explanation().replace("\n", "\n    ")).append('\n');
+                    .flatMap(verdict -> verdict.anomalies().stream())
+                    .toList()) {
+                text.append("    ")
+                        .append(anomaly.name())
+                        .append(": ")
+                        .append(anomaly.explanation().replace("\n", "\n    "))
+                        .append('\n');
             }
         }
         text.append("\nReplicas at the end: ").append(result.digests().isEmpty() ? "identical" : result.digests());
         for (Incident incident : result.incidents()) {
-            text.append('\n').append(incident.title()).append(": ")
+            text.append('\n')
+                    .append(incident.title())
+                    .append(": ")
                     .append(incident.evidence().replace("\n", "\n    "));
         }
         result.recoveryPoints().forEach(point -> text.append('\n').append(point));
@@ -297,31 +372,64 @@ public final class ChaosCommand implements Callable<Integer> {
         if (!result.notInjected().isEmpty()) {
             text.append("\nFaults not injected: ").append(String.join(", ", result.notInjected()));
         }
-        result.troubles().forEach(trouble -> text.append("\nFault injection failed: ").append(trouble));
-        return text.append("\nReport: ").append(result.plan().out().resolve("report.html").toAbsolutePath())
-                .append(result.good() ? "\nNo problems found." : "\nFAILED. To repeat the run: "
-                        + result.plan().command()).toString();
+        result.troubles()
+                .forEach(trouble -> text.append("\nFault injection failed: ").append(trouble));
+        return text.append("\nReport: ")
+                .append(result.plan().out().resolve("report.html").toAbsolutePath())
+                .append(
+                        result.good()
+                                ? "\nNo problems found."
+                                : "\nFAILED. To repeat the run: "
+                                        + result.plan().command())
+                .toString();
     }
 
     private static String json(Result result) {
-        StringBuilder text = new StringBuilder("{\"good\":").append(result.good()).append(",\"seed\":")
-                .append(result.plan().seed()).append(",\"command\":").append(quoted(result.plan().command()))
-                .append(",\"digests\":").append(quoted(result.digests())).append(",\"incidents\":[")
-                .append(String.join(",", result.incidents().stream()
-                        .map(incident -> quoted(incident.title() + ": " + incident.evidence())).toList()))
-                .append("],\"recovery_points\":[").append(String.join(",", result.recoveryPoints().stream()
-                        .map(point -> "{\"time\":\"" + point.time() + "\",\"problem\":" + quoted(point.problem()) + "}")
-                        .toList()))
+        StringBuilder text = new StringBuilder("{\"good\":")
+                .append(result.good())
+                .append(",\"seed\":")
+                .append(result.plan().seed())
+                .append(",\"command\":")
+                .append(quoted(result.plan().command()))
+                .append(",\"digests\":")
+                .append(quoted(result.digests()))
+                .append(",\"incidents\":[")
+                .append(String.join(
+                        ",",
+                        result.incidents().stream()
+                                .map(incident -> quoted(incident.title() + ": " + incident.evidence()))
+                                .toList()))
+                .append("],\"recovery_points\":[")
+                .append(String.join(
+                        ",",
+                        result.recoveryPoints().stream()
+                                .map(point -> "{\"time\":\"" + point.time() + "\",\"problem\":"
+                                        + quoted(point.problem()) + "}")
+                                .toList()))
                 .append("],\"workloads\":[");
         String separator = "";
         for (Result.Part part : result.parts()) {
-            text.append(separator).append(String.format(Locale.ROOT, "{\"name\":\"%s\",\"verdict\":\"%s\","
-                    + "\"recovered\":%b,\"ok\":%d,\"failed\":%d,\"unknown\":%d,\"available\":%.4f,\"longest_gap_ms\":%d,"
-                    + "\"recovery_ms\":%d,\"anomalies\":[", part.workload(), part.verdict().outcome(),
-                    part.service().valid(), part.figures().ok(), part.figures().failed(), part.figures().unknown(),
-                    part.figures().share(), part.figures().longestGapMillis(), part.figures().recoveryMillis()));
-            text.append(String.join(",", part.verdict().anomalies().stream()
-                    .map(anomaly -> quoted(anomaly.name() + ": " + anomaly.explanation())).toList())).append("]}");
+            text.append(separator)
+                    .append(String.format(
+                            Locale.ROOT,
+                            "{\"name\":\"%s\",\"verdict\":\"%s\","
+                                    + "\"recovered\":%b,\"ok\":%d,\"failed\":%d,\"unknown\":%d,\"available\":%.4f,\"longest_gap_ms\":%d,"
+                                    + "\"recovery_ms\":%d,\"anomalies\":[",
+                            part.workload(),
+                            part.verdict().outcome(),
+                            part.service().valid(),
+                            part.figures().ok(),
+                            part.figures().failed(),
+                            part.figures().unknown(),
+                            part.figures().share(),
+                            part.figures().longestGapMillis(),
+                            part.figures().recoveryMillis()));
+            text.append(String.join(
+                            ",",
+                            part.verdict().anomalies().stream()
+                                    .map(anomaly -> quoted(anomaly.name() + ": " + anomaly.explanation()))
+                                    .toList()))
+                    .append("]}");
             separator = ",";
         }
         return text.append("]}").toString();

@@ -229,7 +229,9 @@ final class Clients {
     private Client connect() throws IOException {
         List<ProxyProcess> proxies = cluster.proxies();
         if (!proxies.isEmpty() && (plan.travel() != null || randomInt(3) == 0)) {
-            return Client.connect(proxies.get(randomInt(proxies.size())).address(), true,
+            return Client.connect(
+                    proxies.get(randomInt(proxies.size())).address(),
+                    true,
                     Math.max(workload.timeoutMillis(), plan.travel() == null ? 0 : JOURNEY_TIMEOUT_MILLIS));
         }
         NodeProcess.Ports ports = anyNode();
@@ -238,8 +240,8 @@ final class Clients {
 
     private @Nullable Client connectToReplica() throws IOException {
         NodeProcess.Ports ports = anyNode();
-        Client reader = Client.connect(new InetSocketAddress(ports.host(), ports.cluster()), false,
-                workload.timeoutMillis());
+        Client reader =
+                Client.connect(new InetSocketAddress(ports.host(), ports.cluster()), false, workload.timeoutMillis());
         try {
             reader.read("READONLY");
             return reader;

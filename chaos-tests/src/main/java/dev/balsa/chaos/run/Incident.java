@@ -36,8 +36,8 @@ public record Incident(String name, String excuse, String evidence) {
 
     /** Returns the incident of a workload whose final reads failed, so that its checker cannot detect lost writes. */
     static Incident unchecked(String workload, int failedReads) {
-        return new Incident("final state not checked", "",
-                failedReads + " of the final reads of " + workload + " failed");
+        return new Incident(
+                "final state not checked", "", failedReads + " of the final reads of " + workload + " failed");
     }
 
     /** @param startNanos the start time of the clients, from {@link System#nanoTime} */
@@ -53,9 +53,16 @@ public record Incident(String name, String excuse, String evidence) {
     }
 
     private static Incident ended(String who, Ended end, long startNanos) {
-        return new Incident(ENDED, "", String.format(Locale.ROOT,
-                "%s exited with status %d at %.3f s:%n%s", who, end.status(), (end.nanos() - startNanos) / 1e9,
-                end.tail()));
+        return new Incident(
+                ENDED,
+                "",
+                String.format(
+                        Locale.ROOT,
+                        "%s exited with status %d at %.3f s:%n%s",
+                        who,
+                        end.status(),
+                        (end.nanos() - startNanos) / 1e9,
+                        end.tail()));
     }
 
     /** Returns the leader changes that no fault explains. Requires local nodes with correct clocks. */
@@ -74,9 +81,17 @@ public record Incident(String name, String excuse, String evidence) {
                 starved++;
                 continue;
             }
-            changes.add(new Incident(LEADER_CHANGED, "", String.format(Locale.ROOT, "%s: node %d leads group %s in "
-                    + "term %d; CPU pressure was %.0f %%", taken.at(), taken.node(),
-                    taken.group(), taken.term(), pressure.percent(taken.at()))));
+            changes.add(new Incident(
+                    LEADER_CHANGED,
+                    "",
+                    String.format(
+                            Locale.ROOT,
+                            "%s: node %d leads group %s in " + "term %d; CPU pressure was %.0f %%",
+                            taken.at(),
+                            taken.node(),
+                            taken.group(),
+                            taken.term(),
+                            pressure.percent(taken.at()))));
         }
         if (starved > 0) {
             changes.add(new Incident(LEADER_CHANGED, "the machine's CPU was saturated", starved + " times"));

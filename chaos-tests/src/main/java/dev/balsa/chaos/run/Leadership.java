@@ -30,18 +30,25 @@ record Leadership(Instant at, int node, String group, long term, boolean wanted)
                 Matcher leads = LEADS.matcher(line);
                 Matcher hands = HANDED.matcher(line);
                 if (leads.find()) {
-                    all.add(new Leadership(Instant.parse(leads.group(1)), i + 1, leads.group(2),
-                            Long.parseLong(leads.group(3)), false));
+                    all.add(new Leadership(
+                            Instant.parse(leads.group(1)),
+                            i + 1,
+                            leads.group(2),
+                            Long.parseLong(leads.group(3)),
+                            false));
                 } else if (hands.find()) {
                     handed.add(new Handed(Instant.parse(hands.group(1)), hands.group(2)));
                 }
             }
         }
-        return all.stream().map(taken -> handed.stream().anyMatch(taken::follows) ? taken.asWanted() : taken).toList();
+        return all.stream()
+                .map(taken -> handed.stream().anyMatch(taken::follows) ? taken.asWanted() : taken)
+                .toList();
     }
 
     private boolean follows(Handed handed) {
-        return handed.group.equals(group) && Duration.between(at, handed.at).abs().compareTo(HANDED_WITHIN) < 0;
+        return handed.group.equals(group)
+                && Duration.between(at, handed.at).abs().compareTo(HANDED_WITHIN) < 0;
     }
 
     private Leadership asWanted() {

@@ -25,6 +25,7 @@ final class Nemesis implements Runnable, Journey.Stage {
     private static final int BROKEN_MILLIS_MAX = 6_000;
     /** The interval between fault-free periods, in which no leader change can be attributed to a fault. */
     private static final long CALM_EVERY_NANOS = TimeUnit.MINUTES.toNanos(3);
+
     private static final int LONG_CALM_MILLIS = 30_000;
     private static final String PAUSED_CLIENTS = "backup-check";
 
@@ -40,8 +41,14 @@ final class Nemesis implements Runnable, Journey.Stage {
     private final Calm calm = new Calm(Instant.now());
     private boolean stop;
 
-    Nemesis(Arena arena, List<Fault> faults, Coverage coverage, BackupCheck backups, List<Recorder> recorders,
-            long seed, Consumer<String> progress) {
+    Nemesis(
+            Arena arena,
+            List<Fault> faults,
+            Coverage coverage,
+            BackupCheck backups,
+            List<Recorder> recorders,
+            long seed,
+            Consumer<String> progress) {
         this.backups = backups;
         this.arena = arena;
         this.faults = List.copyOf(faults);

@@ -64,8 +64,12 @@ public record Plan(
         }
 
         private String options() {
-            return " --hosts " + String.join(",", ports.stream()
-                    .map(port -> port.host() + ":" + port.plain() + ":" + port.cluster()).toList())
+            return " --hosts "
+                    + String.join(
+                            ",",
+                            ports.stream()
+                                    .map(port -> port.host() + ":" + port.plain() + ":" + port.cluster())
+                                    .toList())
                     + " --control " + control;
         }
     }
@@ -85,13 +89,21 @@ public record Plan(
     public String command() {
         return "./balsa chaos" + (given == null ? " --nodes " + nodes + " --groups " + groups : given.options())
                 + " --time " + seconds + "s --workload " + String.join(",", workloads)
-                + (travel != null ? travel.options() : " --faults " + (faults.isEmpty() ? "none"
-                        : String.join(",", faults.stream().map(Fault::name).toList())))
+                + (travel != null
+                        ? travel.options()
+                        : " --faults "
+                                + (faults.isEmpty()
+                                        ? "none"
+                                        : String.join(
+                                                ",",
+                                                faults.stream().map(Fault::name).toList())))
                 + (everyFault ? " --every-fault" : "") + (backupPoints == 0 ? "" : " --backup-points " + backupPoints)
                 + " --clients " + clients + " --rate " + rate
                 + (workloads.contains("large") ? " --value-max " + mebibytesMax : "")
                 + (bug.isEmpty() ? "" : " --bug " + bug)
-                + String.join("", directives.stream().map(line -> " --set '" + line + "'").toList())
+                + String.join(
+                        "",
+                        directives.stream().map(line -> " --set '" + line + "'").toList())
                 + " --seed " + seed;
     }
 }

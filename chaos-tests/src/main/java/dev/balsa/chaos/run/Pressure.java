@@ -16,6 +16,7 @@ final class Pressure {
      * The pressure, averaged over ten seconds, from which a node may have stalled for longer than the election timeout.
      */
     private static final double STARVED_PERCENT = 80;
+
     private static final Path CPU = Path.of("/proc/pressure/cpu");
 
     private final TreeMap<Instant, Double> percents = new TreeMap<>();

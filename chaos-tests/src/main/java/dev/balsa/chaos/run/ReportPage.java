@@ -25,30 +25,55 @@ final class ReportPage {
                 + "sans-serif;margin:2em;max-width:1100px}table{border-collapse:collapse}td,th{border:1px solid #ccc;"
                 + "padding:4px 8px;text-align:left}pre{background:#f6f6f6;padding:8px;overflow:auto}.INVALID{color:"
                 + "#b00;font-weight:bold}.VALID{color:#070}.pic{overflow:auto}</style>\n");
-        page.append("<h1>").append(result.good() ? "No problems found" : "Failed").append("</h1>\n<pre>")
-                .append(Timeline.escape(result.plan().command())).append("</pre>\n");
-        page.append("<p>Replicas at the end: ").append(result.digests().isEmpty() ? "identical"
-                : Timeline.escape(result.digests())).append("</p>\n");
+        page.append("<h1>")
+                .append(result.good() ? "No problems found" : "Failed")
+                .append("</h1>\n<pre>")
+                .append(Timeline.escape(result.plan().command()))
+                .append("</pre>\n");
+        page.append("<p>Replicas at the end: ")
+                .append(result.digests().isEmpty() ? "identical" : Timeline.escape(result.digests()))
+                .append("</p>\n");
         page.append("<p>Incidents that no fault explains: ")
-                .append(result.incidents().isEmpty() ? "none" : String.valueOf(result.incidents().size()))
+                .append(
+                        result.incidents().isEmpty()
+                                ? "none"
+                                : String.valueOf(result.incidents().size()))
                 .append("</p>\n");
         for (Incident incident : result.incidents()) {
-            page.append("<h3").append(incident.excused() ? ">" : " class=\"INVALID\">").append(incident.title())
-                    .append("</h3><pre>").append(Timeline.escape(incident.evidence())).append("</pre>\n");
+            page.append("<h3")
+                    .append(incident.excused() ? ">" : " class=\"INVALID\">")
+                    .append(incident.title())
+                    .append("</h3><pre>")
+                    .append(Timeline.escape(incident.evidence()))
+                    .append("</pre>\n");
         }
         for (Result.RecoveryPoint point : result.recoveryPoints()) {
             page.append(point.problem().isEmpty() ? "<p>" : "<p class=\"INVALID\">")
-                    .append(Timeline.escape(point.toString())).append("</p>\n");
+                    .append(Timeline.escape(point.toString()))
+                    .append("</p>\n");
         }
         for (String trouble : result.troubles()) {
-            page.append("<p>Fault injection failed: ").append(Timeline.escape(trouble)).append("</p>\n");
+            page.append("<p>Fault injection failed: ")
+                    .append(Timeline.escape(trouble))
+                    .append("</p>\n");
         }
         page.append("<table><tr><th>workload<th>guarantee<th>verdict<th>checked<th>availability</tr>\n");
         for (Result.Part part : result.parts()) {
-            page.append("<tr><td><a href=\"#").append(part.workload()).append("\">").append(part.workload())
-                    .append("</a><td>").append(part.promise()).append("<td class=\"").append(part.verdict().outcome())
-                    .append("\">").append(part.verdict().outcome()).append("<td>").append(part.verdict().summary())
-                    .append("<td>").append(part.service().summary()).append("</tr>\n");
+            page.append("<tr><td><a href=\"#")
+                    .append(part.workload())
+                    .append("\">")
+                    .append(part.workload())
+                    .append("</a><td>")
+                    .append(part.promise())
+                    .append("<td class=\"")
+                    .append(part.verdict().outcome())
+                    .append("\">")
+                    .append(part.verdict().outcome())
+                    .append("<td>")
+                    .append(part.verdict().summary())
+                    .append("<td>")
+                    .append(part.service().summary())
+                    .append("</tr>\n");
         }
         page.append("</table>\n");
         for (Result.Part part : result.parts()) {
@@ -58,24 +83,35 @@ final class ReportPage {
     }
 
     private static void part(Result.Part part, StringBuilder page) {
-        page.append("<h2 id=\"").append(part.workload()).append("\">").append(part.workload()).append("</h2>\n");
+        page.append("<h2 id=\"")
+                .append(part.workload())
+                .append("\">")
+                .append(part.workload())
+                .append("</h2>\n");
         page.append("<p>Operations per second (blue: ok, red: failed or unknown), with the maximum latency below. "
-                + "Grey: a fault.</p>\n").append(charts(part.history()));
+                        + "Grey: a fault.</p>\n")
+                .append(charts(part.history()));
         for (Verdict.Anomaly anomaly : part.verdict().anomalies()) {
-            page.append("<h3 class=\"INVALID\">").append(Timeline.escape(anomaly.name())).append("</h3><pre>")
-                    .append(Timeline.escape(anomaly.explanation())).append("</pre><div class=\"pic\">")
-                    .append(Timeline.svg(anomaly.ops())).append("</div>\n");
+            page.append("<h3 class=\"INVALID\">")
+                    .append(Timeline.escape(anomaly.name()))
+                    .append("</h3><pre>")
+                    .append(Timeline.escape(anomaly.explanation()))
+                    .append("</pre><div class=\"pic\">")
+                    .append(Timeline.svg(anomaly.ops()))
+                    .append("</div>\n");
         }
         page.append("<details><summary>Faults</summary><pre>");
         for (Op op : part.history().faults()) {
             page.append(String.format(Locale.ROOT, "%8.3f s  %s  ", op.nanos() / 1e9, op.f()))
-                    .append(Timeline.escape(Edn.write(op.value()))).append('\n');
+                    .append(Timeline.escape(Edn.write(op.value())))
+                    .append('\n');
         }
         page.append("</pre></details>\n");
     }
 
     private static String charts(History history) {
-        long end = Math.max(1, history.ops().isEmpty() ? 1 : history.ops().getLast().nanos());
+        long end = Math.max(
+                1, history.ops().isEmpty() ? 1 : history.ops().getLast().nanos());
         long slice = end / SLICES + 1;
         int[] ok = new int[SLICES];
         int[] bad = new int[SLICES];
@@ -86,7 +122,8 @@ final class ReportPage {
             if (pair.ok()) {
                 ok[i]++;
                 slowest[i] = Math.max(slowest[i], (pair.endNanos() - pair.startNanos()) / 1e6);
-            } else if (pair.unknown() || pair.end() != null && !pair.end().error().isEmpty()) {
+            } else if (pair.unknown()
+                    || pair.end() != null && !pair.end().error().isEmpty()) {
                 bad[i]++;
             }
         }
@@ -118,11 +155,20 @@ final class ReportPage {
         for (Op op : faults) {
             if (op.f().startsWith("heal-") && from >= 0) {
                 double x = (double) from * WIDTH / end;
-                svg.append(String.format(Locale.ROOT, "<g><title>%s</title><rect x=\"%.1f\" y=\"0\" width=\"%.1f\" "
-                        + "height=\"%d\" fill=\"#eee\"/></g>", Timeline.escape(name), x,
-                        Math.max(1, (double) (op.nanos() - from) * WIDTH / end), HEIGHT));
-                svg.append(String.format(Locale.ROOT, "<text x=\"%.1f\" y=\"%d\" fill=\"#999\">%s</text>", x,
-                        HEIGHT + 10, Timeline.escape(name)));
+                svg.append(String.format(
+                        Locale.ROOT,
+                        "<g><title>%s</title><rect x=\"%.1f\" y=\"0\" width=\"%.1f\" "
+                                + "height=\"%d\" fill=\"#eee\"/></g>",
+                        Timeline.escape(name),
+                        x,
+                        Math.max(1, (double) (op.nanos() - from) * WIDTH / end),
+                        HEIGHT));
+                svg.append(String.format(
+                        Locale.ROOT,
+                        "<text x=\"%.1f\" y=\"%d\" fill=\"#999\">%s</text>",
+                        x,
+                        HEIGHT + 10,
+                        Timeline.escape(name)));
                 from = -1;
             } else if (!op.f().startsWith("heal-") && from < 0) {
                 from = op.nanos();
@@ -135,9 +181,14 @@ final class ReportPage {
     private static void bar(StringBuilder svg, int slice, double share, String colour) {
         if (share > 0) {
             double height = Math.max(1, share * HEIGHT);
-            svg.append(String.format(Locale.ROOT, "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" "
-                    + "fill=\"%s\"/>", (double) slice * WIDTH / SLICES, HEIGHT - height, (double) WIDTH / SLICES - 0.5,
-                    height, colour));
+            svg.append(String.format(
+                    Locale.ROOT,
+                    "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" " + "fill=\"%s\"/>",
+                    (double) slice * WIDTH / SLICES,
+                    HEIGHT - height,
+                    (double) WIDTH / SLICES - 0.5,
+                    height,
+                    colour));
         }
     }
 }

@@ -23,10 +23,21 @@ import java.util.TreeMap;
  * @param injected how often each fault hit a target
  * @param recoveryPoints the results of the backup check
  */
-public record Result(Plan plan, List<Part> parts, String digests, List<Incident> incidents, List<String> troubles,
-        Map<String, Integer> injected, List<RecoveryPoint> recoveryPoints) {
+public record Result(
+        Plan plan,
+        List<Part> parts,
+        String digests,
+        List<Incident> incidents,
+        List<String> troubles,
+        Map<String, Integer> injected,
+        List<RecoveryPoint> recoveryPoints) {
     /** The result of one workload. */
-    public record Part(String workload, String promise, History history, Verdict verdict, Verdict service,
+    public record Part(
+            String workload,
+            String promise,
+            History history,
+            Verdict verdict,
+            Verdict service,
             Availability.Stats figures) {}
 
     /**
@@ -38,8 +49,13 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
     public record RecoveryPoint(Instant time, ContentDigest digest, String problem) {
         @Override
         public String toString() {
-            return String.format(Locale.ROOT, "Recovery point %s, %d keys, digest %016x: %s", time, digest.keys(),
-                    digest.high(), problem.isEmpty() ? "the restore is equal" : problem);
+            return String.format(
+                    Locale.ROOT,
+                    "Recovery point %s, %d keys, digest %016x: %s",
+                    time,
+                    digest.keys(),
+                    digest.high(),
+                    problem.isEmpty() ? "the restore is equal" : problem);
         }
     }
 
@@ -53,22 +69,28 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
 
     /** Returns the names of the planned faults that never hit a target. */
     public List<String> notInjected() {
-        return plan.faults().stream().map(Fault::name).filter(name -> !injected.containsKey(name)).toList();
+        return plan.faults().stream()
+                .map(Fault::name)
+                .filter(name -> !injected.containsKey(name))
+                .toList();
     }
 
     /** Returns a map from the name of each workload to {@code :valid}, {@code :invalid} or {@code :undecided}. */
     Value verdicts() {
         Map<Value, Value> verdicts = new LinkedHashMap<>();
-        parts.forEach(part -> verdicts.put(Value.text(part.workload),
+        parts.forEach(part -> verdicts.put(
+                Value.text(part.workload),
                 Value.word(part.verdict.outcome().name().toLowerCase(Locale.ROOT))));
         return new Value.Table(verdicts);
     }
 
     /** Returns whether no anomaly was found, no check is undecided, and the cluster recovered. */
     public boolean good() {
-        return digests.isEmpty() && (plan.travel() == null || troubles.isEmpty())
+        return digests.isEmpty()
+                && (plan.travel() == null || troubles.isEmpty())
                 && (!plan.everyFault() || notInjected().isEmpty())
-                && recoveryPoints.size() == plan.backupPoints() && !backupDiffers()
+                && recoveryPoints.size() == plan.backupPoints()
+                && !backupDiffers()
                 && incidents.stream().allMatch(Incident::excused)
                 && parts.stream().allMatch(part -> part.verdict.valid() && part.service.valid());
     }

@@ -128,7 +128,8 @@ public final class Runner {
     private TestCluster cluster(@Nullable Namespaces network, Path data) throws IOException {
         List<String> lines = new ArrayList<>();
         Workloads.Limits limits = new Workloads.Limits(SLACK_MILLIS, plan.mebibytesMax());
-        plan.workloads().forEach(name -> lines.addAll(Workloads.named(name).make(limits).directives()));
+        plan.workloads()
+                .forEach(name -> lines.addAll(Workloads.named(name).make(limits).directives()));
         lines.addAll(BackupCheck.directives(plan));
         lines.addAll(plan.directives());
         if (plan.bug().equals(PlantedBug.NO_FSYNC)) {
@@ -143,10 +144,13 @@ public final class Runner {
     private Result run(TestCluster cluster, @Nullable Namespaces network, List<BlockDisk> disks)
             throws IOException, InterruptedException {
         try {
-            List<String> shared = Stream.concat(Stream.of("route-timeout-millis ", "busy-wait-millis "),
-                    ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' ')).toList();
+            List<String> shared = Stream.concat(
+                            Stream.of("route-timeout-millis ", "busy-wait-millis "),
+                            ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' '))
+                    .toList();
             ProxyProcess _ = cluster.addProxy(plan.directives().stream()
-                    .filter(line -> shared.stream().anyMatch(line::startsWith)).toArray(String[]::new));
+                    .filter(line -> shared.stream().anyMatch(line::startsWith))
+                    .toArray(String[]::new));
             if (plan.workloads().contains("large")) {
                 cluster.jvmOptions(HEAP_OF_LARGE_VALUES);
             }
@@ -165,7 +169,9 @@ public final class Runner {
                 if (node.isAlive()) {
                     node.kill();
                 }
-                Files.copy(node.log(), plan.out().resolve("node" + node.number() + ".log"),
+                Files.copy(
+                        node.log(),
+                        plan.out().resolve("node" + node.number() + ".log"),
                         StandardCopyOption.REPLACE_EXISTING);
             }
             for (ProxyProcess proxy : cluster.proxies()) {
@@ -202,7 +208,8 @@ public final class Runner {
     private void awaitServing(TestCluster cluster) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SERVE_MAX_SECONDS);
         while (!cluster.nodes().stream().allMatch(TestCluster::serves)) {
-            boolean ended = cluster.nodes().stream().anyMatch(node -> !node.ended().isEmpty());
+            boolean ended =
+                    cluster.nodes().stream().anyMatch(node -> !node.ended().isEmpty());
             if (ended || System.nanoTime() > until) {
                 throw new IllegalStateException("the cluster did not become ready:\n" + cluster.logs());
             }
@@ -217,8 +224,8 @@ public final class Runner {
                 new Workloads.Limits(clocks == null ? SLACK_MILLIS : NO_TIME_MILLIS, plan.mebibytesMax());
         ReadWriteLock gate = new ReentrantReadWriteLock(true);
         for (String name : plan.workloads()) {
-            all.add(new Clients(Workloads.named(name), limits, cluster, plan, new Recorder(System::nanoTime),
-                    gate.readLock()));
+            all.add(new Clients(
+                    Workloads.named(name), limits, cluster, plan, new Recorder(System::nanoTime), gate.readLock()));
         }
         Arena arena = new Arena(cluster, network, disks, clocks, connections(all), tripwires());
         List<Fault> possible = possible(arena);
@@ -227,16 +234,31 @@ public final class Runner {
         }
         Coverage coverage = new Coverage(plan.everyFault() ? possible : List.of());
         BackupCheck backups = new BackupCheck(plan, arena, gate.writeLock(), progress);
-        Nemesis nemesis = new Nemesis(arena, possible, coverage, backups,
-                all.stream().map(Clients::recorder).toList(), plan.seed(), progress);
+        Nemesis nemesis = new Nemesis(
+                arena,
+                possible,
+                coverage,
+                backups,
+                all.stream().map(Clients::recorder).toList(),
+                plan.seed(),
+                progress);
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
-        Worker breaking = Worker.start("nemesis", plan.travel() == null ? nemesis
-                : () -> nemesis.travel(plan.groups(), plan.seconds(), Objects.requireNonNull(plan.travel())));
+        Worker breaking = Worker.start(
+                "nemesis",
+                plan.travel() == null
+                        ? nemesis
+                        : () -> nemesis.travel(plan.groups(), plan.seconds(), Objects.requireNonNull(plan.travel())));
         Pressure pressure = new Pressure();
-        work(all, pressure, second -> plan.travel() != null ? breaking.isAlive()
-                : second <= plan.seconds() || breaking.isAlive() && (backups.isPending()
-                        || !coverage.pending().isEmpty()));
+        work(
+                all,
+                pressure,
+                second -> plan.travel() != null
+                        ? breaking.isAlive()
+                        : second <= plan.seconds()
+                                || breaking.isAlive()
+                                        && (backups.isPending()
+                                                || !coverage.pending().isEmpty()));
         nemesis.stop();
         breaking.join();
         cluster.startAll();
@@ -293,9 +315,12 @@ public final class Runner {
             Thread.sleep(1_000);
             pressure.tick();
             if (second % 10 == 0) {
-                int ops = all.stream().mapToInt(clients -> clients.recorder().size()).sum() / 2;
-                progress.accept(second + " s" + (second <= plan.seconds() ? " of " + plan.seconds() : "") + ", "
-                        + ops + " operations");
+                int ops = all.stream()
+                                .mapToInt(clients -> clients.recorder().size())
+                                .sum()
+                        / 2;
+                progress.accept(second + " s" + (second <= plan.seconds() ? " of " + plan.seconds() : "") + ", " + ops
+                        + " operations");
             }
         }
     }
@@ -324,8 +349,14 @@ public final class Runner {
         return String.join(" | ", said);
     }
 
-    private Result judge(List<Clients> all, String digests, List<Incident> incidents, List<String> troubles,
-            Map<String, Integer> injected, List<Result.RecoveryPoint> recoveryPoints) throws IOException {
+    private Result judge(
+            List<Clients> all,
+            String digests,
+            List<Incident> incidents,
+            List<String> troubles,
+            Map<String, Integer> injected,
+            List<Result.RecoveryPoint> recoveryPoints)
+            throws IOException {
         List<Result.Part> parts = new ArrayList<>();
         for (Clients clients : all) {
             History history = clients.recorder().history();
@@ -334,8 +365,13 @@ public final class Runner {
             Checker checker = clients.workload().checker();
             Verdict verdict = (plan.travel() == null ? checker : new NoErrors(checker)).check(history);
             Availability availability = new Availability(clients.workload().recoveryMaxMillis());
-            parts.add(new Result.Part(clients.kind().name(), clients.kind().promise(), history, verdict,
-                    availability.check(history), Availability.stats(history)));
+            parts.add(new Result.Part(
+                    clients.kind().name(),
+                    clients.kind().promise(),
+                    history,
+                    verdict,
+                    availability.check(history),
+                    Availability.stats(history)));
         }
         Result result = new Result(plan, parts, digests, incidents, troubles, injected, recoveryPoints);
         Files.writeString(plan.out().resolve("verdicts.edn"), Edn.write(result.verdicts()) + "\n");

@@ -23,10 +23,16 @@ record PlantedBug(String name, String description, Path source, Map<String, Stri
     private static final Pattern HUNK = Pattern.compile("((?:- .*\n)+)((?:\\+ .*\n)*)");
 
     static List<PlantedBug> all(Path checkout) throws IOException {
-        return ENTRY.matcher(Files.readString(checkout.resolve("chaos-tests/planted-bugs.txt"))).results()
-                .map(entry -> new PlantedBug(entry.group(1), entry.group(2), Path.of(entry.group(3)),
-                        HUNK.matcher(entry.group(4)).results().collect(Collectors.toMap(
-                                hunk -> withoutMarks(hunk.group(1)), hunk -> withoutMarks(hunk.group(2))))))
+        return ENTRY.matcher(Files.readString(checkout.resolve("chaos-tests/planted-bugs.txt")))
+                .results()
+                .map(entry -> new PlantedBug(
+                        entry.group(1),
+                        entry.group(2),
+                        Path.of(entry.group(3)),
+                        HUNK.matcher(entry.group(4))
+                                .results()
+                                .collect(Collectors.toMap(
+                                        hunk -> withoutMarks(hunk.group(1)), hunk -> withoutMarks(hunk.group(2))))))
                 .toList();
     }
 
@@ -36,13 +42,15 @@ record PlantedBug(String name, String description, Path source, Map<String, Stri
 
     /** Returns the source with the bug. Indentation is ignored. */
     String plant(Path checkout) throws IOException {
-        String text = Files.readString(checkout.resolve(source)).lines().map(String::strip)
+        String text = Files.readString(checkout.resolve(source))
+                .lines()
+                .map(String::strip)
                 .collect(Collectors.joining("\n"));
         for (Map.Entry<String, String> replacement : replacements.entrySet()) {
             String correct = replacement.getKey();
             if (!text.contains(correct) || text.indexOf(correct) != text.lastIndexOf(correct)) {
-                throw new IOException("cannot plant " + name + ": " + source + " must contain this exactly once: "
-                        + correct);
+                throw new IOException(
+                        "cannot plant " + name + ": " + source + " must contain this exactly once: " + correct);
             }
             text = text.replace(correct, replacement.getValue());
         }
@@ -57,8 +65,19 @@ record PlantedBug(String name, String description, Path source, Map<String, Stri
     SimulationLoader.Overlay compile(Path checkout, Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve(source.getFileName().toString()), plant(checkout));
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
-        if (ToolProvider.getSystemJavaCompiler().run(null, messages, messages, "-g", "-parameters", "-proc:none",
-                "-implicit:none", "-d", directory.toString(), file.toString()) != 0) {
+        if (ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                messages,
+                                messages,
+                                "-g",
+                                "-parameters",
+                                "-proc:none",
+                                "-implicit:none",
+                                "-d",
+                                directory.toString(),
+                                file.toString())
+                != 0) {
             throw new IOException("cannot compile " + name + ": " + messages.toString(Charset.defaultCharset()));
         }
         return (className, original) -> {

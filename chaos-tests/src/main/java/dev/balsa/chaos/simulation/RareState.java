@@ -109,7 +109,8 @@ public enum RareState {
         boolean isLambda = method.startsWith("lambda$");
         String name = isLambda ? method.substring("lambda$".length(), method.lastIndexOf('$')) : method;
         return BY_METHOD.getOrDefault(owner.substring(owner.lastIndexOf('/') + 1) + "." + name, List.of()).stream()
-                .filter(state -> !isLambda || !state.callee.isEmpty()).toList();
+                .filter(state -> !isLambda || !state.callee.isEmpty())
+                .toList();
     }
 
     /** @param call such as {@code java/lang/System.nanoTime}; empty for the start of the method */

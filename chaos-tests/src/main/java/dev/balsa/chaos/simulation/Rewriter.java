@@ -46,7 +46,8 @@ final class Rewriter {
     /** @param source has the original classes */
     Rewriter(ClassLoader source) {
         files = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(ClassHierarchyResolver.defaultResolver()
-                .orElse(ClassHierarchyResolver.ofResourceParsing(source)).cached(ConcurrentHashMap::new)));
+                .orElse(ClassHierarchyResolver.ofResourceParsing(source))
+                .cached(ConcurrentHashMap::new)));
     }
 
     byte[] rewrite(byte[] original) {
@@ -70,7 +71,8 @@ final class Rewriter {
                 if (method.methodName().equalsString(ConstantDescs.INIT_NAME)) {
                     out.withMethodBody(ConstantDescs.INIT_NAME, type, ClassFile.ACC_PUBLIC, code -> {
                         IntStream.rangeClosed(0, type.parameterCount()).forEach(code::aload);
-                        code.invokespecial(parent, ConstantDescs.INIT_NAME, type).return_();
+                        code.invokespecial(parent, ConstantDescs.INIT_NAME, type)
+                                .return_();
                     });
                 }
             }
@@ -85,12 +87,15 @@ final class Rewriter {
         CodeTransform transform = Rewriter::substitute;
         if (Substitutions.isOmitted(owner + "." + name)) {
             out.withMethodBody(name, type, flags, code -> {
-                CodeBuilder _ = type.returnType().isPrimitive() ? code.return_() : code.aconst_null().areturn();
+                CodeBuilder _ = type.returnType().isPrimitive()
+                        ? code.return_()
+                        : code.aconst_null().areturn();
             });
             return;
         } else if (method.flags().has(AccessFlag.SYNCHRONIZED)) {
             Consumer<CodeBuilder> monitor = method.flags().has(AccessFlag.STATIC)
-                    ? code -> code.loadConstant(ClassDesc.ofInternalName(owner)) : code -> code.aload(0);
+                    ? code -> code.loadConstant(ClassDesc.ofInternalName(owner))
+                    : code -> code.aload(0);
             transform = transform.andThen(new Around(
                     monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "enter", TAKES_OBJECT)),
                     monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "exit", TAKES_OBJECT))));
@@ -116,10 +121,13 @@ final class Rewriter {
         return switch (element) {
             case MonitorInstruction _ -> true;
             case FieldInstruction field -> field.owner().asInternalName().equals(GLOBAL_EXECUTOR);
-            case InvokeInstruction call -> Substitutions.substitute(nameOf(call)) != null
-                    || Substitutions.isUnordered(nameOf(call)) || call.owner().asInternalName().equals(REAL_SOCKET);
+            case InvokeInstruction call ->
+                Substitutions.substitute(nameOf(call)) != null
+                        || Substitutions.isUnordered(nameOf(call))
+                        || call.owner().asInternalName().equals(REAL_SOCKET);
             case InvokeDynamicInstruction lambda ->
-                    lambda.bootstrapArgs().stream().anyMatch(argument -> !substitute(argument).equals(argument));
+                lambda.bootstrapArgs().stream()
+                        .anyMatch(argument -> !substitute(argument).equals(argument));
             default -> false;
         };
     }
@@ -130,17 +138,28 @@ final class Rewriter {
 
     private static void substitute(CodeBuilder code, CodeElement element) {
         switch (element) {
-            case MonitorInstruction monitor -> code.invokestatic(Substitutions.MONITORS,
-                    monitor.opcode() == Opcode.MONITORENTER ? "enter" : "exit", TAKES_OBJECT);
-            case NewObjectInstruction object when object.className().asInternalName().equals(REAL_SOCKET) ->
-                    code.new_(Substitutions.SOCKET);
-            case FieldInstruction field when field.owner().asInternalName().equals(GLOBAL_EXECUTOR) ->
-                    code.invokestatic(Substitutions.THREADS, "globalEventExecutor",
-                            MethodTypeDesc.of(ClassDesc.of(EventExecutor.class.getName())));
+            case MonitorInstruction monitor ->
+                code.invokestatic(
+                        Substitutions.MONITORS,
+                        monitor.opcode() == Opcode.MONITORENTER ? "enter" : "exit",
+                        TAKES_OBJECT);
+            case NewObjectInstruction object
+            when object.className().asInternalName().equals(REAL_SOCKET) -> code.new_(Substitutions.SOCKET);
+            case FieldInstruction field
+            when field.owner().asInternalName().equals(GLOBAL_EXECUTOR) ->
+                code.invokestatic(
+                        Substitutions.THREADS,
+                        "globalEventExecutor",
+                        MethodTypeDesc.of(ClassDesc.of(EventExecutor.class.getName())));
             case InvokeInstruction call -> substitute(code, call);
-            case InvokeDynamicInstruction lambda -> code.invokedynamic(DynamicCallSiteDesc.of(lambda.bootstrapMethod(),
-                    lambda.name().stringValue(), lambda.typeSymbol(),
-                    lambda.bootstrapArgs().stream().map(Rewriter::substitute).toArray(ConstantDesc[]::new)));
+            case InvokeDynamicInstruction lambda ->
+                code.invokedynamic(DynamicCallSiteDesc.of(
+                        lambda.bootstrapMethod(),
+                        lambda.name().stringValue(),
+                        lambda.typeSymbol(),
+                        lambda.bootstrapArgs().stream()
+                                .map(Rewriter::substitute)
+                                .toArray(ConstantDesc[]::new)));
             default -> code.with(element);
         }
     }
@@ -150,15 +169,19 @@ final class Rewriter {
         MethodTypeDesc type = call.typeSymbol();
         ClassDesc substitute = Substitutions.substitute(method);
         if (substitute != null) {
-            code.invokestatic(substitute, call.name().stringValue(), call.opcode() == Opcode.INVOKESTATIC ? type
-                    : type.insertParameterTypes(0, call.owner().asSymbol()));
+            code.invokestatic(
+                    substitute,
+                    call.name().stringValue(),
+                    call.opcode() == Opcode.INVOKESTATIC
+                            ? type
+                            : type.insertParameterTypes(0, call.owner().asSymbol()));
         } else if (method.equals(REAL_SOCKET + "." + ConstantDescs.INIT_NAME)) {
             code.invokespecial(Substitutions.SOCKET, ConstantDescs.INIT_NAME, type);
         } else {
             code.with(call);
             if (Substitutions.isUnordered(method)) {
-                code.invokestatic(Substitutions.ENTROPY, "ordered",
-                        MethodTypeDesc.of(type.returnType(), type.returnType()));
+                code.invokestatic(
+                        Substitutions.ENTROPY, "ordered", MethodTypeDesc.of(type.returnType(), type.returnType()));
             }
         }
     }
@@ -167,11 +190,11 @@ final class Rewriter {
     private static ConstantDesc substitute(ConstantDesc constant) {
         if (constant instanceof DirectMethodHandleDesc handle && handle.owner().isClassOrInterface()) {
             String descriptor = handle.owner().descriptorString();
-            ClassDesc substitute = Substitutions
-                    .substitute(descriptor.substring(1, descriptor.length() - 1) + "." + handle.methodName());
+            ClassDesc substitute = Substitutions.substitute(
+                    descriptor.substring(1, descriptor.length() - 1) + "." + handle.methodName());
             if (substitute != null) {
-                return MethodHandleDesc.ofMethod(DirectMethodHandleDesc.Kind.STATIC, substitute, handle.methodName(),
-                        handle.invocationType());
+                return MethodHandleDesc.ofMethod(
+                        DirectMethodHandleDesc.Kind.STATIC, substitute, handle.methodName(), handle.invocationType());
             }
         }
         return constant;
@@ -195,8 +218,11 @@ final class Rewriter {
             private void count(CodeBuilder code, String callee) {
                 for (RareState state : states) {
                     if (state.isAt(callee)) {
-                        code.loadConstant(state.ordinal()).invokestatic(ClassDesc.of(RareState.class.getName()),
-                                "reached", MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_int));
+                        code.loadConstant(state.ordinal())
+                                .invokestatic(
+                                        ClassDesc.of(RareState.class.getName()),
+                                        "reached",
+                                        MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_int));
                     }
                 }
             }

@@ -60,7 +60,10 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "SEED", description = "Replay one seed, and describe it.")
     private @Nullable Long seed;
 
-    @Option(names = "--without", split = ",", paramLabel = "PART",
+    @Option(
+            names = "--without",
+            split = ",",
+            paramLabel = "PART",
             description = "With --seed: leave out these settings, workloads and faults.")
     private List<Integer> without = List.of();
 
@@ -73,11 +76,16 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--keep-going", description = "List all failing seeds, instead of shrinking the first one.")
     private boolean keepGoing;
 
-    @Option(names = "--bug", paramLabel = "NAME",
+    @Option(
+            names = "--bug",
+            paramLabel = "NAME",
             description = "Plant a bug of chaos-tests/planted-bugs.txt, and stop at the first seed that finds it.")
     private @Nullable String bug;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean unusedHelp;
 
     @Spec
@@ -103,8 +111,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     int execute(String... arguments) throws InterruptedException, ExecutionException {
         Locale.setDefault(Locale.ROOT);
-        FutureTask<Integer> task = new FutureTask<>(() -> new CommandLine(this).setUsageHelpWidth(110)
-                .execute(arguments));
+        FutureTask<Integer> task = new FutureTask<>(
+                () -> new CommandLine(this).setUsageHelpWidth(110).execute(arguments));
         Thread.ofPlatform().name("simulation").stackSize(STACK_BYTES).start(task);
         return task.get();
     }
@@ -112,19 +120,21 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (seed == null ? log || !without.isEmpty() : time != null || seeds != null || from != null) {
-            throw new ParameterException(spec.commandLine(),
-                    "--log and --without need --seed, which excludes --time, --seeds and --from");
+            throw new ParameterException(
+                    spec.commandLine(), "--log and --without need --seed, which excludes --time, --seeds and --from");
         }
         if (seeds != null && seeds < 1) {
             throw new ParameterException(spec.commandLine(), "--seeds must be at least 1");
         }
         Duration limit = duration();
         Path memory = Path.of("/dev/shm");
-        Path scratch = Files.isWritable(memory) ? Files.createTempDirectory(memory, "balsa-simulation")
+        Path scratch = Files.isWritable(memory)
+                ? Files.createTempDirectory(memory, "balsa-simulation")
                 : Files.createTempDirectory("balsa-simulation");
         try {
             Simulator simulator = SimulationLoader.load(bug == null ? overlay : plant(scratch), scratch);
-            return seed != null ? replay(simulator, new Simulator.Run(seed, new TreeSet<>(without)))
+            return seed != null
+                    ? replay(simulator, new Simulator.Run(seed, new TreeSet<>(without)))
                     : search(simulator, limit);
         } finally {
             Directories.remove(scratch);
@@ -134,9 +144,13 @@ public final class SimulateCommand implements Callable<Integer> {
     private SimulationLoader.Overlay plant(Path scratch) throws IOException {
         Path checkout = Path.of(System.getProperty("balsa.checkout", "."));
         List<PlantedBug> all = PlantedBug.all(checkout);
-        return all.stream().filter(planted -> planted.name().equals(bug)).findAny()
-                .orElseThrow(() -> new ParameterException(spec.commandLine(), "unknown bug '" + bug + "'; use one of "
-                        + all.stream().map(PlantedBug::name).collect(Collectors.joining(", "))))
+        return all.stream()
+                .filter(planted -> planted.name().equals(bug))
+                .findAny()
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "unknown bug '" + bug + "'; use one of "
+                                + all.stream().map(PlantedBug::name).collect(Collectors.joining(", "))))
                 .compile(checkout, scratch);
     }
 
@@ -167,7 +181,8 @@ public final class SimulateCommand implements Callable<Integer> {
             Simulator.Outcome outcome = simulator.run(run, null);
             totals.add(outcome);
             if (!outcome.passed()) {
-                say("seed " + run.seed() + " FAILED: " + outcome.failure().lines().findFirst().orElseThrow());
+                say("seed " + run.seed() + " FAILED: "
+                        + outcome.failure().lines().findFirst().orElseThrow());
             } else if (verbose) {
                 say("seed " + run.seed() + " passed: " + summary(outcome));
             }
@@ -191,8 +206,12 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private static String summary(Simulator.Outcome outcome) {
-        return String.format(Locale.ROOT, "%,d operations in %.1f simulated seconds, trace %016x", outcome.operations(),
-                outcome.millis() / 1e3, outcome.trace());
+        return String.format(
+                Locale.ROOT,
+                "%,d operations in %.1f simulated seconds, trace %016x",
+                outcome.operations(),
+                outcome.millis() / 1e3,
+                outcome.trace());
     }
 
     private void say(String line) {

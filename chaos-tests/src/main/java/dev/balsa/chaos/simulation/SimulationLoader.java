@@ -9,8 +9,11 @@ import java.util.List;
 /** Loads Balsa's classes a second time, {@linkplain Rewriter rewritten} for the simulation. */
 final class SimulationLoader extends ClassLoader {
     /** The options without which runs would not be deterministic, or finished threads would never be collected. */
-    static final List<String> JVM_OPTIONS = List.of("--add-opens=java.base/java.lang=ALL-UNNAMED",
-            "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-Djdk.trackAllThreads=false");
+    static final List<String> JVM_OPTIONS = List.of(
+            "--add-opens=java.base/java.lang=ALL-UNNAMED",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:hashCode=2",
+            "-Djdk.trackAllThreads=false");
 
     private static final String PACKAGE = SimulationLoader.class.getPackageName();
 
@@ -37,8 +40,11 @@ final class SimulationLoader extends ClassLoader {
             throw new IllegalStateException("the simulation needs the JVM options " + String.join(" ", JVM_OPTIONS));
         }
         try {
-            return new SimulationLoader(overlay).loadClass(PACKAGE + ".cluster.ClusterSimulator")
-                    .asSubclass(Simulator.class).getConstructor(Path.class).newInstance(scratch);
+            return new SimulationLoader(overlay)
+                    .loadClass(PACKAGE + ".cluster.ClusterSimulator")
+                    .asSubclass(Simulator.class)
+                    .getConstructor(Path.class)
+                    .newInstance(scratch);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot load the simulation", e);
         }
@@ -46,7 +52,8 @@ final class SimulationLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith("dev.balsa.") || name.substring(0, name.lastIndexOf('.')).equals(PACKAGE)) {
+        if (!name.startsWith("dev.balsa.")
+                || name.substring(0, name.lastIndexOf('.')).equals(PACKAGE)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -22,8 +22,12 @@ public interface Simulator {
 
         /** Returns the command that replays the run. */
         public String command() {
-            return "./balsa simulate --seed " + seed + (without.isEmpty() ? ""
-                    : without.stream().map(String::valueOf).collect(Collectors.joining(",", " --without ", "")));
+            return "./balsa simulate --seed " + seed
+                    + (without.isEmpty()
+                            ? ""
+                            : without.stream()
+                                    .map(String::valueOf)
+                                    .collect(Collectors.joining(",", " --without ", "")));
         }
     }
 
@@ -38,8 +42,14 @@ public interface Simulator {
      * @param millis the simulated time
      * @param events the steps of threads, and the deliveries of packets and timers
      */
-    record Outcome(String failure, String topology, SortedMap<Integer, String> parts, long trace, long operations,
-            long millis, long events) {
+    record Outcome(
+            String failure,
+            String topology,
+            SortedMap<Integer, String> parts,
+            long trace,
+            long operations,
+            long millis,
+            long events) {
         public boolean passed() {
             return failure.isEmpty();
         }

@@ -22,8 +22,13 @@ final class Substitutions {
     private static final Map<String, ClassDesc> CALLS = new HashMap<>();
 
     /** The methods whose result iterates in an order that each JVM chooses. */
-    private static final Set<String> UNORDERED = Set.of("java/util/Set.of", "java/util/Set.copyOf", "java/util/Map.of",
-            "java/util/Map.ofEntries", "java/util/Map.copyOf", "java/util/stream/Collectors.toUnmodifiableSet",
+    private static final Set<String> UNORDERED = Set.of(
+            "java/util/Set.of",
+            "java/util/Set.copyOf",
+            "java/util/Map.of",
+            "java/util/Map.ofEntries",
+            "java/util/Map.copyOf",
+            "java/util/stream/Collectors.toUnmodifiableSet",
             "java/util/stream/Collectors.toUnmodifiableMap");
 
     /** The methods that concern the real process or machine. They do nothing, and return null if anything. */
@@ -45,7 +50,12 @@ final class Substitutions {
         calls("runtime.Waits", "java/util/concurrent/TimeUnit", "sleep");
         calls("runtime.Waits", "java/util/concurrent/CountDownLatch", "await");
         calls("runtime.Waits", "java/util/concurrent/locks/LockSupport", "parkNanos");
-        calls("runtime.Waits", "java/util/concurrent/CompletableFuture", "get", "orTimeout", "completeOnTimeout",
+        calls(
+                "runtime.Waits",
+                "java/util/concurrent/CompletableFuture",
+                "get",
+                "orTimeout",
+                "completeOnTimeout",
                 "delayedExecutor");
         calls("runtime.Waits", "io/netty/util/concurrent/Future", "awaitUninterruptibly", "syncUninterruptibly");
         calls("runtime.Waits", "io/netty/channel/ChannelFuture", "awaitUninterruptibly");
@@ -54,8 +64,12 @@ final class Substitutions {
         calls("runtime.Threads", "java/lang/Thread$Builder$OfPlatform", "start", "factory");
         calls("runtime.Threads", "java/lang/Thread$Builder$OfVirtual", "start", "factory");
         calls("runtime.Threads", "java/lang/Thread", "threadId");
-        calls("runtime.Threads", "java/util/concurrent/Executors", "newSingleThreadExecutor",
-                "newSingleThreadScheduledExecutor", "newVirtualThreadPerTaskExecutor");
+        calls(
+                "runtime.Threads",
+                "java/util/concurrent/Executors",
+                "newSingleThreadExecutor",
+                "newSingleThreadScheduledExecutor",
+                "newVirtualThreadPerTaskExecutor");
         calls("runtime.Threads", "java/lang/Runtime", "addShutdownHook", "removeShutdownHook", "halt");
         calls("runtime.SimulatedLoop", "dev/balsa/node/replica/LoopTurn", "take");
 
@@ -63,7 +77,12 @@ final class Substitutions {
         calls("runtime.Entropy", "java/security/SecureRandom", "nextInt", "nextLong", "nextBytes");
         calls("runtime.Entropy", "java/util/UUID", "randomUUID");
 
-        calls("runtime.Resources", "java/lang/Runtime", "maxMemory", "totalMemory", "freeMemory",
+        calls(
+                "runtime.Resources",
+                "java/lang/Runtime",
+                "maxMemory",
+                "totalMemory",
+                "freeMemory",
                 "availableProcessors");
         calls("runtime.Resources", "java/lang/System", "getenv");
         calls("runtime.Resources", "java/lang/ProcessHandle", "pid");

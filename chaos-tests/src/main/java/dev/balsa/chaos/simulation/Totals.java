@@ -35,8 +35,17 @@ final class Totals {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "seeds %d to %d: %,d passed, %,d failed; %,d operations in %,d simulated"
-                + " seconds, trace %016x; took %d s", firstSeed, nextSeed() - 1, seeds - failures, failures, operations,
-                millis / 1000, trace, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
+        return String.format(
+                Locale.ROOT,
+                "seeds %d to %d: %,d passed, %,d failed; %,d operations in %,d simulated"
+                        + " seconds, trace %016x; took %d s",
+                firstSeed,
+                nextSeed() - 1,
+                seeds - failures,
+                failures,
+                operations,
+                millis / 1000,
+                trace,
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
     }
 }

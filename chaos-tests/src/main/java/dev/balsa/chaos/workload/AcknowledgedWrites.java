@@ -26,6 +26,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
     private final List<Worker> threads = new ArrayList<>();
     /** The numbers whose SET was acknowledged, by client. */
     private final List<List<Long>> acknowledgedSets = new ArrayList<>();
+
     private final AtomicLongArray acknowledgedIncrements;
     private final AtomicLongArray unknownIncrements;
     private final AtomicLong lastAcknowledgedNanos = new AtomicLong();
@@ -141,8 +142,8 @@ public final class AcknowledgedWrites implements AutoCloseable {
                 long least = acknowledgedIncrements.get(c);
                 long most = least + unknownIncrements.get(c);
                 if (count < least || count > most) {
-                    wrong.add("INCR count:" + c + " was acknowledged " + least + " times, unknown " + unknownIncrements.get(c)
-                            + ", the count is " + count);
+                    wrong.add("INCR count:" + c + " was acknowledged " + least + " times, unknown "
+                            + unknownIncrements.get(c) + ", the count is " + count);
                 }
             }
         }
@@ -151,8 +152,10 @@ public final class AcknowledgedWrites implements AutoCloseable {
 
     private static void verify(int client, List<Long> acknowledged, RespSocket socket, List<String> wrong)
             throws IOException {
-        List<String> keys = acknowledged.stream().map(n -> "set:" + client + ":" + n).toList();
-        List<String> values = socket.calls(keys.stream().map(key -> List.of("GET", key)).toList());
+        List<String> keys =
+                acknowledged.stream().map(n -> "set:" + client + ":" + n).toList();
+        List<String> values =
+                socket.calls(keys.stream().map(key -> List.of("GET", key)).toList());
         for (int i = 0; i < keys.size(); i++) {
             if (!values.get(i).equals("$" + acknowledged.get(i))) {
                 wrong.add("SET " + keys.get(i) + " was acknowledged, GET returns " + values.get(i));

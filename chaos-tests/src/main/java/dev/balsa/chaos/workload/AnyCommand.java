@@ -13,6 +13,7 @@ final class AnyCommand {
     /** The prefixes of errors that mean that the command was not executed. */
     private static final List<String> UNSERVED =
             List.of("CLUSTERDOWN", "TRYAGAIN", "MISCONF", "LOADING", "OOM ", "BUSY ");
+
     private static final int SHOWN_MAX = 400;
 
     private AnyCommand() {}
@@ -65,8 +66,13 @@ final class AnyCommand {
     private static String shown(String... command) {
         StringBuilder text = new StringBuilder();
         for (String word : command) {
-            text.append(text.isEmpty() ? "" : " ").append(word.isEmpty() ? "''" : word.length() > 100
-                    ? word.substring(0, 60) + "...(" + word.length() + ")" : word);
+            text.append(text.isEmpty() ? "" : " ")
+                    .append(
+                            word.isEmpty()
+                                    ? "''"
+                                    : word.length() > 100
+                                            ? word.substring(0, 60) + "...(" + word.length() + ")"
+                                            : word);
             if (text.length() > SHOWN_MAX) {
                 return text.substring(0, SHOWN_MAX) + " ...";
             }

@@ -30,9 +30,10 @@ final class AppendWorkload implements Workload {
         List<Value> steps = new ArrayList<>();
         for (int i = 1 + random.nextInt(4); i > 0; i--) {
             Value key = Value.of(generation + random.nextInt(KEYS));
-            steps.add(random.nextBoolean()
-                    ? Value.vector(Value.word("append"), key, Value.of(++value))
-                    : Value.vector(Value.word("r"), key, Value.nil()));
+            steps.add(
+                    random.nextBoolean()
+                            ? Value.vector(Value.word("append"), key, Value.of(++value))
+                            : Value.vector(Value.word("r"), key, Value.nil()));
         }
         return new Operation("txn", Value.vector(steps), client -> run(client, steps));
     }
@@ -51,8 +52,10 @@ final class AppendWorkload implements Workload {
         List<Value> done = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
             Value step = steps.get(i);
-            done.add(appends(step) ? step
-                    : Value.vector(step.asList().get(0), step.asList().get(1), Client.numbers(replies.get(i))));
+            done.add(
+                    appends(step)
+                            ? step
+                            : Value.vector(step.asList().get(0), step.asList().get(1), Client.numbers(replies.get(i))));
         }
         return Value.vector(done);
     }

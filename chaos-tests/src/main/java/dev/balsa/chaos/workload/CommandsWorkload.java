@@ -97,7 +97,8 @@ final class CommandsWorkload extends MarkingWorkload {
         try {
             AnyCommand.checked(client, client.write("EXEC"), all);
         } catch (Refused refused) {
-            boolean aborted = refused.reason().startsWith("EXECABORT") || refused.reason().startsWith("CROSSSLOT");
+            boolean aborted =
+                    refused.reason().startsWith("EXECABORT") || refused.reason().startsWith("CROSSSLOT");
             throw aborted ? new Refused("") : refused;
         } catch (SocketTimeoutException late) {
             throw AnyCommand.unanswered(late, all);

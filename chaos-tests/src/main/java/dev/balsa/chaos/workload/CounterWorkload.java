@@ -25,8 +25,10 @@ final class CounterWorkload implements Workload {
         long key = chosen.number();
         String name = "counter:" + key;
         if (chosen.isReadOnly() || random.nextInt(5) == 0) {
-            return new Operation("read", Value.vector(Value.of(key), Value.nil()), client ->
-                    Value.vector(Value.of(key), Value.of(Client.number(client.read("GET", name), 0))));
+            return new Operation(
+                    "read",
+                    Value.vector(Value.of(key), Value.nil()),
+                    client -> Value.vector(Value.of(key), Value.of(Client.number(client.read("GET", name), 0))));
         }
         // Each amount divides the next larger one, so the check needs no search.
         long by = 1L << random.nextInt(3);

@@ -23,10 +23,12 @@ final class LargeWorkload implements HeavyWorkload {
     private static final int KEYS = 3;
     /** The number of retired keys to keep. Commands in flight could re-create a key, so its deletion is delayed. */
     private static final int OLD_KEYS = 1;
+
     private static final int OPERATIONS_A_KEY = 50;
     private static final int BLOCKS_MIN = 16;
     /** The ratio of the largest value to the smallest piece. */
     private static final int SPREAD = 256;
+
     private static final int BLOCKS_A_MEBIBYTE = (1 << 20) / Piece.BLOCK_BYTES;
 
     private final int blocksMax;
@@ -126,16 +128,18 @@ final class LargeWorkload implements HeavyWorkload {
     }
 
     private static Operation write(String f, Key key, Piece piece, String... command) {
-        Value argument = Value.vector(Value.of(key.number),
-                Value.numbers(List.of(piece.number(), (long) piece.blocks())));
+        Value argument =
+                Value.vector(Value.of(key.number), Value.numbers(List.of(piece.number(), (long) piece.blocks())));
         return new Operation(f, argument, sending(argument, piece, command));
     }
 
     private static Operation range(Key key, int at, Piece piece) {
-        Value argument = Value.vector(Value.of(key.number),
-                Value.numbers(List.of((long) at, piece.number(), (long) piece.blocks())));
-        return new Operation("range", argument, sending(argument, piece, "SETRANGE", key.name(),
-                Long.toString((long) at * Piece.BLOCK_BYTES)));
+        Value argument = Value.vector(
+                Value.of(key.number), Value.numbers(List.of((long) at, piece.number(), (long) piece.blocks())));
+        return new Operation(
+                "range",
+                argument,
+                sending(argument, piece, "SETRANGE", key.name(), Long.toString((long) at * Piece.BLOCK_BYTES)));
     }
 
     private static Body sending(Value argument, Bulk value, String... command) {
@@ -151,8 +155,8 @@ final class LargeWorkload implements HeavyWorkload {
 
     private static Operation read(Key key) {
         return new Operation("read", Value.vector(Value.of(key.number), Value.nil()), client -> {
-            String[] command = key.isList() ? new String[] {"LRANGE", key.name(), "0", "-1"}
-                    : new String[] {"GET", key.name()};
+            String[] command =
+                    key.isList() ? new String[] {"LRANGE", key.name(), "0", "-1"} : new String[] {"GET", key.name()};
             Piece.Reader reader = new Piece.Reader();
             try {
                 client.read(reader, command);

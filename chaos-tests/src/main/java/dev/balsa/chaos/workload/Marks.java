@@ -40,12 +40,16 @@ final class Marks {
     }
 
     List<Operation> readAll() {
-        return LongStream.rangeClosed(0, count / MARKS_A_KEY).mapToObj(this::read).toList();
+        return LongStream.rangeClosed(0, count / MARKS_A_KEY)
+                .mapToObj(this::read)
+                .toList();
     }
 
     private Operation read(long key) {
-        return new Operation("read", Value.vector(Value.of(key), Value.nil()), client ->
-                Value.vector(Value.of(key), Client.numbers(client.read("LRANGE", list(key), "0", "-1"))));
+        return new Operation(
+                "read",
+                Value.vector(Value.of(key), Value.nil()),
+                client -> Value.vector(Value.of(key), Client.numbers(client.read("LRANGE", list(key), "0", "-1"))));
     }
 
     private String list(long key) {

@@ -30,19 +30,22 @@ final class MovedQueueWorkload implements Workload {
             });
         }
         if (choice < 7) {
-            return new Operation("move", Value.nil(),
-                    client -> client.write("BLMOVE", IN, OUT, "RIGHT", "LEFT", WAIT_SECONDS));
+            return new Operation(
+                    "move", Value.nil(), client -> client.write("BLMOVE", IN, OUT, "RIGHT", "LEFT", WAIT_SECONDS));
         }
         return new Operation("dequeue", Value.nil(), client -> {
             Value popped = client.write("BRPOP", EMPTY, OUT, WAIT_SECONDS);
-            return popped.isNil() ? popped : Value.of(Client.number(popped.asList().get(1), 0));
+            return popped.isNil()
+                    ? popped
+                    : Value.of(Client.number(popped.asList().get(1), 0));
         });
     }
 
     @Override
     public List<Operation> last() {
         return List.of(new Operation("drain", Value.nil(), client -> {
-            List<Value> left = new ArrayList<>(client.read("LRANGE", IN, "0", "-1").asList());
+            List<Value> left =
+                    new ArrayList<>(client.read("LRANGE", IN, "0", "-1").asList());
             left.addAll(client.read("LRANGE", OUT, "0", "-1").asList());
             return Client.numbers(Value.vector(left));
         }));

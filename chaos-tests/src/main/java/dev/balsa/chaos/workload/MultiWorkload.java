@@ -19,6 +19,7 @@ import java.util.Random;
 final class MultiWorkload implements Workload {
     /** Slots 15495 and 3300, which are in different groups whenever there are several. */
     private static final List<String> TAGS = List.of("{a}", "{b}");
+
     private static final int OPERATIONS_A_KEY = 400;
     private static final int PLACES = 3;
 
@@ -41,22 +42,29 @@ final class MultiWorkload implements Workload {
                 return rename(random.nextInt(PLACES), random.nextInt(1, PLACES));
             }
             case 1 -> {
-                return new Operation("where", Value.nil(), client ->
-                        client.read("MGET", place(0), place(1), place(2)));
+                return new Operation("where", Value.nil(), client -> client.read("MGET", place(0), place(1), place(2)));
             }
             default -> {}
         }
         KeyRotation.Key chosen = keys.next(random);
         long key = chosen.number();
         if (chosen.isReadOnly() || random.nextInt(2) == 0) {
-            return new Operation("read", Value.vector(Value.of(key), Value.nil()), client ->
-                    Value.vector(Value.of(key), numbers(client.read(command("MGET", key, "")))));
+            return new Operation(
+                    "read",
+                    Value.vector(Value.of(key), Value.nil()),
+                    client -> Value.vector(Value.of(key), numbers(client.read(command("MGET", key, "")))));
         }
         return switch (random.nextInt(6)) {
-            case 0 -> new Operation("delete", Value.vector(Value.of(key), Value.nil()), client ->
-                    Value.vector(Value.of(key), split(client, command("DEL", key, ""))));
-            case 1 -> new Operation("exists", Value.vector(Value.of(key), Value.nil()), client ->
-                    Value.vector(Value.of(key), client.read(command("EXISTS", key, ""))));
+            case 0 ->
+                new Operation(
+                        "delete",
+                        Value.vector(Value.of(key), Value.nil()),
+                        client -> Value.vector(Value.of(key), split(client, command("DEL", key, ""))));
+            case 1 ->
+                new Operation(
+                        "exists",
+                        Value.vector(Value.of(key), Value.nil()),
+                        client -> Value.vector(Value.of(key), client.read(command("EXISTS", key, ""))));
             default -> {
                 long fresh = ++value;
                 Value argument = Value.numbers(List.of(key, fresh));

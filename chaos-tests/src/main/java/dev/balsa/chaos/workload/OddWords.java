@@ -9,22 +9,63 @@ import java.util.Random;
 final class OddWords {
     /** None of these is a key of another workload, because a wrong key count turns such arguments into keys. */
     private static final String[] TEXTS = {
-        "", " ", "\0", "\r\n", "\u00ff\u00fe", "%s%n", "nil", "NaN", "-0", "[", "(", "{any}", "\"", "'", "*", "$-1",
-        "9223372036854775808", "1e400", "0.1", "3", "-7"};
+        "",
+        " ",
+        "\0",
+        "\r\n",
+        "\u00ff\u00fe",
+        "%s%n",
+        "nil",
+        "NaN",
+        "-0",
+        "[",
+        "(",
+        "{any}",
+        "\"",
+        "'",
+        "*",
+        "$-1",
+        "9223372036854775808",
+        "1e400",
+        "0.1",
+        "3",
+        "-7"
+    };
+
     private static final String[] NUMBERS = {
-        "9223372036854775807", "-9223372036854775808", "9223372036854775808", "", " 1", "+1", "0x10", "1.5", "1e3", "-",
-        "one", "\0"};
+        "9223372036854775807",
+        "-9223372036854775808",
+        "9223372036854775808",
+        "",
+        " 1",
+        "+1",
+        "0x10",
+        "1.5",
+        "1e3",
+        "-",
+        "one",
+        "\0"
+    };
     private static final String[] REALS = {
-        "inf", "-inf", "+inf", "nan", "1e308", "-1e308", "5e-324", "", "0x1p3", "1,5", "abc", "-0"};
+        "inf", "-inf", "+inf", "nan", "1e308", "-1e308", "5e-324", "", "0x1p3", "1,5", "abc", "-0"
+    };
     private static final String[] IDS = {"*", "0", "0-1", "5-*", "1-1", "2-3", "$", ">", "+", "-", "(1-1", "x-1", "1-"};
     private static final String[] RANGES = {"-inf", "+inf", "(1", "3", "[m1", "(m5", "-", "+", "nan", "m"};
     private static final String[] PATTERNS = {"*", "{any}*", "m?", "[", "[a-", "\\", "{any}1->m1", "#", "nosort", ""};
 
     private static final String[] PATHS = {
-        "$", "$", "$", ".", "$.a", ".b", "$..a", "$..*", "$.b[-1]", "$.b[::2]", "$..[?@ > 1]", "$["};
+        "$", "$", "$", ".", "$.a", ".b", "$..a", "$..*", "$.b[-1]", "$.b[::2]", "$..[?@ > 1]", "$["
+    };
     private static final String[] DOCUMENTS = {
-        "1", "2.5", "null", "\"x\"", "[]", "{\"a\":1,\"b\":[true,\"x\",{\"a\":[2]}]}", "{\"a\":",
-        "{\"a\":\"" + "v".repeat(10_000) + "\",\"b\":[3]}"};
+        "1",
+        "2.5",
+        "null",
+        "\"x\"",
+        "[]",
+        "{\"a\":1,\"b\":[true,\"x\",{\"a\":[2]}]}",
+        "{\"a\":",
+        "{\"a\":\"" + "v".repeat(10_000) + "\",\"b\":[3]}"
+    };
     /** Larger offsets would produce replies or values that test the machine's memory rather than the server. */
     private static final int OFFSET_MAX = 100_000;
 
@@ -48,20 +89,21 @@ final class OddWords {
             case "operation" -> one("AND", "OR", "XOR", "NOT");
             case "encoding" -> one("u8", "i16", "i64", "u63", "u64", "i0");
             case "type" -> one("string", "list", "hash", "zset", "stream", "none");
-            default -> switch (random.nextInt(12)) {
-                case 0, 1 -> Integer.toString(random.nextInt(40));
-                case 2 -> "v".repeat(random.nextInt(random.nextInt(20) == 0 ? 20_000 : 100));
-                case 3 -> Long.toString(random.nextLong());
-                default -> "m" + random.nextInt(30);
-            };
+            default ->
+                switch (random.nextInt(12)) {
+                    case 0, 1 -> Integer.toString(random.nextInt(40));
+                    case 2 -> "v".repeat(random.nextInt(random.nextInt(20) == 0 ? 20_000 : 100));
+                    case 3 -> Long.toString(random.nextLong());
+                    default -> "m" + random.nextInt(30);
+                };
         };
     }
 
     String integer(String name) {
         return switch (name) {
             // A timeout of 0 would block forever.
-            case "timeout", "milliseconds" -> random.nextInt(12) == 0 ? one("-1", "abc", "", "1.5x")
-                    : Integer.toString(1 + random.nextInt(150));
+            case "timeout", "milliseconds" ->
+                random.nextInt(12) == 0 ? one("-1", "abc", "", "1.5x") : Integer.toString(1 + random.nextInt(150));
             case "offset" -> random.nextInt(12) == 0 ? one(NUMBERS) : Integer.toString(random.nextInt(OFFSET_MAX));
             case "bit" -> one("0", "1", "2");
             default -> random.nextInt(12) == 0 ? one(NUMBERS) : Integer.toString(random.nextInt(36) - 5);

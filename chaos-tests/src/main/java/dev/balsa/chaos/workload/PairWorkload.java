@@ -21,15 +21,20 @@ final class PairWorkload implements Workload {
 
     @Override
     public Operation next(Random random, int number) {
-        return random.nextBoolean() ? write(random.nextInt(SUM)) : new Operation("read", Value.nil(), client -> {
-            List<Value> both = Client.numbers(
-                    client.read("EVAL_RO", "return redis.call('MGET', unpack(KEYS))", "2", FIRST, SECOND)).asList();
-            return new Value.Table(Map.of(Value.of(0), both.getFirst(), Value.of(1), both.getLast()));
-        });
+        return random.nextBoolean()
+                ? write(random.nextInt(SUM))
+                : new Operation("read", Value.nil(), client -> {
+                    List<Value> both = Client.numbers(client.read(
+                                    "EVAL_RO", "return redis.call('MGET', unpack(KEYS))", "2", FIRST, SECOND))
+                            .asList();
+                    return new Value.Table(Map.of(Value.of(0), both.getFirst(), Value.of(1), both.getLast()));
+                });
     }
 
     private static Operation write(int first) {
-        return new Operation("write", Value.of(first),
+        return new Operation(
+                "write",
+                Value.of(first),
                 client -> client.write("MSET", FIRST, Integer.toString(first), SECOND, Integer.toString(SUM - first)));
     }
 

@@ -20,7 +20,8 @@ final class PubSubWorkload implements Workload {
     private static final String CHANNEL = "pubsub";
     private static final String EVENTS = "__keyevent@0__:del";
     private static final String PREFIX = "pubsub:";
-    private static final List<String> SCRIPTS = List.of("return redis.call('PUBLISH', '" + CHANNEL + "', KEYS[1])",
+    private static final List<String> SCRIPTS = List.of(
+            "return redis.call('PUBLISH', '" + CHANNEL + "', KEYS[1])",
             "redis.call('SET', KEYS[1], 1) return redis.call('DEL', KEYS[1])");
     private static final int LISTEN_MILLIS = 100;
 

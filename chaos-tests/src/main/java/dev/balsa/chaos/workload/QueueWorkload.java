@@ -18,7 +18,9 @@ final class QueueWorkload implements Workload {
         if (random.nextInt(10) < 2) {
             return new Operation("dequeue", Value.nil(), client -> {
                 Value popped = client.write("BRPOP", "queue", WAIT_SECONDS);
-                return popped instanceof Value.Vector(List<Value> pair) ? Value.of(Client.number(pair.get(1), 0)) : popped;
+                return popped instanceof Value.Vector(List<Value> pair)
+                        ? Value.of(Client.number(pair.get(1), 0))
+                        : popped;
             });
         }
         if (random.nextInt(10) < 4) {
@@ -36,8 +38,8 @@ final class QueueWorkload implements Workload {
 
     @Override
     public List<Operation> last() {
-        return List.of(new Operation("drain", Value.nil(), client ->
-                Client.numbers(client.read("LRANGE", "queue", "0", "-1"))));
+        return List.of(new Operation(
+                "drain", Value.nil(), client -> Client.numbers(client.read("LRANGE", "queue", "0", "-1"))));
     }
 
     @Override

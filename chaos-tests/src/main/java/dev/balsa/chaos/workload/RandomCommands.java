@@ -24,19 +24,29 @@ public final class RandomCommands {
     private static final Set<String> GROUPS_WITHOUT_KEYS =
             Set.of("cluster", "connection", "pubsub", "scripting", "search", "server", "transactions");
     /** Commands that contact or wait for other servers, or that are self-tests. */
-    private static final Set<String> LEFT_OUT = Set.of(
-            "migrate", "restore-asking", "waitaof", "pfdebug", "pfselftest", "help");
+    private static final Set<String> LEFT_OUT =
+            Set.of("migrate", "restore-asking", "waitaof", "pfdebug", "pfselftest", "help");
     /**
      * Templates for commands whose arguments COMMAND DOCS does not describe: {@code K} is a key, {@code N} a number and
      * {@code M} a string.
      */
     private static final List<String> OTHERS = List.of(
-            "HEXPIRE K N FIELDS 1 M", "HPEXPIRE K N GT FIELDS 2 M M", "HEXPIREAT K N FIELDS 1 M",
+            "HEXPIRE K N FIELDS 1 M",
+            "HPEXPIRE K N GT FIELDS 2 M M",
+            "HEXPIREAT K N FIELDS 1 M",
             "HPEXPIREAT K 1 FIELDS 1 M",
-            "HTTL K FIELDS 1 M", "HPTTL K FIELDS N M", "HEXPIRETIME K FIELDS 1 M", "HPEXPIRETIME K FIELDS 1 M",
-            "HPERSIST K FIELDS 2 M M", "HGETDEL K FIELDS 1 M", "HGETEX K PX N FIELDS 1 M",
+            "HTTL K FIELDS 1 M",
+            "HPTTL K FIELDS N M",
+            "HEXPIRETIME K FIELDS 1 M",
+            "HPEXPIRETIME K FIELDS 1 M",
+            "HPERSIST K FIELDS 2 M M",
+            "HGETDEL K FIELDS 1 M",
+            "HGETEX K PX N FIELDS 1 M",
             "HSETEX K FNX PX N FIELDS 1 M M",
-            "DELEX K IFEQ M", "MSETEX 2 K M K M PX N", "XDELEX K KEEPREF IDS 1 M", "XACKDEL K g1 ACKED IDS 1 M",
+            "DELEX K IFEQ M",
+            "MSETEX 2 K M K M PX N",
+            "XDELEX K KEEPREF IDS 1 M",
+            "XACKDEL K g1 ACKED IDS 1 M",
             "SET K M IFEQ M GET");
 
     private final Random random;
@@ -78,7 +88,8 @@ public final class RandomCommands {
             return other(OTHERS.get(random.nextInt(OTHERS.size())));
         }
         CommandSpec spec = specs.get(random.nextInt(specs.size()));
-        List<String> words = new ArrayList<>(List.of(spec.name().toUpperCase(Locale.ROOT).split("\\|", -1)));
+        List<String> words =
+                new ArrayList<>(List.of(spec.name().toUpperCase(Locale.ROOT).split("\\|", -1)));
         add(spec.doc().arguments(), words);
         if (random.nextInt(40) == 0) {
             words.removeLast();
@@ -91,12 +102,13 @@ public final class RandomCommands {
     private List<String> other(String form) {
         List<String> words = new ArrayList<>();
         for (String word : form.split(" ", -1)) {
-            words.add(switch (word) {
-                case "K" -> key();
-                case "N" -> odd.integer("");
-                case "M" -> odd.text("");
-                default -> word;
-            });
+            words.add(
+                    switch (word) {
+                        case "K" -> key();
+                        case "N" -> odd.integer("");
+                        case "M" -> odd.text("");
+                        default -> word;
+                    });
         }
         return words;
     }
@@ -136,7 +148,11 @@ public final class RandomCommands {
                 case UNIX_TIME -> words.add(odd.time());
                 case PURE_TOKEN -> words.add(argument.token());
                 case BLOCK -> add(argument.arguments(), words);
-                case ONEOF -> add(argument.arguments().get(random.nextInt(argument.arguments().size())), words);
+                case ONEOF ->
+                    add(
+                            argument.arguments()
+                                    .get(random.nextInt(argument.arguments().size())),
+                            words);
             }
         }
     }

@@ -28,8 +28,8 @@ final class RegisterWorkload implements Workload {
         long key = chosen.number();
         String name = "register:" + key;
         if (readsOnly(number) || chosen.isReadOnly() || random.nextInt(3) == 0) {
-            return new Operation("read", keyed(key, Value.nil()), client ->
-                    keyed(key, value(client.read("GET", name))));
+            return new Operation(
+                    "read", keyed(key, Value.nil()), client -> keyed(key, value(client.read("GET", name))));
         }
         long fresh = ++value;
         if (random.nextInt(3) > 0) {
@@ -41,7 +41,8 @@ final class RegisterWorkload implements Workload {
         long expected = Math.max(1, fresh - 1 - random.nextInt(6));
         Value change = keyed(key, Value.vector(Value.of(expected), Value.of(fresh)));
         return new Operation("cas", change, client -> {
-            if (client.write("SET", name, Long.toString(fresh), "IFEQ", Long.toString(expected)).isNil()) {
+            if (client.write("SET", name, Long.toString(fresh), "IFEQ", Long.toString(expected))
+                    .isNil()) {
                 throw new Refused("");
             }
             return change;

@@ -32,7 +32,13 @@ final class ScriptsWorkload extends MarkingWorkload {
             return marks.read();
         }
         Mark mark = marks.next();
-        return marking(mark, "EVAL", "redis.call('rpush', KEYS[1], ARGV[1]) " + HostileScripts.next(random), "2",
-                mark.list(), "{scripts}" + random.nextInt(KEYS), mark.number());
+        return marking(
+                mark,
+                "EVAL",
+                "redis.call('rpush', KEYS[1], ARGV[1]) " + HostileScripts.next(random),
+                "2",
+                mark.list(),
+                "{scripts}" + random.nextInt(KEYS),
+                mark.number());
     }
 }

@@ -45,7 +45,8 @@ final class SearchWorkload implements Workload {
     public Operation next(Random random, int number) {
         if (random.nextBoolean()) {
             long least = Math.max(1, raised / PAIRS + random.nextInt(-4, 3));
-            return random.nextInt(SEARCHES_PER_NEW_INDEX) > 0 ? search(least)
+            return random.nextInt(SEARCHES_PER_NEW_INDEX) > 0
+                    ? search(least)
                     : searchNewIndex(INDEX + "-" + random.nextLong(Long.MAX_VALUE), least);
         }
         int pair = random.nextInt(PAIRS);
@@ -53,7 +54,9 @@ final class SearchWorkload implements Workload {
             client.read("MULTI");
             client.read("HINCRBY", "level:" + 2 * pair, "n", "1");
             client.read("HINCRBY", "level:" + (2 * pair + 1), "n", "1");
-            return Value.vector(Value.of(pair), Client.numbers(client.write("EXEC")).asList().getFirst());
+            return Value.vector(
+                    Value.of(pair),
+                    Client.numbers(client.write("EXEC")).asList().getFirst());
         });
     }
 
@@ -71,10 +74,12 @@ final class SearchWorkload implements Workload {
     }
 
     private static Value matches(Client client, String index, long least) throws IOException, Refused {
-        List<Value> reply = client.read("FT.SEARCH", index, "@n:[" + least + " +inf]", "LIMIT", "0", "100").asList();
+        List<Value> reply = client.read("FT.SEARCH", index, "@n:[" + least + " +inf]", "LIMIT", "0", "100")
+                .asList();
         List<Value> found = new ArrayList<>();
         for (int i = 1; i < reply.size(); i += 2) {
-            found.add(Value.numbers(List.of(Long.parseLong(reply.get(i).asText().substring("level:".length())),
+            found.add(Value.numbers(List.of(
+                    Long.parseLong(reply.get(i).asText().substring("level:".length())),
                     Client.number(reply.get(i + 1).asList().getLast(), 0))));
         }
         return Value.vector(Value.of(least), Value.vector(found));

@@ -32,13 +32,17 @@ final class SetWorkload implements Workload {
     }
 
     private static Operation read(long key) {
-        return new Operation("read", Value.vector(Value.of(key), Value.nil()), client ->
-                Value.vector(Value.of(key), Client.numbers(client.read("SMEMBERS", "set:" + key))));
+        return new Operation(
+                "read",
+                Value.vector(Value.of(key), Value.nil()),
+                client -> Value.vector(Value.of(key), Client.numbers(client.read("SMEMBERS", "set:" + key))));
     }
 
     @Override
     public List<Operation> last() {
-        return LongStream.rangeClosed(0, value / MEMBERS_A_KEY).mapToObj(SetWorkload::read).toList();
+        return LongStream.rangeClosed(0, value / MEMBERS_A_KEY)
+                .mapToObj(SetWorkload::read)
+                .toList();
     }
 
     @Override

@@ -39,14 +39,18 @@ final class StreamWorkload implements Workload {
             return take("take", "consumer-" + number, "3");
         }
         long element = ++value;
-        return new Operation("add", Value.of(element), client -> Value.vector(Value.of(element),
-                client.write("XADD", KEY, "*", "v", Long.toString(element))));
+        return new Operation(
+                "add",
+                Value.of(element),
+                client -> Value.vector(Value.of(element), client.write("XADD", KEY, "*", "v", Long.toString(element))));
     }
 
     private static Operation take(String f, String consumer, String count) {
         return new Operation(f, Value.nil(), client -> {
             Value reply = client.write("XREADGROUP", "GROUP", "group", consumer, "COUNT", count, "STREAMS", KEY, ">");
-            return reply.isNil() ? Value.vector() : entries(reply.asList().getFirst().asList().getLast());
+            return reply.isNil()
+                    ? Value.vector()
+                    : entries(reply.asList().getFirst().asList().getLast());
         });
     }
 
@@ -62,8 +66,12 @@ final class StreamWorkload implements Workload {
 
     @Override
     public List<Operation> last() {
-        Operation pending = new Operation("pending", Value.nil(), client -> entries(client.write("XAUTOCLAIM", KEY,
-                "group", "last", "0", "0", "COUNT", EVERYTHING).asList().get(1)));
+        Operation pending = new Operation(
+                "pending",
+                Value.nil(),
+                client -> entries(client.write("XAUTOCLAIM", KEY, "group", "last", "0", "0", "COUNT", EVERYTHING)
+                        .asList()
+                        .get(1)));
         return List.of(pending, take("drain", "drain", EVERYTHING));
     }
 

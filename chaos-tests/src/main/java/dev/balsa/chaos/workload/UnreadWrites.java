@@ -17,6 +17,7 @@ final class UnreadWrites {
     private final IdentityHashMap<Operation, Integer> reads = new IdentityHashMap<>();
     /** The number of writes that have begun and have not failed. */
     private int begun;
+
     private int succeeded;
     private int read;
 

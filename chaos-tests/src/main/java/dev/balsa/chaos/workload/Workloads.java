@@ -13,29 +13,51 @@ public final class Workloads {
             new Row("bank", "the total never changes", _ -> new BankWorkload("{bank}:")),
             new Row("set", "added members persist, and every later read sees them", _ -> new SetWorkload()),
             new Row("queue", "each element is dequeued once and in order; none is lost", _ -> new QueueWorkload()),
-            new Row("stream", "each entry is delivered as new once; none is lost; IDs increase",
+            new Row(
+                    "stream",
+                    "each entry is delivered as new once; none is lost; IDs increase",
                     _ -> new StreamWorkload()),
-            new Row("expiry", "keys expire neither early nor late, and never reappear",
+            new Row(
+                    "expiry",
+                    "keys expire neither early nor late, and never reappear",
                     limits -> new ExpiryWorkload(limits.slackMillis())),
-            new Row("lock",
-                    "one holder at a time, fencing tokens increase", limits -> new LockWorkload(limits.slackMillis())),
-            new Row("pubsub", "exactly-once delivery in order per publisher, or a closed connection",
+            new Row(
+                    "lock",
+                    "one holder at a time, fencing tokens increase",
+                    limits -> new LockWorkload(limits.slackMillis())),
+            new Row(
+                    "pubsub",
+                    "exactly-once delivery in order per publisher, or a closed connection",
                     _ -> new PubSubWorkload()),
-            new Row("multi", "a cross-group command is atomic and linearizable within each group",
+            new Row(
+                    "multi",
+                    "a cross-group command is atomic and linearizable within each group",
                     _ -> new MultiWorkload()),
-            new Row("append-groups", "strictly serializable cross-group transactions",
+            new Row(
+                    "append-groups",
+                    "strictly serializable cross-group transactions",
                     _ -> new AppendWorkload("append:")),
             new Row("bank-groups", "the total over several groups never changes", _ -> new BankWorkload("bank:")),
             new Row("pair-groups", "a cross-group MSET is atomic", _ -> new PairWorkload()),
-            new Row("queue-groups", "each element moves to another group and is dequeued once, in order",
+            new Row(
+                    "queue-groups",
+                    "each element moves to another group and is dequeued once, in order",
                     _ -> new MovedQueueWorkload()),
-            new Row("search", "a search sees every acknowledged write, and no document twice",
-            _ -> new SearchWorkload()),
-            new Row("commands", "every command is answered in time; acknowledged writes are applied exactly once",
+            new Row(
+                    "search",
+                    "a search sees every acknowledged write, and no document twice",
+                    _ -> new SearchWorkload()),
+            new Row(
+                    "commands",
+                    "every command is answered in time; acknowledged writes are applied exactly once",
                     _ -> new CommandsWorkload()),
-            new Row("scripts", "every script terminates with a reply; its earlier writes are applied exactly once",
+            new Row(
+                    "scripts",
+                    "every script terminates with a reply; its earlier writes are applied exactly once",
                     _ -> new ScriptsWorkload()),
-            new Row("large", "large values are never torn, and are linearizable per key",
+            new Row(
+                    "large",
+                    "large values are never torn, and are linearizable per key",
                     limits -> new LargeWorkload(limits.mebibytesMax())));
 
     private Workloads() {}

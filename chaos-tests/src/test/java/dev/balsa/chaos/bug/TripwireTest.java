@@ -11,7 +11,8 @@ class TripwireTest {
     @ParameterizedTest
     @EnumSource(Tripwire.Step.class)
     void the_product_has_the_method(Tripwire.Step step) throws ClassNotFoundException {
-        assertThat(Class.forName(step.type.replace('/', '.')).getDeclaredMethods()).extracting(Method::getName)
+        assertThat(Class.forName(step.type.replace('/', '.')).getDeclaredMethods())
+                .extracting(Method::getName)
                 .contains(step.method);
     }
 }

@@ -37,8 +37,11 @@ class AdversarialHistoriesTest {
 
     @Test
     void one_counter_with_thousands_of_indeterminate_increments_is_decided() {
-        assertDecidedWithoutSearch(Model.COUNTER, () -> random.nextInt(5) == 0 ? Map.entry("read", Value.nil())
-                : Map.entry("add", Value.of(1L << random.nextInt(3))));
+        assertDecidedWithoutSearch(
+                Model.COUNTER,
+                () -> random.nextInt(5) == 0
+                        ? Map.entry("read", Value.nil())
+                        : Map.entry("add", Value.of(1L << random.nextInt(3))));
     }
 
     private void assertDecidedWithoutSearch(Model model, Supplier<Map.Entry<String, Value>> next) {
@@ -57,9 +60,12 @@ class AdversarialHistoriesTest {
         for (Model model : List.of(Model.REGISTER, Model.COUNTER)) {
             History history = history(model.equals(Model.REGISTER) ? "register" : "counter", model, clients, crashes);
             assertThat(new Linearizability(model, 0).check(history).outcome()).isEqualTo(Verdict.Outcome.VALID);
-            assertThat(history.pairs().stream().filter(Pair::unknown)
-                    .collect(Collectors.groupingBy(op -> op.value().asList().getFirst(), Collectors.counting()))
-                    .values()).allMatch(count -> count < 6 + clients);
+            assertThat(history.pairs().stream()
+                            .filter(Pair::unknown)
+                            .collect(Collectors.groupingBy(
+                                    op -> op.value().asList().getFirst(), Collectors.counting()))
+                            .values())
+                    .allMatch(count -> count < 6 + clients);
         }
     }
 
@@ -72,10 +78,14 @@ class AdversarialHistoriesTest {
     }
 
     private History history(String workload, Model model, int clients, double crashes) {
-        History history = SimulatedStore.history(model, Workloads.named(workload).make(new Workloads.Limits(0, 16)),
-                new Conditions(clients, OPERATIONS, crashes, 0.05, 0), random);
+        History history = SimulatedStore.history(
+                model,
+                Workloads.named(workload).make(new Workloads.Limits(0, 16)),
+                new Conditions(clients, OPERATIONS, crashes, 0.05, 0),
+                random);
         assertThat(history.pairs().stream().filter(op -> !op.f().equals("read")).count())
-                .as("writes").isGreaterThan(OPERATIONS / 20);
+                .as("writes")
+                .isGreaterThan(OPERATIONS / 20);
         return history;
     }
 }

@@ -45,12 +45,27 @@ class AnswersTest {
 
     @Test
     void marks_are_judged_by_list() {
-        assertThat(Lines.found(new EachKey(new SetMembers(), Set.of("add", "read")),
-                "0 invoke run :get", "0 ok run :get", "0 invoke add [0 1]", "0 ok add [0 1]", "0 invoke add [1 2]",
-                "0 ok add [1 2]", "0 invoke read [1 nil]", "0 ok read [1 [2]]")).isEmpty();
-        assertThat(Lines.found(new EachKey(new SetMembers(), Set.of("add", "read")),
-                "0 invoke add [0 1]", "0 ok add [0 1]", "0 invoke read [0 nil]", "0 ok read [0 []]",
-                "0 invoke add [1 2]", "0 info add [1 2]", "0 invoke read [1 nil]", "0 ok read [1 [2 2]]"))
+        assertThat(Lines.found(
+                        new EachKey(new SetMembers(), Set.of("add", "read")),
+                        "0 invoke run :get",
+                        "0 ok run :get",
+                        "0 invoke add [0 1]",
+                        "0 ok add [0 1]",
+                        "0 invoke add [1 2]",
+                        "0 ok add [1 2]",
+                        "0 invoke read [1 nil]",
+                        "0 ok read [1 [2]]"))
+                .isEmpty();
+        assertThat(Lines.found(
+                        new EachKey(new SetMembers(), Set.of("add", "read")),
+                        "0 invoke add [0 1]",
+                        "0 ok add [0 1]",
+                        "0 invoke read [0 nil]",
+                        "0 ok read [0 []]",
+                        "0 invoke add [1 2]",
+                        "0 info add [1 2]",
+                        "0 invoke read [1 nil]",
+                        "0 ok read [1 [2 2]]"))
                 .containsExactly("lost", "twice");
     }
 }

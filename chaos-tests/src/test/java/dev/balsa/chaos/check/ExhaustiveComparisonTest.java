@@ -49,7 +49,8 @@ class ExhaustiveComparisonTest {
         for (int process = 0; process < 11; process++) {
             boolean deletes = process >= 8;
             boolean reads = !deletes && written > 0 && random.nextInt(4) < (process % 2 == 0 ? 1 : 3);
-            Value value = deletes || (reads && random.nextInt(4) > 0) ? Value.nil()
+            Value value = deletes || (reads && random.nextInt(4) > 0)
+                    ? Value.nil()
                     : Value.of(reads ? random.nextLong(Math.max(1, written - 1), written + 1) : ++written);
             double start = deletes ? random.nextDouble(6) : process;
             double end = start + random.nextDouble(deletes || random.nextInt(4) == 0 ? 8 : 1);
@@ -68,22 +69,32 @@ class ExhaustiveComparisonTest {
 
     @Test
     void sums_decide_counters_with_divisible_amounts() {
-        compare(new Linearizability(Model.COUNTER, 0), () -> random.nextInt(4) == 0 ? Map.entry("read", Value.nil())
-                : Map.entry("add", Value.of(1L << random.nextInt(3))));
+        compare(
+                new Linearizability(Model.COUNTER, 0),
+                () -> random.nextInt(4) == 0
+                        ? Map.entry("read", Value.nil())
+                        : Map.entry("add", Value.of(1L << random.nextInt(3))));
     }
 
     @Test
     void the_search_decides_counters_with_other_amounts() {
-        compare(Linearizability.of(Model.COUNTER), () -> random.nextInt(4) == 0 ? Map.entry("read", Value.nil())
-                : Map.entry("add", Value.of(random.nextInt(1, 4))));
+        compare(
+                Linearizability.of(Model.COUNTER),
+                () -> random.nextInt(4) == 0
+                        ? Map.entry("read", Value.nil())
+                        : Map.entry("add", Value.of(random.nextInt(1, 4))));
     }
 
     @Test
     void the_search_decides_registers_with_repeated_values() {
         compare(Linearizability.of(Model.REGISTER), () -> switch (random.nextInt(4)) {
             case 0 -> Map.entry("write", Value.of(random.nextInt(3)));
-            case 1 -> Map.entry("cas", Value.vector(random.nextBoolean() ? Value.nil() : Value.of(random.nextInt(3)),
-                    Value.of(random.nextInt(3))));
+            case 1 ->
+                Map.entry(
+                        "cas",
+                        Value.vector(
+                                random.nextBoolean() ? Value.nil() : Value.of(random.nextInt(3)),
+                                Value.of(random.nextInt(3))));
             default -> Map.entry("read", Value.nil());
         });
     }
@@ -100,10 +111,18 @@ class ExhaustiveComparisonTest {
     }
 
     private void compare(Linearizability checker, Supplier<Map.Entry<String, Value>> next) {
-        compareHistories(checker, () -> SimulatedStore.history(checker.model(),
-                SimulatedStore.onOneKey(checker.model(), next),
-                new Conditions(random.nextInt(1, 5), random.nextInt(4, 12), random.nextInt(3) * 0.2,
-                        random.nextInt(2) * 0.05, random.nextInt(4) * 0.2), random));
+        compareHistories(
+                checker,
+                () -> SimulatedStore.history(
+                        checker.model(),
+                        SimulatedStore.onOneKey(checker.model(), next),
+                        new Conditions(
+                                random.nextInt(1, 5),
+                                random.nextInt(4, 12),
+                                random.nextInt(3) * 0.2,
+                                random.nextInt(2) * 0.05,
+                                random.nextInt(4) * 0.2),
+                        random));
     }
 
     /** A checker with a limit of 0 configurations cannot fall back on the search. */
@@ -112,18 +131,31 @@ class ExhaustiveComparisonTest {
         int invalid = 0;
         for (int i = 0; i < HISTORIES; i++) {
             History history = histories.get();
-            List<Pair> ops = new History(history.ops().stream().map(op -> new Op(op.index(), op.process(), op.type(),
-                    op.f(), op.value().asList().getLast(), 0, "")).toList())
+            List<Pair> ops = new History(history.ops().stream()
+                            .map(op -> new Op(
+                                    op.index(),
+                                    op.process(),
+                                    op.type(),
+                                    op.f(),
+                                    op.value().asList().getLast(),
+                                    0,
+                                    ""))
+                            .toList())
                     .pairs().stream().filter(op -> !op.failed()).toList();
             boolean valid = hasOrder(model, model.initial(), ops);
             Verdict verdict = checker.check(history);
             assertThat(verdict.outcome())
-                    .as(() -> String.join("\n", history.ops().stream().map(Edn::write).toList()))
+                    .as(() -> String.join(
+                            "\n", history.ops().stream().map(Edn::write).toList()))
                     .isEqualTo(valid ? Verdict.Outcome.VALID : Verdict.Outcome.INVALID);
             if (!valid) {
                 invalid++;
-                assertThat(hasOrder(model, model.initial(), verdict.anomalies().getFirst().ops()))
-                        .as("the counterexample %s is linearizable", verdict).isFalse();
+                assertThat(hasOrder(
+                                model,
+                                model.initial(),
+                                verdict.anomalies().getFirst().ops()))
+                        .as("the counterexample %s is linearizable", verdict)
+                        .isFalse();
             }
         }
         assertThat(invalid).isBetween(HISTORIES / 20, HISTORIES * 19 / 20);
@@ -137,7 +169,8 @@ class ExhaustiveComparisonTest {
         }
         for (int i = 0; i < left.size(); i++) {
             Pair op = left.get(i);
-            boolean eligible = op.startIndex() < firstEnd && !(op.unknown() && op.f().equals("read"));
+            boolean eligible =
+                    op.startIndex() < firstEnd && !(op.unknown() && op.f().equals("read"));
             Value next = eligible ? model.step(state, op) : null;
             if (next != null) {
                 List<Pair> rest = new ArrayList<>(left);

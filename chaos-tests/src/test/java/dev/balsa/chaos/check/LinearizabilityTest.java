@@ -21,67 +21,136 @@ class LinearizabilityTest {
 
     @Test
     void a_read_sees_a_write_that_ended_before_it() {
-        assertThat(found(REGISTER, "0 invoke write [1 5]", "0 ok write [1 5]", "1 invoke read [1 nil]",
-                "1 ok read [1 5]")).isEmpty();
-        assertThat(found(REGISTER, "0 invoke write [1 5]", "0 ok write [1 5]", "1 invoke read [1 nil]",
-                "1 ok read [1 nil]")).containsExactly("not linearizable");
+        assertThat(found(
+                        REGISTER,
+                        "0 invoke write [1 5]",
+                        "0 ok write [1 5]",
+                        "1 invoke read [1 nil]",
+                        "1 ok read [1 5]"))
+                .isEmpty();
+        assertThat(found(
+                        REGISTER,
+                        "0 invoke write [1 5]",
+                        "0 ok write [1 5]",
+                        "1 invoke read [1 nil]",
+                        "1 ok read [1 nil]"))
+                .containsExactly("not linearizable");
     }
 
     @Test
     void a_read_beside_a_write_sees_either_but_never_the_new_one_first() {
-        String[] right = {"0 invoke write [1 5]", "1 invoke read [1 nil]", "1 ok read [1 nil]",
-            "1 invoke read [1 nil]", "1 ok read [1 5]", "0 ok write [1 5]"};
-        String[] wrong = {"0 invoke write [1 5]", "1 invoke read [1 nil]", "1 ok read [1 5]",
-            "1 invoke read [1 nil]", "1 ok read [1 nil]", "0 ok write [1 5]"};
+        String[] right = {
+            "0 invoke write [1 5]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 nil]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 5]",
+            "0 ok write [1 5]"
+        };
+        String[] wrong = {
+            "0 invoke write [1 5]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 5]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 nil]",
+            "0 ok write [1 5]"
+        };
         assertThat(found(REGISTER, right)).isEmpty();
         assertThat(found(REGISTER, wrong)).containsExactly("not linearizable");
     }
 
     @Test
     void an_unknown_write_may_happen_at_any_time_but_once_only() {
-        String[] late = {"0 invoke write [1 5]", "0 info write [1 5]", "1 invoke read [1 nil]", "1 ok read [1 nil]",
-            "1 invoke read [1 nil]", "1 ok read [1 5]"};
-        String[] twice = {"0 invoke write [1 5]", "0 info write [1 5]", "1 invoke write [1 6]", "1 ok write [1 6]",
-            "1 invoke read [1 nil]", "1 ok read [1 5]", "1 invoke write [1 7]", "1 ok write [1 7]",
-            "1 invoke read [1 nil]", "1 ok read [1 5]"};
+        String[] late = {
+            "0 invoke write [1 5]",
+            "0 info write [1 5]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 nil]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 5]"
+        };
+        String[] twice = {
+            "0 invoke write [1 5]",
+            "0 info write [1 5]",
+            "1 invoke write [1 6]",
+            "1 ok write [1 6]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 5]",
+            "1 invoke write [1 7]",
+            "1 ok write [1 7]",
+            "1 invoke read [1 nil]",
+            "1 ok read [1 5]"
+        };
         assertThat(found(REGISTER, late)).isEmpty();
         assertThat(found(REGISTER, twice)).containsExactly("not linearizable");
     }
 
     @Test
     void a_write_that_failed_is_never_seen() {
-        assertThat(found(REGISTER, "0 invoke write [1 5]", "0 fail write [1 5]", "1 invoke read [1 nil]",
-                "1 ok read [1 5]")).containsExactly("not linearizable");
+        assertThat(found(
+                        REGISTER,
+                        "0 invoke write [1 5]",
+                        "0 fail write [1 5]",
+                        "1 invoke read [1 nil]",
+                        "1 ok read [1 5]"))
+                .containsExactly("not linearizable");
     }
 
     @Test
     void compare_and_set_succeeds_only_on_what_is_there() {
-        assertThat(found(REGISTER, "0 invoke write [1 5]", "0 ok write [1 5]", "0 invoke cas [1 [5 6]]",
-                "0 ok cas [1 [5 6]]", "1 invoke read [1 nil]", "1 ok read [1 6]")).isEmpty();
-        assertThat(found(REGISTER, "0 invoke write [1 5]", "0 ok write [1 5]", "0 invoke cas [1 [4 6]]",
-                "0 ok cas [1 [4 6]]")).containsExactly("not linearizable");
+        assertThat(found(
+                        REGISTER,
+                        "0 invoke write [1 5]",
+                        "0 ok write [1 5]",
+                        "0 invoke cas [1 [5 6]]",
+                        "0 ok cas [1 [5 6]]",
+                        "1 invoke read [1 nil]",
+                        "1 ok read [1 6]"))
+                .isEmpty();
+        assertThat(found(
+                        REGISTER,
+                        "0 invoke write [1 5]",
+                        "0 ok write [1 5]",
+                        "0 invoke cas [1 [4 6]]",
+                        "0 ok cas [1 [4 6]]"))
+                .containsExactly("not linearizable");
     }
 
     @Test
     void keys_are_judged_one_by_one() {
-        assertThat(found(REGISTER, "0 invoke write [1 5]", "0 ok write [1 5]", "1 invoke read [2 nil]",
-                "1 ok read [2 nil]")).isEmpty();
+        assertThat(found(
+                        REGISTER,
+                        "0 invoke write [1 5]",
+                        "0 ok write [1 5]",
+                        "1 invoke read [2 nil]",
+                        "1 ok read [2 nil]"))
+                .isEmpty();
     }
 
     @Test
     void every_sum_of_a_counter_is_returned_once() {
-        assertThat(found(COUNTER, "0 invoke add [1 1]", "1 invoke add [1 1]", "1 ok add [1 [1 1]]",
-                "0 ok add [1 [1 2]]")).isEmpty();
-        assertThat(found(COUNTER, "0 invoke add [1 1]", "1 invoke add [1 1]", "1 ok add [1 [1 1]]",
-                "0 ok add [1 [1 1]]")).containsExactly("not linearizable");
+        assertThat(found(
+                        COUNTER,
+                        "0 invoke add [1 1]",
+                        "1 invoke add [1 1]",
+                        "1 ok add [1 [1 1]]",
+                        "0 ok add [1 [1 2]]"))
+                .isEmpty();
+        assertThat(found(
+                        COUNTER,
+                        "0 invoke add [1 1]",
+                        "1 invoke add [1 1]",
+                        "1 ok add [1 [1 1]]",
+                        "0 ok add [1 [1 1]]"))
+                .containsExactly("not linearizable");
     }
 
     @Test
     void an_add_of_unknown_end_may_be_applied_once_and_not_twice() {
-        assertThat(found(COUNTER, "0 invoke add [1 1]", "0 info add [1 1]", "1 invoke add [1 1]",
-                "1 ok add [1 [1 2]]")).isEmpty();
-        assertThat(found(COUNTER, "0 invoke add [1 1]", "0 info add [1 1]", "1 invoke add [1 1]",
-                "1 ok add [1 [1 3]]")).containsExactly("not linearizable");
+        assertThat(found(COUNTER, "0 invoke add [1 1]", "0 info add [1 1]", "1 invoke add [1 1]", "1 ok add [1 [1 2]]"))
+                .isEmpty();
+        assertThat(found(COUNTER, "0 invoke add [1 1]", "0 info add [1 1]", "1 invoke add [1 1]", "1 ok add [1 [1 3]]"))
+                .containsExactly("not linearizable");
     }
 
     @Test
@@ -103,11 +172,14 @@ class LinearizabilityTest {
     void the_smallest_part_is_shown() {
         List<String> lines = new ArrayList<>();
         for (int i = 1; i <= 100; i++) {
-            lines.addAll(List.of("0 invoke write [1 " + i + "]", "0 ok write [1 " + i + "]", "1 invoke read [1 nil]",
+            lines.addAll(List.of(
+                    "0 invoke write [1 " + i + "]",
+                    "0 ok write [1 " + i + "]",
+                    "1 invoke read [1 nil]",
                     "1 ok read [1 " + i + "]"));
         }
-        lines.addAll(List.of("1 invoke read [1 nil]", "1 ok read [1 99]", "1 invoke read [1 nil]",
-                "1 ok read [1 100]"));
+        lines.addAll(
+                List.of("1 invoke read [1 nil]", "1 ok read [1 99]", "1 invoke read [1 nil]", "1 ok read [1 100]"));
         Verdict verdict = REGISTER.check(history(lines.toArray(String[]::new)));
         assertThat(verdict.anomalies()).hasSize(1);
         assertThat(verdict.anomalies().getFirst().ops()).hasSize(2);
@@ -126,8 +198,7 @@ class LinearizabilityTest {
             lines.add(i + " ok write [1 " + i % 11 + "]");
         }
         Checker small = new Linearizability(Model.REGISTER, 1_000);
-        assertThat(small.check(history(lines.toArray(String[]::new))).outcome())
-                .isEqualTo(Verdict.Outcome.UNDECIDED);
+        assertThat(small.check(history(lines.toArray(String[]::new))).outcome()).isEqualTo(Verdict.Outcome.UNDECIDED);
         assertThat(found(REGISTER, lines.toArray(String[]::new))).containsExactly("not linearizable");
     }
 

@@ -26,8 +26,14 @@ final class Lines {
             }
             int process = words[0].equals("n") ? Op.NEMESIS : Integer.parseInt(words[0]);
             Op.Type type = Op.Type.valueOf(words[1].toUpperCase(Locale.ROOT));
-            ops.add(new Op(ops.size(), process, type, words[2], Edn.read(words.length > 3 ? words[3] : "nil"),
-                    millis * 1_000_000, type == Op.Type.FAIL ? "refused" : ""));
+            ops.add(new Op(
+                    ops.size(),
+                    process,
+                    type,
+                    words[2],
+                    Edn.read(words.length > 3 ? words[3] : "nil"),
+                    millis * 1_000_000,
+                    type == Op.Type.FAIL ? "refused" : ""));
         }
         return new History(ops);
     }
@@ -35,6 +41,10 @@ final class Lines {
     /** Returns the names of the anomalies that the checker finds. */
     static List<String> found(Checker checker, String... lines) {
         Verdict verdict = checker.check(history(lines));
-        return verdict.anomalies().stream().map(Verdict.Anomaly::name).distinct().sorted().toList();
+        return verdict.anomalies().stream()
+                .map(Verdict.Anomaly::name)
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

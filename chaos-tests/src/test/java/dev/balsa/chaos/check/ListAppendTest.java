@@ -32,28 +32,53 @@ class ListAppendTest {
 
     @Test
     void a_serial_history_is_right() {
-        assertThat(found(CHECKER, inTurn("[[:append 1 1]]", "[[:r 1 [1]] [:append 1 2]]", "[[:r 1 [1 2]]]",
-                "[[:append 2 3] [:append 1 4] [:append 1 5]]", "[[:r 1 [1 2 4 5]] [:r 2 [3]]]"))).isEmpty();
+        assertThat(found(
+                        CHECKER,
+                        inTurn(
+                                "[[:append 1 1]]",
+                                "[[:r 1 [1]] [:append 1 2]]",
+                                "[[:r 1 [1 2]]]",
+                                "[[:append 2 3] [:append 1 4] [:append 1 5]]",
+                                "[[:r 1 [1 2 4 5]] [:r 2 [3]]]")))
+                .isEmpty();
     }
 
     @Test
     void transactions_that_overlap_may_come_in_any_order() {
-        assertThat(found(CHECKER, together("[[:append 1 1] [:append 2 2]]", "[[:r 1 [1]] [:r 2 [2]]]",
-                "[[:r 1 []] [:r 2 []]]"))).isEmpty();
+        assertThat(found(
+                        CHECKER,
+                        together("[[:append 1 1] [:append 2 2]]", "[[:r 1 [1]] [:r 2 [2]]]", "[[:r 1 []] [:r 2 []]]")))
+                .isEmpty();
     }
 
     @Test
     void g0_is_two_transactions_whose_appends_are_in_different_orders() {
-        assertThat(found(CHECKER, together("[[:append 1 1] [:append 2 2]]", "[[:append 1 3] [:append 2 4]]",
-                "[[:r 1 [1 3]]]", "[[:r 2 [4 2]]]"))).containsExactly("G0");
+        assertThat(found(
+                        CHECKER,
+                        together(
+                                "[[:append 1 1] [:append 2 2]]",
+                                "[[:append 1 3] [:append 2 4]]",
+                                "[[:r 1 [1 3]]]",
+                                "[[:r 2 [4 2]]]")))
+                .containsExactly("G0");
     }
 
     @Test
     void g1a_is_a_read_of_a_transaction_that_failed() {
-        assertThat(found(CHECKER, "0 invoke txn [[:append 1 1]]", "0 fail txn [[:append 1 1]]",
-                "1 invoke txn [[:r 1 nil]]", "1 ok txn [[:r 1 [1]]]")).containsExactly("G1a");
-        assertThat(found(CHECKER, "0 invoke txn [[:append 1 1]]", "0 info txn [[:append 1 1]]",
-                "1 invoke txn [[:r 1 nil]]", "1 ok txn [[:r 1 [1]]]")).isEmpty();
+        assertThat(found(
+                        CHECKER,
+                        "0 invoke txn [[:append 1 1]]",
+                        "0 fail txn [[:append 1 1]]",
+                        "1 invoke txn [[:r 1 nil]]",
+                        "1 ok txn [[:r 1 [1]]]"))
+                .containsExactly("G1a");
+        assertThat(found(
+                        CHECKER,
+                        "0 invoke txn [[:append 1 1]]",
+                        "0 info txn [[:append 1 1]]",
+                        "1 invoke txn [[:r 1 nil]]",
+                        "1 ok txn [[:r 1 [1]]]"))
+                .isEmpty();
     }
 
     @Test
@@ -76,14 +101,16 @@ class ListAppendTest {
 
     @Test
     void g_single_is_a_read_that_saw_half_of_a_transaction() {
-        assertThat(found(CHECKER, together("[[:append 1 1] [:append 2 2]]", "[[:r 1 [1]] [:r 2 []]]",
-                "[[:r 2 [2]]]"))).containsExactly("G-single");
+        assertThat(found(CHECKER, together("[[:append 1 1] [:append 2 2]]", "[[:r 1 [1]] [:r 2 []]]", "[[:r 2 [2]]]")))
+                .containsExactly("G-single");
     }
 
     @Test
     void g2_is_two_that_did_not_see_each_other() {
-        assertThat(found(CHECKER, together("[[:r 1 []] [:append 2 2]]", "[[:r 2 []] [:append 1 1]]",
-                "[[:r 1 [1]] [:r 2 [2]]]"))).containsExactly("G2");
+        assertThat(found(
+                        CHECKER,
+                        together("[[:r 1 []] [:append 2 2]]", "[[:r 2 []] [:append 1 1]]", "[[:r 1 [1]] [:r 2 [2]]]")))
+                .containsExactly("G2");
     }
 
     @Test
@@ -104,8 +131,10 @@ class ListAppendTest {
     void lists_that_disagree_repeat_or_invent_are_found() {
         assertThat(found(CHECKER, together("[[:append 1 1]]", "[[:append 1 2]]", "[[:r 1 [1 2]]]", "[[:r 1 [2]]]")))
                 .containsExactly("incompatible order");
-        assertThat(found(CHECKER, together("[[:append 1 1]]", "[[:r 1 [1 1]]]"))).containsExactly("duplicate");
-        assertThat(found(CHECKER, together("[[:append 1 1]]", "[[:r 1 [1 7]]]"))).containsExactly("unknown value");
+        assertThat(found(CHECKER, together("[[:append 1 1]]", "[[:r 1 [1 1]]]")))
+                .containsExactly("duplicate");
+        assertThat(found(CHECKER, together("[[:append 1 1]]", "[[:r 1 [1 7]]]")))
+                .containsExactly("unknown value");
         assertThat(found(CHECKER, together("[[:append 1 1] [:r 1 []]]"))).containsExactly("internal");
     }
 

@@ -40,8 +40,7 @@ final class SimulatedStore {
     private final Random random;
     private final Recorder recorder = new Recorder(() -> 0);
     private final Map<Value, List<Value>> states = new HashMap<>();
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingDouble(Event::time));
+    private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingDouble(Event::time));
     private double now;
     private int processes;
 
@@ -101,8 +100,8 @@ final class SimulatedStore {
         recorder.invoke(process, op.f(), op.argument());
         if (!op.f().equals("read") && random.nextDouble() < conditions.crashShare) {
             if (random.nextBoolean()) {
-                events.add(new Event(now + conditions.clients * Math.pow(100, random.nextDouble()) / 5,
-                        () -> execute(op)));
+                events.add(new Event(
+                        now + conditions.clients * Math.pow(100, random.nextDouble()) / 5, () -> execute(op)));
             }
             later(() -> {
                 recorder.info(process, op.f(), op.argument(), "timeout");
@@ -116,7 +115,8 @@ final class SimulatedStore {
                 if (result == null) {
                     recorder.fail(process, op.f(), op.argument(), "");
                 } else {
-                    recorder.ok(process, op.f(), Value.vector(op.argument().asList().getFirst(), result));
+                    recorder.ok(
+                            process, op.f(), Value.vector(op.argument().asList().getFirst(), result));
                 }
                 complete(client, op, result == null ? Op.Type.FAIL : Op.Type.OK);
             });
@@ -130,8 +130,8 @@ final class SimulatedStore {
 
     /** Returns the result, or null if the operation failed. */
     private @Nullable Value execute(Operation op) {
-        List<Value> past = states.computeIfAbsent(op.argument().asList().getFirst(),
-                _ -> new ArrayList<>(List.of(model.initial())));
+        List<Value> past = states.computeIfAbsent(
+                op.argument().asList().getFirst(), _ -> new ArrayList<>(List.of(model.initial())));
         boolean faulty = random.nextDouble() < conditions.faultShare;
         Value state = faulty && random.nextBoolean() ? past.get(random.nextInt(past.size())) : past.getLast();
         if (op.f().equals("read")) {

@@ -16,13 +16,16 @@ class ClientTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Client client = Client.connect((InetSocketAddress) server.getLocalSocketAddress(), false, 10_000);
                 Socket peer = server.accept()) {
-            await().until(() -> client.messages(100).isEmpty() && peer.getInputStream().available() > 0);
-            assertThat(peer.getInputStream().readNBytes(Wire.text("PING").length)).isEqualTo(Wire.text("PING"));
+            await().until(() ->
+                    client.messages(100).isEmpty() && peer.getInputStream().available() > 0);
+            assertThat(peer.getInputStream().readNBytes(Wire.text("PING").length))
+                    .isEqualTo(Wire.text("PING"));
 
             peer.getOutputStream().write(Wire.text("pong", ""));
             peer.getOutputStream().write(Wire.text("message", "channel", "text"));
 
-            assertThat(await().until(() -> client.messages(100), texts -> !texts.isEmpty())).containsExactly("text");
+            assertThat(await().until(() -> client.messages(100), texts -> !texts.isEmpty()))
+                    .containsExactly("text");
         }
     }
 }

@@ -30,7 +30,9 @@ abstract class Application implements AutoCloseable {
 
     Application(TestCluster cluster, NodeProcess victim, String... sparedNames) throws IOException {
         this.victim = victim;
-        survivors = cluster.nodes().stream().filter(node -> node.number() != victim.number()).toList();
+        survivors = cluster.nodes().stream()
+                .filter(node -> node.number() != victim.number())
+                .toList();
         spared = Stream.of(sparedNames).map(Instance::new).toList();
         exposedAddress = new ServiceAddress(List.of(victim), survivors);
         sparedAddress = new ServiceAddress(survivors, List.of());
@@ -66,7 +68,9 @@ abstract class Application implements AutoCloseable {
 
     /** Returns the number of the exposed instance's connections that were cut after a request with this text. */
     final long cutAfter(String text) {
-        return exposedAddress.cuts().stream().filter(cut -> cut.lastRequest().contains(text)).count();
+        return exposedAddress.cuts().stream()
+                .filter(cut -> cut.lastRequest().contains(text))
+                .count();
     }
 
     /** Connects to a surviving node, to inspect the application's keys. */
@@ -78,31 +82,42 @@ abstract class Application implements AutoCloseable {
     /** Returns whether all instances have made progress since their marks, or one has failed. */
     final boolean hasWorkedOrFailed() {
         return instances().stream().anyMatch(instance -> !instance.said("error").isEmpty())
-                || instances().stream().allMatch(instance -> progress(instance).stream()
-                        .allMatch(word -> instance.saidSinceMark(word).size() >= STEPS));
+                || instances().stream()
+                        .allMatch(instance -> progress(instance).stream()
+                                .allMatch(word -> instance.saidSinceMark(word).size() >= STEPS));
     }
 
     /** Checks the application after the kill. */
     final void verify() {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(hasWorkedOrFailed()).as("progress of %s", instances()).isTrue());
+                .untilAsserted(() -> assertThat(hasWorkedOrFailed())
+                        .as("progress of %s", instances())
+                        .isTrue());
         assertNoErrors();
         assertExactlyOnce();
         assertNoErrors();
         if (!spared.isEmpty()) {
             assertThat(sparedAddress.used()).hasSameSizeAs(survivors);
-            assertThat(exposedAddress.cuts()).extracting(ServiceAddress.Cut::node).containsOnly(victim.number());
+            assertThat(exposedAddress.cuts())
+                    .extracting(ServiceAddress.Cut::node)
+                    .containsOnly(victim.number());
         }
     }
 
     private void assertNoErrors() {
-        assertThat(sparedAddress.cuts()).as("connections that a surviving node closed").isEmpty();
+        assertThat(sparedAddress.cuts())
+                .as("connections that a surviving node closed")
+                .isEmpty();
         for (Instance instance : instances()) {
             assertThat(instance.said("error")).as("errors of %s", instance).isEmpty();
         }
         for (Instance instance : spared) {
-            assertThat(instance.said("disconnected")).as("connection errors of %s", instance).isEmpty();
-            assertThat(instance.said("logged")).as("logged errors of %s", instance).isEmpty();
+            assertThat(instance.said("disconnected"))
+                    .as("connection errors of %s", instance)
+                    .isEmpty();
+            assertThat(instance.said("logged"))
+                    .as("logged errors of %s", instance)
+                    .isEmpty();
         }
     }
 

@@ -69,12 +69,18 @@ class ApplicationsTest {
     @BeforeAll
     static void three_nodes_and_a_proxy_serve_a_user() throws IOException {
         // A leader change would invalidate all client-side caches.
-        cluster = TestCluster.create(directory, 3, 3, "cluster-secret between-nodes", "election-timeout-millis 3000",
+        cluster = TestCluster.create(
+                directory,
+                3,
+                3,
+                "cluster-secret between-nodes",
+                "election-timeout-millis 3000",
                 "spread-leaders-after-millis 0");
         cluster.startAll();
         Until.allServe(cluster);
         try (RespSocket admin = cluster.node(1).ports().connect(20_000)) {
-            assertThat(admin.call("ACL", "SETUSER", USER, "on", ">" + PASSWORD, "~*", "&*", "+@all", "-acl")).isEqualTo("+OK");
+            assertThat(admin.call("ACL", "SETUSER", USER, "on", ">" + PASSWORD, "~*", "&*", "+@all", "-acl"))
+                    .isEqualTo("+OK");
         }
         proxy = new LocalProxy(cluster.node(2), "--masterauth", "between-nodes");
     }
@@ -92,9 +98,11 @@ class ApplicationsTest {
         try (RespSocket admin = cluster.node(1).ports().connect(20_000)) {
             for (int i = 0; i < 20; i++) {
                 String user = "new" + i;
-                assertThat(admin.call("ACL", "SETUSER", user, "on", ">first", "+@all")).isEqualTo("+OK");
+                assertThat(admin.call("ACL", "SETUSER", user, "on", ">first", "+@all"))
+                        .isEqualTo("+OK");
                 assertLogsIn(user, "first");
-                assertThat(admin.call("ACL", "SETUSER", user, "resetpass", ">second")).isEqualTo("+OK");
+                assertThat(admin.call("ACL", "SETUSER", user, "resetpass", ">second"))
+                        .isEqualTo("+OK");
                 assertLogsIn(user, "second");
             }
         }
@@ -102,9 +110,12 @@ class ApplicationsTest {
 
     private static void assertLogsIn(String user, String password) throws IOException {
         for (String frontend : List.of("node", "proxy")) {
-            for (String[] login : List.of(new String[] {"AUTH", user, password}, new String[] {"HELLO", "2", "AUTH", user, password})) {
+            for (String[] login : List.of(
+                    new String[] {"AUTH", user, password}, new String[] {"HELLO", "2", "AUTH", user, password})) {
                 try (RespSocket client = RespSocket.connect(host(frontend), port(frontend), 20_000)) {
-                    assertThat(client.call(login)).as("%s as %s at %s", login[0], user, frontend).doesNotStartWith("-");
+                    assertThat(client.call(login))
+                            .as("%s as %s at %s", login[0], user, frontend)
+                            .doesNotStartWith("-");
                     assertThat(client.call("ACL", "WHOAMI")).isEqualTo("$" + user);
                 }
             }
@@ -131,8 +142,8 @@ class ApplicationsTest {
             assertThat(lock.isHeldByCurrentThread()).isFalse();
 
             RBlockingQueue<String> queue = second.getBlockingQueue("queue:" + frontend);
-            Thread producer =
-                    Thread.startVirtualThread(() -> first.<String>getBlockingQueue("queue:" + frontend).add("element"));
+            Thread producer = Thread.startVirtualThread(
+                    () -> first.<String>getBlockingQueue("queue:" + frontend).add("element"));
             assertThat(queue.poll(20, TimeUnit.SECONDS)).isEqualTo("element");
             producer.join();
 
@@ -145,7 +156,8 @@ class ApplicationsTest {
             RMapCache<String, String> map = first.getMapCache("map:" + frontend);
             map.put("kept", "1");
             map.put("short", "2", 50, TimeUnit.MILLISECONDS);
-            assertThat(second.<String, String>getMapCache("map:" + frontend).get("kept")).isEqualTo("1");
+            assertThat(second.<String, String>getMapCache("map:" + frontend).get("kept"))
+                    .isEqualTo("1");
             await().atMost(TIMEOUT).until(() -> map.get("short") == null);
         } finally {
             first.shutdown();
@@ -157,8 +169,11 @@ class ApplicationsTest {
         Config config = new Config();
         config.setCodec(StringCodec.INSTANCE);
         config.setUsername(USER).setPassword(PASSWORD);
-        config.useSingleServer().setAddress("redis://" + host(frontend) + ":" + port(frontend))
-                .setConnectionMinimumIdleSize(1).setConnectionPoolSize(8).setSubscriptionConnectionMinimumIdleSize(1);
+        config.useSingleServer()
+                .setAddress("redis://" + host(frontend) + ":" + port(frontend))
+                .setConnectionMinimumIdleSize(1)
+                .setConnectionPoolSize(8)
+                .setSubscriptionConnectionMinimumIdleSize(1);
         return Redisson.create(config);
     }
 
@@ -167,7 +182,8 @@ class ApplicationsTest {
     @ParameterizedTest
     @ValueSource(strings = {"node", "proxy"})
     void jedis_watches_waits_and_reads_streams_in_groups(String frontend) throws Exception {
-        try (Jedis jedis = jedis(frontend); Jedis other = jedis("node")) {
+        try (Jedis jedis = jedis(frontend);
+                Jedis other = jedis("node")) {
             String key = "{j:" + frontend + "}";
             jedis.watch(key + "a");
             Transaction spoiled = jedis.multi();
@@ -185,7 +201,10 @@ class ApplicationsTest {
 
             jedis.xgroupCreate(key + "s", "g", StreamEntryID.XGROUP_LAST_ENTRY, true);
             other.xadd(key + "s", StreamEntryID.NEW_ENTRY, Map.of("f", "v"));
-            var read = jedis.xreadGroup("g", "c", XReadGroupParams.xReadGroupParams().count(1).block(20_000),
+            var read = jedis.xreadGroup(
+                    "g",
+                    "c",
+                    XReadGroupParams.xReadGroupParams().count(1).block(20_000),
                     Map.of(key + "s", StreamEntryID.XREADGROUP_UNDELIVERED_ENTRY));
             StreamEntryID id = read.getFirst().getValue().getFirst().getID();
             assertThat(jedis.xack(key + "s", "g", id)).isEqualTo(1);
@@ -207,8 +226,12 @@ class ApplicationsTest {
     }
 
     private static DefaultJedisClientConfig login() {
-        return DefaultJedisClientConfig.builder().user(USER).password(PASSWORD).protocol(RedisProtocol.RESP3)
-                .timeoutMillis(25_000).build();
+        return DefaultJedisClientConfig.builder()
+                .user(USER)
+                .password(PASSWORD)
+                .protocol(RedisProtocol.RESP3)
+                .timeoutMillis(25_000)
+                .build();
     }
 
     private static Jedis jedis(String frontend) {
@@ -226,7 +249,11 @@ class ApplicationsTest {
         try (StatefulRedisConnection<String, String> connection = client.connect();
                 StatefulRedisConnection<String, String> other = writer.connect();
                 StatefulRedisPubSubConnection<String, String> listener = client.connectPubSub()) {
-            assertThat(connection.reactive().set("l", "1").then(connection.reactive().incr("l")).block(TIMEOUT))
+            assertThat(connection
+                            .reactive()
+                            .set("l", "1")
+                            .then(connection.reactive().incr("l"))
+                            .block(TIMEOUT))
                     .isEqualTo(2);
 
             CountDownLatch heard = new CountDownLatch(1);
@@ -242,7 +269,9 @@ class ApplicationsTest {
 
             Map<String, String> copies = new ConcurrentHashMap<>();
             CacheFrontend<String, String> cache = ClientSideCaching.enable(
-                    CacheAccessor.forMap(copies), connection, TrackingArgs.Builder.enabled().noloop());
+                    CacheAccessor.forMap(copies),
+                    connection,
+                    TrackingArgs.Builder.enabled().noloop());
             for (int i = 0; i < 50; i++) {
                 other.sync().set("cached", "" + i);
                 String written = "" + i;
@@ -266,7 +295,9 @@ class ApplicationsTest {
      * arrived.
      */
     @SuppressWarnings("deprecation")
-    private static void newsHaveCome(CacheFrontend<String, String> cache, Map<String, String> copies,
+    private static void newsHaveCome(
+            CacheFrontend<String, String> cache,
+            Map<String, String> copies,
             StatefulRedisConnection<String, String> writer) {
         String marker = "{cached}marker" + System.nanoTime();
         writer.sync().set(marker, "1");
@@ -280,8 +311,12 @@ class ApplicationsTest {
     }
 
     private static RedisClient lettuce(String frontend) {
-        return RedisClient.create(RedisURI.builder().withHost(host(frontend)).withPort(port(frontend))
-                .withAuthentication(USER, PASSWORD.toCharArray()).withTimeout(Duration.ofSeconds(25)).build());
+        return RedisClient.create(RedisURI.builder()
+                .withHost(host(frontend))
+                .withPort(port(frontend))
+                .withAuthentication(USER, PASSWORD.toCharArray())
+                .withTimeout(Duration.ofSeconds(25))
+                .build());
     }
 
     private static String host(String frontend) {

@@ -34,8 +34,8 @@ abstract class BenchmarkScenarios extends ClientScenarios {
     }
 
     private Tool.Result run(int number, int port, List<String> more) throws Exception {
-        List<String> command = new ArrayList<>(
-                List.of("redis-benchmark", "-h", node(number).host(), "-p", Integer.toString(port)));
+        List<String> command =
+                new ArrayList<>(List.of("redis-benchmark", "-h", node(number).host(), "-p", Integer.toString(port)));
         command.addAll(List.of("-t", "set,get,incr,mset", "-P", "16", "-n", "20000", "-r", "10000", "--csv"));
         command.addAll(more);
         return Tool.run("", command);

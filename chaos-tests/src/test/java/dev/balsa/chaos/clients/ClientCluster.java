@@ -59,8 +59,9 @@ final class ClientCluster implements AutoCloseable {
     /** Makes each node the leader of one group, until the next leadership transfer. */
     void spreadLeaders() throws IOException {
         spreadAfter("500");
-        await().atMost(TIMEOUT).until(() -> IntStream.rangeClosed(1, NODES)
-                .allMatch(node -> leadersSeenBy(node).equals(List.of("127.0.1.1", "127.0.1.2", "127.0.1.3"))));
+        await().atMost(TIMEOUT)
+                .until(() -> IntStream.rangeClosed(1, NODES)
+                        .allMatch(node -> leadersSeenBy(node).equals(List.of("127.0.1.1", "127.0.1.2", "127.0.1.3"))));
         spreadAfter("0");
         awaitServing();
     }
@@ -80,8 +81,11 @@ final class ClientCluster implements AutoCloseable {
     private List<String> leadersSeenBy(int node) {
         try (RespSocket socket = aware(node)) {
             // Each range names its leader first: ":first :last *$host".
-            return Pattern.compile(":\\d+ :\\d+ \\*\\$(127\\.0\\.1\\.\\d)").matcher(socket.call("CLUSTER", "SLOTS"))
-                    .results().map(found -> found.group(1)).toList();
+            return Pattern.compile(":\\d+ :\\d+ \\*\\$(127\\.0\\.1\\.\\d)")
+                    .matcher(socket.call("CLUSTER", "SLOTS"))
+                    .results()
+                    .map(found -> found.group(1))
+                    .toList();
         } catch (IOException busy) {
             return List.of();
         }
@@ -134,7 +138,10 @@ final class ClientCluster implements AutoCloseable {
 
     /** Returns 0 if the nodes disagree or a group has no leader. */
     private int leaderForAll() {
-        List<List<String>> seen = IntStream.rangeClosed(1, NODES).mapToObj(this::leadersSeenBy).distinct().toList();
+        List<List<String>> seen = IntStream.rangeClosed(1, NODES)
+                .mapToObj(this::leadersSeenBy)
+                .distinct()
+                .toList();
         boolean agreed = seen.size() == 1 && seen.getFirst().size() == KEY_OF_GROUP.length;
         return agreed ? seen.getFirst().getFirst().charAt("127.0.1.".length()) - '0' : 0;
     }
@@ -145,7 +152,10 @@ final class ClientCluster implements AutoCloseable {
     void handOver(int from, int to) throws IOException {
         try (RespSocket socket = aware(from)) {
             String reply = socket.call(
-                    "FAILOVER", "TO", ports(to).host(), Integer.toString(ports(to).cluster()));
+                    "FAILOVER",
+                    "TO",
+                    ports(to).host(),
+                    Integer.toString(ports(to).cluster()));
             if (!reply.equals("+OK")) {
                 throw new IllegalStateException("FAILOVER: " + reply);
             }

@@ -75,17 +75,22 @@ class ClientsAuthTest {
     @Test
     void jedis_reports_a_wrong_password() {
         assertThatThrownBy(() -> {
-            try (RedisClient jedis = jedis(1, "wrong")) {
-                jedis.get("a");
-            }
-        }).isInstanceOf(JedisAccessControlException.class).hasMessageStartingWith("WRONGPASS");
+                    try (RedisClient jedis = jedis(1, "wrong")) {
+                        jedis.get("a");
+                    }
+                })
+                .isInstanceOf(JedisAccessControlException.class)
+                .hasMessageStartingWith("WRONGPASS");
     }
 
     @Test
     void the_cluster_client_of_jedis_authenticates_with_every_leader() {
-        HostAndPort first = new HostAndPort(cluster.ports(1).host(), cluster.ports(1).cluster());
-        try (RedisClusterClient jedis =
-                RedisClusterClient.builder().nodes(Set.of(first)).clientConfig(config(PASSWORD)).build()) {
+        HostAndPort first =
+                new HostAndPort(cluster.ports(1).host(), cluster.ports(1).cluster());
+        try (RedisClusterClient jedis = RedisClusterClient.builder()
+                .nodes(Set.of(first))
+                .clientConfig(config(PASSWORD))
+                .build()) {
             for (String key : ClientCluster.KEY_OF_GROUP) {
                 assertThat(jedis.set(key, "by jedis")).isEqualTo("OK");
                 assertThat(jedis.get(key)).isEqualTo("by jedis");
@@ -120,10 +125,17 @@ class ClientsAuthTest {
     }
 
     private static JedisClientConfig config(String password) {
-        return DefaultJedisClientConfig.builder().password(password).timeoutMillis(10_000).build();
+        return DefaultJedisClientConfig.builder()
+                .password(password)
+                .timeoutMillis(10_000)
+                .build();
     }
 
     private static RedisURI uri(String host, int port) {
-        return RedisURI.builder().withHost(host).withPort(port).withPassword(PASSWORD.toCharArray()).build();
+        return RedisURI.builder()
+                .withHost(host)
+                .withPort(port)
+                .withPassword(PASSWORD.toCharArray())
+                .build();
     }
 }

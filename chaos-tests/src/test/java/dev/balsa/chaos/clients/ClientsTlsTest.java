@@ -53,13 +53,15 @@ class ClientsTlsTest {
     @BeforeAll
     static void three_nodes_and_a_frontend_serve() throws IOException {
         cluster = new SecureCluster(directory);
-        try (Jedis jedis = new Jedis("127.0.0.1", cluster.ports().frontend(), config("client").build())) {
+        try (Jedis jedis = new Jedis(
+                "127.0.0.1", cluster.ports().frontend(), config("client").build())) {
             jedis.aclSetUser("alice", "on", ">wonder", "~app:*", "&news*", "+@all", "-@dangerous", "+info");
             jedis.aclSetUser("ops", "on", ">land", "allkeys", "allchannels", "+@all");
         }
         for (int node = 1; node <= UpPorts.NODES; node++) {
             // Cluster clients are redirected when a leader moves, and Jedis does not retry.
-            try (Jedis jedis = new Jedis("127.0.0.1", cluster.ports().plain(node), config("client").build())) {
+            try (Jedis jedis = new Jedis(
+                    "127.0.0.1", cluster.ports().plain(node), config("client").build())) {
                 jedis.configSet("spread-leaders-after-millis", "0");
             }
         }
@@ -79,13 +81,19 @@ class ClientsTlsTest {
 
     @SuppressWarnings("deprecation") // the replacement for ssl() requires key stores
     private static DefaultJedisClientConfig.Builder config(@Nullable String identity) throws IOException {
-        return DefaultJedisClientConfig.builder().ssl(true).timeoutMillis(20_000)
+        return DefaultJedisClientConfig.builder()
+                .ssl(true)
+                .timeoutMillis(20_000)
                 .sslSocketFactory(cluster.context(identity).getSocketFactory());
     }
 
     private static RedisClient alice(int port) throws IOException {
-        JedisClientConfig alice = config("client").user("alice").password("wonder").build();
-        return RedisClient.builder().hostAndPort("127.0.0.1", port).clientConfig(alice).build();
+        JedisClientConfig alice =
+                config("client").user("alice").password("wonder").build();
+        return RedisClient.builder()
+                .hostAndPort("127.0.0.1", port)
+                .clientConfig(alice)
+                .build();
     }
 
     // -- rejected clients ---------------------------------------------------------------------------------------
@@ -112,7 +120,9 @@ class ClientsTlsTest {
         for (int port : cluster.listening()) {
             for (String identity : new String[] {null, "stranger"}) {
                 for (String text : PLAIN_TEXTS) {
-                    assertThat(answer(port, identity, text)).as("%s to %d as %s", text, port, identity).isEmpty();
+                    assertThat(answer(port, identity, text))
+                            .as("%s to %d as %s", text, port, identity)
+                            .isEmpty();
                 }
             }
         }
@@ -149,13 +159,19 @@ class ClientsTlsTest {
 
     @Test
     void jedis_without_a_certificate_is_refused_by_frontend_and_nodes() {
-        for (int port : List.of(cluster.ports().frontend(), cluster.ports().plain(1), cluster.ports().cluster(1))) {
+        for (int port : List.of(
+                cluster.ports().frontend(),
+                cluster.ports().plain(1),
+                cluster.ports().cluster(1))) {
             assertThatThrownBy(() -> {
-                try (RedisClient jedis = RedisClient.builder().hostAndPort("127.0.0.1", port)
-                        .clientConfig(config(null).build()).build()) {
-                    jedis.ping();
-                }
-            }).isInstanceOf(JedisConnectionException.class);
+                        try (RedisClient jedis = RedisClient.builder()
+                                .hostAndPort("127.0.0.1", port)
+                                .clientConfig(config(null).build())
+                                .build()) {
+                            jedis.ping();
+                        }
+                    })
+                    .isInstanceOf(JedisConnectionException.class);
         }
     }
 
@@ -163,30 +179,42 @@ class ClientsTlsTest {
 
     @Test
     void jedis_serves_a_user_through_the_frontend_and_by_every_node() throws IOException {
-        for (int port : List.of(cluster.ports().frontend(), cluster.ports().plain(1), cluster.ports().plain(2),
+        for (int port : List.of(
+                cluster.ports().frontend(),
+                cluster.ports().plain(1),
+                cluster.ports().plain(2),
                 cluster.ports().plain(3))) {
             try (RedisClient jedis = alice(port)) {
                 assertThat(jedis.mset("app:a", "1", "app:b", "2", "app:c", "3")).isEqualTo("OK");
                 assertThat(jedis.mget("app:a", "app:b", "app:c")).containsExactly("1", "2", "3");
-                assertThatThrownBy(() -> jedis.get("other")).isInstanceOf(JedisAccessControlException.class)
+                assertThatThrownBy(() -> jedis.get("other"))
+                        .isInstanceOf(JedisAccessControlException.class)
                         .hasMessageStartingWith("NOPERM");
                 assertThatThrownBy(jedis::flushAll).isInstanceOf(JedisAccessControlException.class);
             }
         }
         assertThatThrownBy(() -> {
-            JedisClientConfig wrong = config("client").user("alice").password("guess").build();
-            try (RedisClient jedis = RedisClient.builder().hostAndPort("127.0.0.1", cluster.ports().frontend())
-                    .clientConfig(wrong).build()) {
-                jedis.ping();
-            }
-        }).isInstanceOf(JedisAccessControlException.class).hasMessageStartingWith("WRONGPASS");
+                    JedisClientConfig wrong =
+                            config("client").user("alice").password("guess").build();
+                    try (RedisClient jedis = RedisClient.builder()
+                            .hostAndPort("127.0.0.1", cluster.ports().frontend())
+                            .clientConfig(wrong)
+                            .build()) {
+                        jedis.ping();
+                    }
+                })
+                .isInstanceOf(JedisAccessControlException.class)
+                .hasMessageStartingWith("WRONGPASS");
     }
 
     @Test
     void the_cluster_client_of_jedis_follows_the_map_by_tls() throws IOException {
-        JedisClientConfig alice = config("client").user("alice").password("wonder").build();
+        JedisClientConfig alice =
+                config("client").user("alice").password("wonder").build();
         try (RedisClusterClient jedis = RedisClusterClient.builder()
-                .nodes(Set.of(new HostAndPort("127.0.0.1", cluster.ports().cluster(1)))).clientConfig(alice).build()) {
+                .nodes(Set.of(new HostAndPort("127.0.0.1", cluster.ports().cluster(1))))
+                .clientConfig(alice)
+                .build()) {
             for (int i = 0; i < 100; i++) {
                 assertThat(jedis.set("app:" + i, "value " + i)).isEqualTo("OK");
             }
@@ -199,13 +227,15 @@ class ClientsTlsTest {
     @Test
     void lettuce_serves_a_user_with_messages_and_as_a_cluster_client() throws Exception {
         System.setProperty("io.lettuce.core.iouring", "false");
-        SslOptions ssl = SslOptions.builder().jdkSslProvider()
+        SslOptions ssl = SslOptions.builder()
+                .jdkSslProvider()
                 .keyManager(new File(cluster.file("client.crt")), new File(cluster.file("client.key")), new char[0])
                 .trustManager(new File(cluster.file("ca.crt")))
                 .build();
         var plain = io.lettuce.core.RedisClient.create(uri(cluster.ports().frontend()));
         plain.setOptions(ClientOptions.builder().sslOptions(ssl).build());
-        var aware = io.lettuce.core.cluster.RedisClusterClient.create(uri(cluster.ports().cluster(2)));
+        var aware = io.lettuce.core.cluster.RedisClusterClient.create(
+                uri(cluster.ports().cluster(2)));
         aware.setOptions(ClusterClientOptions.builder().sslOptions(ssl).build());
         try (var connection = plain.connect();
                 var listening = plain.connectPubSub();
@@ -228,7 +258,8 @@ class ClientsTlsTest {
             }
             assertThat(awareConnection.sync().get("app:large")).isEqualTo(large);
             assertThatThrownBy(() -> connection.sync().get("other"))
-                    .isInstanceOf(RedisCommandExecutionException.class).hasMessageStartingWith("NOPERM");
+                    .isInstanceOf(RedisCommandExecutionException.class)
+                    .hasMessageStartingWith("NOPERM");
         } finally {
             plain.shutdown();
             aware.shutdown();
@@ -236,24 +267,65 @@ class ClientsTlsTest {
     }
 
     private static RedisURI uri(int port) {
-        return RedisURI.builder().withHost("127.0.0.1").withPort(port).withSsl(true)
-                .withAuthentication("alice", "wonder".toCharArray()).build();
+        return RedisURI.builder()
+                .withHost("127.0.0.1")
+                .withPort(port)
+                .withSsl(true)
+                .withAuthentication("alice", "wonder".toCharArray())
+                .build();
     }
 
     @Test
     void the_tools_take_what_redis_cli_takes() throws Exception {
         String frontend = "127.0.0.1:" + cluster.ports().frontend();
-        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt"), "--cert",
-                cluster.file("client.crt"), "--key", cluster.file("client.key"), "--user", "ops", "--pass", "land"))
-                .as(cluster.said("status")).isZero();
+        assertThat(cluster.run(
+                        "status",
+                        "--addr",
+                        frontend,
+                        "--tls",
+                        "--cacert",
+                        cluster.file("ca.crt"),
+                        "--cert",
+                        cluster.file("client.crt"),
+                        "--key",
+                        cluster.file("client.key"),
+                        "--user",
+                        "ops",
+                        "--pass",
+                        "land"))
+                .as(cluster.said("status"))
+                .isZero();
         assertThat(cluster.said("status")).contains("GROUP", "127.0.0.1:");
-        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt"))).isNotZero();
-        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("strangers.crt"),
-                "--cert",
-                cluster.file("client.crt"), "--key", cluster.file("client.key"))).isNotZero();
+        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt")))
+                .isNotZero();
+        assertThat(cluster.run(
+                        "status",
+                        "--addr",
+                        frontend,
+                        "--tls",
+                        "--cacert",
+                        cluster.file("strangers.crt"),
+                        "--cert",
+                        cluster.file("client.crt"),
+                        "--key",
+                        cluster.file("client.key")))
+                .isNotZero();
         assertThat(cluster.run("status", "--addr", frontend)).isNotZero();
-        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt"), "--cert",
-                cluster.file("client.crt"), "--key", cluster.file("client.key"), "--user", "ops", "--pass", "guess"))
+        assertThat(cluster.run(
+                        "status",
+                        "--addr",
+                        frontend,
+                        "--tls",
+                        "--cacert",
+                        cluster.file("ca.crt"),
+                        "--cert",
+                        cluster.file("client.crt"),
+                        "--key",
+                        cluster.file("client.key"),
+                        "--user",
+                        "ops",
+                        "--pass",
+                        "guess"))
                 .isNotZero();
         assertThat(cluster.said("status")).contains("WRONGPASS");
     }

@@ -42,38 +42,56 @@ public final class CountingClients implements AutoCloseable {
     private volatile boolean stop;
 
     public CountingClients(List<NodeProcess.Ports> seeds) throws IOException, InterruptedException {
-        var jedis = RedisClusterClient.builder().nodes(seeds.stream()
-                .map(ports -> new HostAndPort(ports.host(), ports.cluster())).collect(Collectors.toSet()))
-                .clientConfig(DefaultJedisClientConfig.builder().socketTimeoutMillis(30_000).build())
+        var jedis = RedisClusterClient.builder()
+                .nodes(seeds.stream()
+                        .map(ports -> new HostAndPort(ports.host(), ports.cluster()))
+                        .collect(Collectors.toSet()))
+                .clientConfig(DefaultJedisClientConfig.builder()
+                        .socketTimeoutMillis(30_000)
+                        .build())
                 .build();
         closing.add(jedis::close);
         count("jedis", jedis::incr);
         System.setProperty("io.lettuce.core.iouring", "false");
-        var lettuce = io.lettuce.core.cluster.RedisClusterClient.create(
-                seeds.stream().map(ports -> RedisURI.create(ports.host(), ports.cluster())).toList());
-        lettuce.setOptions(ClusterClientOptions.builder().topologyRefreshOptions(
-                ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Duration.ofSeconds(1)).build()).build());
+        var lettuce = io.lettuce.core.cluster.RedisClusterClient.create(seeds.stream()
+                .map(ports -> RedisURI.create(ports.host(), ports.cluster()))
+                .toList());
+        lettuce.setOptions(ClusterClientOptions.builder()
+                .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
+                        .enablePeriodicRefresh(Duration.ofSeconds(1))
+                        .build())
+                .build());
         closing.add(lettuce::shutdown);
         count("lettuce", lettuce.connect().sync()::incr);
-        List<String> addresses = seeds.stream().map(NodeProcess.Ports::clusterAddress).toList();
+        List<String> addresses =
+                seeds.stream().map(NodeProcess.Ports::clusterAddress).toList();
         // Debian's Python: another one on the PATH would not find its libraries.
         String python = "/usr/bin/python3";
-        Prerequisites.require(Files.isExecutable(Path.of(python))
-                && Tool.run("", List.of(python, "-c", "import redis.cluster")).status() == 0, "python3-redis");
+        Prerequisites.require(
+                Files.isExecutable(Path.of(python))
+                        && Tool.run("", List.of(python, "-c", "import redis.cluster"))
+                                        .status()
+                                == 0,
+                "python3-redis");
         program("redis-py", List.of(python, "src/test/masters/counting.py"), addresses);
         NodePackages.install();
         program("ioredis", List.of("node", NodePackages.program("counting.cjs")), addresses);
     }
 
     private void count(String name, ToLongFunction<String> incr) {
-        begin(name, () -> IntStream.range(0, KEYS).mapToObj(key -> Long.toString(incr.applyAsLong(name + ":" + key)))
-                .collect(Collectors.joining(" ")));
+        begin(
+                name,
+                () -> IntStream.range(0, KEYS)
+                        .mapToObj(key -> Long.toString(incr.applyAsLong(name + ":" + key)))
+                        .collect(Collectors.joining(" ")));
     }
 
     private void program(String name, List<String> command, List<String> addresses) throws IOException {
         List<String> all = new ArrayList<>(command);
         all.addAll(addresses);
-        Process process = new ProcessBuilder(all).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        Process process = new ProcessBuilder(all)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         closing.add(process::destroyForcibly);
         PrintStream in = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);

@@ -34,7 +34,8 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-        TestCluster made = TestCluster.create(Files.createTempDirectory("balsa-failing"), 3, 3, "spread-leaders-after-millis 0");
+        TestCluster made =
+                TestCluster.create(Files.createTempDirectory("balsa-failing"), 3, 3, "spread-leaders-after-millis 0");
         started = made;
         made.startAll();
         Until.allServe(made);
@@ -70,7 +71,10 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
     /** Returns client addresses: all nodes for "cluster", the proxy for "proxy", and a follower for "node". */
     List<String> addresses(String frontend) {
         return switch (frontend) {
-            case "cluster" -> cluster().nodes().stream().map(node -> node.ports().clusterAddress()).toList();
+            case "cluster" ->
+                cluster().nodes().stream()
+                        .map(node -> node.ports().clusterAddress())
+                        .toList();
             case "proxy" -> List.of("127.0.0.1:" + Objects.requireNonNull(proxy).port());
             default -> {
                 used = used == 0 ? leader().number() % 3 + 1 : used;
@@ -86,7 +90,8 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
 
     /** Returns 0 if the nodes disagree. */
     private int leaderForAll() {
-        List<Integer> seen = cluster().nodes().stream().map(cluster()::leader).distinct().toList();
+        List<Integer> seen =
+                cluster().nodes().stream().map(cluster()::leader).distinct().toList();
         return seen.size() == 1 ? seen.getFirst() : 0;
     }
 
@@ -95,7 +100,9 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
      * transfers its leadership first.
      */
     void killLeader() {
-        await().atMost(TIMEOUT).until(this::leader, leader -> leader.number() != used || !handsOver(leader)).kill();
+        await().atMost(TIMEOUT)
+                .until(this::leader, leader -> leader.number() != used || !handsOver(leader))
+                .kill();
     }
 
     private static boolean handsOver(NodeProcess leader) {

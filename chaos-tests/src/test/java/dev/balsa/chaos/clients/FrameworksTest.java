@@ -82,9 +82,14 @@ class FrameworksTest {
         for (Application application : applications.values()) {
             application.start();
         }
-        List<Instance> instances = applications.values().stream().flatMap(one -> one.instances().stream()).toList();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(applications.values())
-                .filteredOn(one -> !one.hasWorkedOrFailed()).flatExtracting(Application::instances).isEmpty());
+        List<Instance> instances = applications.values().stream()
+                .flatMap(one -> one.instances().stream())
+                .toList();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(applications.values())
+                        .filteredOn(one -> !one.hasWorkedOrFailed())
+                        .flatExtracting(Application::instances)
+                        .isEmpty());
 
         await().atMost(TIMEOUT).until(() -> takesOver(cluster, victim, groups));
         victim.kill();
@@ -104,23 +109,31 @@ class FrameworksTest {
 
     /** Returns the node that Sentinel clients use, once all nodes name the same one. */
     private static NodeProcess advertised(TestCluster cluster) {
-        Set<String> named = await().atMost(TIMEOUT).until(() -> {
-            Set<String> replies = new HashSet<>();
-            for (NodeProcess node : cluster.nodes()) {
-                replies.add(node.ports().ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelClient.MASTER));
-            }
-            return replies;
-        }, replies -> replies.size() == 1);
+        Set<String> named = await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            Set<String> replies = new HashSet<>();
+                            for (NodeProcess node : cluster.nodes()) {
+                                replies.add(
+                                        node.ports().ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelClient.MASTER));
+                            }
+                            return replies;
+                        },
+                        replies -> replies.size() == 1);
         return cluster.nodes().stream()
-                .filter(node -> named.contains("*$" + node.ports().host() + " $" + node.ports().plain()))
-                .findFirst().orElseThrow(() -> new AssertionError("no node is advertised: " + named));
+                .filter(node -> named.contains(
+                        "*$" + node.ports().host() + " $" + node.ports().plain()))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no node is advertised: " + named));
     }
 
     /** Returns whether the node leads all groups. If not, asks the other nodes to transfer theirs. */
     private static boolean takesOver(TestCluster cluster, NodeProcess next, int groups) throws IOException {
         NodeProcess.Ports ports = next.ports();
-        List<String> leaders = LEADER.matcher(askClusterPort(next, "CLUSTER", "SLOTS")).results()
-                .map(found -> found.group(1)).toList();
+        List<String> leaders = LEADER.matcher(askClusterPort(next, "CLUSTER", "SLOTS"))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
         for (NodeProcess node : cluster.nodes()) {
             if (node.number() != next.number() && leaders.contains(node.ports().host())) {
                 var _ = askClusterPort(node, "FAILOVER", "TO", ports.host(), Integer.toString(ports.cluster()));

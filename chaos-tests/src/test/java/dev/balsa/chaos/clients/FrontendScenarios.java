@@ -107,7 +107,8 @@ abstract class FrontendScenarios extends ClientScenarios {
     private Set<String> fill(int count) throws IOException {
         Set<String> keys = new HashSet<>();
         for (int i = 0; i < count; i++) {
-            assertThat(call(i % ClientCluster.NODES + 1, "SET", "key:" + i, "v")).isEqualTo("+OK");
+            assertThat(call(i % ClientCluster.NODES + 1, "SET", "key:" + i, "v"))
+                    .isEqualTo("+OK");
             keys.add("key:" + i);
         }
         return keys;
@@ -118,7 +119,8 @@ abstract class FrontendScenarios extends ClientScenarios {
         String cursor = "0";
         do {
             // "*$cursor *$key $key …"
-            String[] reply = call(node, "SCAN", cursor, "COUNT", "7").substring(2).split(" \\*", 2);
+            String[] reply =
+                    call(node, "SCAN", cursor, "COUNT", "7").substring(2).split(" \\*", 2);
             cursor = reply[0];
             keys.addAll(elements("*" + reply[1]));
         } while (!cursor.equals("0"));

@@ -38,12 +38,14 @@ final class Instance implements AutoCloseable {
     /** Starts a program, which finds the instance's name in the variable {@code INSTANCE}. */
     void start(List<String> command, Map<String, String> environment) throws IOException {
         // A dozen interpreters start at once, and must not starve the nodes.
-        List<String> niced = Stream.concat(Stream.of("nice", "-n", "5"), command.stream()).toList();
+        List<String> niced =
+                Stream.concat(Stream.of("nice", "-n", "5"), command.stream()).toList();
         ProcessBuilder builder = new ProcessBuilder(niced).redirectErrorStream(true);
         builder.environment().putAll(environment);
         builder.environment().put("INSTANCE", name);
         Process process = builder.start();
-        stop = () -> Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()
+        stop = () -> Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList()
                 .forEach(ProcessHandle::destroyForcibly);
         Thread.ofPlatform().daemon().name(name).start(() -> {
             process.inputReader().lines().forEach(lines::add);
@@ -91,14 +93,18 @@ final class Instance implements AutoCloseable {
     }
 
     private List<String> values(String word, int from) {
-        return lines.stream().skip(from).filter(line -> line.startsWith(word + " "))
-                .map(line -> line.substring(word.length() + 1)).toList();
+        return lines.stream()
+                .skip(from)
+                .filter(line -> line.startsWith(word + " "))
+                .map(line -> line.substring(word.length() + 1))
+                .toList();
     }
 
     /** Returns the name and the latest output, for the message of a failed test. */
     @Override
     public String toString() {
-        return lines.stream().skip(Math.max(0, lines.size() - 15))
+        return lines.stream()
+                .skip(Math.max(0, lines.size() - 15))
                 .collect(Collectors.joining("\n  ", name + ":\n  ", "\n"));
     }
 

@@ -33,7 +33,9 @@ abstract class JedisScenarios extends ClientScenarios {
     private static final int KEYS = 300;
 
     @ParameterizedTest
-    @EnumSource(value = RedisProtocol.class, names = {"RESP2", "RESP3"})
+    @EnumSource(
+            value = RedisProtocol.class,
+            names = {"RESP2", "RESP3"})
     void a_plain_client_uses_all_groups_through_any_node(RedisProtocol protocol) {
         for (int number = 1; number <= ClientCluster.NODES; number++) {
             try (RedisClient jedis = plain(number, protocol)) {
@@ -47,7 +49,9 @@ abstract class JedisScenarios extends ClientScenarios {
     }
 
     @ParameterizedTest
-    @EnumSource(value = RedisProtocol.class, names = {"RESP2", "RESP3"})
+    @EnumSource(
+            value = RedisProtocol.class,
+            names = {"RESP2", "RESP3"})
     void a_cluster_client_uses_all_groups_through_their_leaders(RedisProtocol protocol) {
         try (RedisClusterClient jedis = aware(protocol)) {
             everydayCommands(jedis, "");
@@ -113,7 +117,9 @@ abstract class JedisScenarios extends ClientScenarios {
     }
 
     @ParameterizedTest
-    @EnumSource(value = RedisProtocol.class, names = {"RESP2", "RESP3"})
+    @EnumSource(
+            value = RedisProtocol.class,
+            names = {"RESP2", "RESP3"})
     void transactions_take_effect_as_one_or_not_at_all(RedisProtocol protocol) {
         String key = "{tx}" + protocol;
         for (int number = 1; number <= ClientCluster.NODES; number++) {
@@ -169,7 +175,8 @@ abstract class JedisScenarios extends ClientScenarios {
         Set<String> keys = new HashSet<>();
         String cursor = ScanParams.SCAN_POINTER_START;
         do {
-            ScanResult<String> part = jedis.scan(cursor, new ScanParams().match(pattern).count(100));
+            ScanResult<String> part =
+                    jedis.scan(cursor, new ScanParams().match(pattern).count(100));
             keys.addAll(part.getResult());
             cursor = part.getCursor();
         } while (!cursor.equals(ScanParams.SCAN_POINTER_START));

@@ -50,18 +50,24 @@ abstract class JobQueue extends Application {
                 missing.removeAll(Set.copyOf(all("ran")));
                 assertThat(missing).as("jobs that did not run").allMatch(id -> id.contains("-exposed-"));
                 String reserved = String.join(" ", reserved(jedis));
-                assertThat(missing).as("lost jobs").filteredOn(id -> !reserved.contains(id))
+                assertThat(missing)
+                        .as("lost jobs")
+                        .filteredOn(id -> !reserved.contains(id))
                         .hasSizeLessThanOrEqualTo((int) losable());
             });
         }
         List<String> ran = all("ran");
         // The client libraries enqueue a job again if the connection was cut before the reply.
         assertThat(ran.stream().distinct().filter(id -> Collections.frequency(ran, id) > 1 + cutAfter(id)))
-                .as("doubled jobs").allMatch(id -> id.contains("-exposed-")).hasSizeLessThanOrEqualTo(repeatable());
+                .as("doubled jobs")
+                .allMatch(id -> id.contains("-exposed-"))
+                .hasSizeLessThanOrEqualTo(repeatable());
     }
 
     private List<String> all(String word) {
-        return instances().stream().flatMap(instance -> instance.said(word).stream()).toList();
+        return instances().stream()
+                .flatMap(instance -> instance.said(word).stream())
+                .toList();
     }
 
     /** Sidekiq takes jobs with BRPOP, so a job is lost with the connection that should have received it. */
@@ -72,8 +78,14 @@ abstract class JobQueue extends Application {
 
         @Override
         void start(Instance instance) throws IOException {
-            instance.start(List.of(Prerequisites.program("sidekiq"), "-r", "./src/test/applications/sidekiq_jobs.rb",
-                    "-q", instance.name()), Map.of("REDIS_URL", url(instance)));
+            instance.start(
+                    List.of(
+                            Prerequisites.program("sidekiq"),
+                            "-r",
+                            "./src/test/applications/sidekiq_jobs.rb",
+                            "-q",
+                            instance.name()),
+                    Map.of("REDIS_URL", url(instance)));
         }
 
         @Override
@@ -102,8 +114,8 @@ abstract class JobQueue extends Application {
 
         @Override
         void start(Instance instance) throws IOException {
-            instance.start(List.of(python(), "src/test/applications/celery_jobs.py"),
-                    Map.of("REDIS_URL", url(instance)));
+            instance.start(
+                    List.of(python(), "src/test/applications/celery_jobs.py"), Map.of("REDIS_URL", url(instance)));
         }
 
         /** Returns the Python that has Celery and redis-py. */
@@ -146,7 +158,8 @@ abstract class JobQueue extends Application {
         @Override
         List<String> reserved(Jedis jedis) {
             return jedis.lrange("bull:exposed:active", 0, -1).stream()
-                    .map(job -> jedis.hget("bull:exposed:" + job, "data")).toList();
+                    .map(job -> jedis.hget("bull:exposed:" + job, "data"))
+                    .toList();
         }
     }
 }

@@ -48,7 +48,10 @@ abstract class LettuceScenarios extends ClientScenarios {
     void threads() {
         // Both native transports are on the class path; without this, Lettuce logs that for every connection.
         System.setProperty("io.lettuce.core.iouring", "false");
-        resources = DefaultClientResources.builder().ioThreadPoolSize(2).computationThreadPoolSize(2).build();
+        resources = DefaultClientResources.builder()
+                .ioThreadPoolSize(2)
+                .computationThreadPoolSize(2)
+                .build();
     }
 
     @AfterAll
@@ -57,7 +60,9 @@ abstract class LettuceScenarios extends ClientScenarios {
     }
 
     @ParameterizedTest
-    @EnumSource(value = ProtocolVersion.class, names = {"RESP2", "RESP3"})
+    @EnumSource(
+            value = ProtocolVersion.class,
+            names = {"RESP2", "RESP3"})
     void a_plain_client_uses_all_groups_through_any_node(ProtocolVersion protocol) {
         for (int number = 1; number <= ClientCluster.NODES; number++) {
             RedisClient client = plain(number, protocol);
@@ -80,7 +85,9 @@ abstract class LettuceScenarios extends ClientScenarios {
     }
 
     @ParameterizedTest
-    @EnumSource(value = ProtocolVersion.class, names = {"RESP2", "RESP3"})
+    @EnumSource(
+            value = ProtocolVersion.class,
+            names = {"RESP2", "RESP3"})
     void a_cluster_client_splits_what_concerns_several_groups(ProtocolVersion protocol) {
         RedisClusterClient client = aware(protocol);
         try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {
@@ -170,7 +177,8 @@ abstract class LettuceScenarios extends ClientScenarios {
     }
 
     private RedisClient plain(int number, ProtocolVersion protocol) {
-        RedisClient client = RedisClient.create(resources, uri(node(number).host(), node(number).plain()));
+        RedisClient client = RedisClient.create(
+                resources, uri(node(number).host(), node(number).plain()));
         client.setOptions(ClientOptions.builder().protocolVersion(protocol).build());
         return client;
     }
@@ -191,6 +199,10 @@ abstract class LettuceScenarios extends ClientScenarios {
     }
 
     private static RedisURI uri(String host, int port) {
-        return RedisURI.builder().withHost(host).withPort(port).withTimeout(Duration.ofSeconds(10)).build();
+        return RedisURI.builder()
+                .withHost(host)
+                .withPort(port)
+                .withTimeout(Duration.ofSeconds(10))
+                .build();
     }
 }

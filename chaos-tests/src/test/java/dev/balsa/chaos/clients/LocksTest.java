@@ -39,11 +39,13 @@ class LocksTest {
     private static final long RUN_MILLIS = 8000;
     /** Longer than a leader change, so that a lock does not expire under its holder. */
     private static final long LEASE_MILLIS = 4000;
+
     private static final long WAIT_MILLIS = 1000;
     /** Redisson's timeout for the reply to a command whose connection was closed. */
     private static final int TIMEOUT_MILLIS = 1500;
     /** The proxy closes no connection, and each timeout would leak a permit of the semaphore without leases. */
     private static final int PROXY_TIMEOUT_MILLIS = 30_000;
+
     private static final int PERMITS = 2;
     private static final int ROOM = 1000;
 
@@ -58,7 +60,11 @@ class LocksTest {
     }
 
     enum Kind {
-        LOCK, FAIR_LOCK, READ_WRITE_LOCK, SEMAPHORE, SEMAPHORE_WITH_LEASES;
+        LOCK,
+        FAIR_LOCK,
+        READ_WRITE_LOCK,
+        SEMAPHORE,
+        SEMAPHORE_WITH_LEASES;
 
         /** @param number the thread's number: the first thread of each client writes, the others read */
         int takes(int number) {
@@ -81,8 +87,11 @@ class LocksTest {
             return switch (this) {
                 case LOCK -> of(client.getLock(name));
                 case FAIR_LOCK -> of(client.getFairLock(name));
-                case READ_WRITE_LOCK -> of(number == 0 ? client.getReadWriteLock(name).writeLock()
-                        : client.getReadWriteLock(name).readLock());
+                case READ_WRITE_LOCK ->
+                    of(
+                            number == 0
+                                    ? client.getReadWriteLock(name).writeLock()
+                                    : client.getReadWriteLock(name).readLock());
                 case SEMAPHORE -> {
                     RSemaphore semaphore = client.getSemaphore(name);
                     semaphore.trySetPermits(PERMITS);
@@ -92,10 +101,12 @@ class LocksTest {
                     RPermitExpirableSemaphore semaphore = client.getPermitExpirableSemaphore(name);
                     semaphore.trySetPermits(PERMITS);
                     String[] permit = new String[1];
-                    yield of(() -> {
-                        permit[0] = semaphore.tryAcquire(WAIT_MILLIS, LEASE_MILLIS, TimeUnit.MILLISECONDS);
-                        return permit[0] != null;
-                    }, () -> semaphore.release(permit[0]));
+                    yield of(
+                            () -> {
+                                permit[0] = semaphore.tryAcquire(WAIT_MILLIS, LEASE_MILLIS, TimeUnit.MILLISECONDS);
+                                return permit[0] != null;
+                            },
+                            () -> semaphore.release(permit[0]));
                 }
             };
         }
@@ -212,7 +223,8 @@ class LocksTest {
         try {
             for (int i = 0; i < 2 * CLIENTS; i++) {
                 String frontend = i % 2 == 0 ? "node" : "proxy";
-                RedissonClient client = client(CLUSTER.addresses(frontend).getFirst(),
+                RedissonClient client = client(
+                        CLUSTER.addresses(frontend).getFirst(),
                         frontend.equals("proxy") ? PROXY_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
                 clients.add(client);
                 for (Crowd crowd : crowds) {
@@ -226,22 +238,27 @@ class LocksTest {
             // The crowds start in turn: all at once would time out on a cold cluster.
             for (Crowd crowd : crowds) {
                 crowd.threads.forEach(Thread::start);
-                await().atMost(TIMEOUT).untilAsserted(() ->
-                        assertThat(crowd.entered).as("%s: %s", crowd.kind, crowd.failures.peek()).hasPositiveValue());
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(crowd.entered)
+                                .as("%s: %s", crowd.kind, crowd.failures.peek())
+                                .hasPositiveValue());
             }
             long begun = System.nanoTime();
             await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS / 4);
             crowds.forEach(crowd -> crowd.beforeTheKill = crowd.entered.get());
             CLUSTER.killLeader();
             await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS);
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(crowds).as(CLUSTER::logs).allSatisfy(crowd -> {
-                if (crowd.kind != Kind.SEMAPHORE) {
-                    assertThat(crowd.entered.get() - crowd.beforeTheKill).as(crowd.kind.name())
-                            .isGreaterThan(crowd.beforeTheKill / 4);
-                }
-            }));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(crowds).as(CLUSTER::logs).allSatisfy(crowd -> {
+                        if (crowd.kind != Kind.SEMAPHORE) {
+                            assertThat(crowd.entered.get() - crowd.beforeTheKill)
+                                    .as(crowd.kind.name())
+                                    .isGreaterThan(crowd.beforeTheKill / 4);
+                        }
+                    }));
             running.set(false);
-            for (Thread thread : crowds.stream().flatMap(crowd -> crowd.threads.stream()).toList()) {
+            for (Thread thread :
+                    crowds.stream().flatMap(crowd -> crowd.threads.stream()).toList()) {
                 thread.join();
             }
             crowds.forEach(Crowd::judge);
@@ -254,8 +271,12 @@ class LocksTest {
     private static RedissonClient client(String address, int timeoutMillis) {
         Config config = new Config();
         config.setFairLockWaitTimeout(2 * WAIT_MILLIS);
-        config.useSingleServer().setAddress("redis://" + address).setConnectionMinimumIdleSize(1).setConnectionPoolSize(16)
-                .setSubscriptionConnectionMinimumIdleSize(1).setTimeout(timeoutMillis);
+        config.useSingleServer()
+                .setAddress("redis://" + address)
+                .setConnectionMinimumIdleSize(1)
+                .setConnectionPoolSize(16)
+                .setSubscriptionConnectionMinimumIdleSize(1)
+                .setTimeout(timeoutMillis);
         return Redisson.create(config);
     }
 }

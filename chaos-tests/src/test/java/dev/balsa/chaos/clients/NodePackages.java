@@ -20,8 +20,8 @@ public final class NodePackages {
     private static final Path SOURCE = Path.of("src/test/npm");
     private static final Path INSTALLED = Path.of("target/npm");
     /** Matches the npm errors for a registry that is unreachable, lacks the packages or denies them. */
-    private static final Pattern UNOBTAINABLE =
-            Pattern.compile("ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|E?TIMEDOUT|ENETUNREACH|EHOSTUNREACH|E40[1-4]|E5\\d\\d");
+    private static final Pattern UNOBTAINABLE = Pattern.compile(
+            "ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|E?TIMEDOUT|ENETUNREACH|EHOSTUNREACH|E40[1-4]|E5\\d\\d");
 
     private NodePackages() {}
 
@@ -51,7 +51,8 @@ public final class NodePackages {
         String version = Tool.run("", List.of("node", "--version")).output().strip();
         Prerequisites.require(!version.matches("v1?\\d\\..*"), "Node.js 20 or later, not " + version);
         Path lock = INSTALLED.resolve("package-lock.json");
-        boolean same = Files.exists(lock) && Files.isDirectory(INSTALLED.resolve("node_modules"))
+        boolean same = Files.exists(lock)
+                && Files.isDirectory(INSTALLED.resolve("node_modules"))
                 && Files.mismatch(lock, SOURCE.resolve("package-lock.json")) < 0;
         try (Stream<Path> files = Files.list(SOURCE)) {
             for (Path file : files.toList()) {
@@ -64,9 +65,21 @@ public final class NodePackages {
         if (same) {
             return;
         }
-        Tool.Result result = Tool.run("", List.of("npm", "--prefix", INSTALLED.toString(), "ci", "--ignore-scripts",
-                "--omit=optional", "--no-audit", "--no-fund", "--fetch-retries=1", "--fetch-timeout=15000"));
-        boolean unobtainable = result.cut() || result.status() != 0 && UNOBTAINABLE.matcher(result.output()).find();
+        Tool.Result result = Tool.run(
+                "",
+                List.of(
+                        "npm",
+                        "--prefix",
+                        INSTALLED.toString(),
+                        "ci",
+                        "--ignore-scripts",
+                        "--omit=optional",
+                        "--no-audit",
+                        "--no-fund",
+                        "--fetch-retries=1",
+                        "--fetch-timeout=15000"));
+        boolean unobtainable = result.cut()
+                || result.status() != 0 && UNOBTAINABLE.matcher(result.output()).find();
         if (result.status() != 0) {
             Files.delete(lock);
         }

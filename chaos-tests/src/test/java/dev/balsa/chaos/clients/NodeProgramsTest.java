@@ -46,13 +46,20 @@ class NodeProgramsTest {
         Map<String, CompletableFuture<List<String>>> running = new LinkedHashMap<>();
         for (String frontend : List.of("node", "proxy", "cluster")) {
             Process process = start(program, frontend, more);
-            running.put(frontend, CompletableFuture.supplyAsync(() -> process.inputReader().lines().peek(line -> {
-                if (line.startsWith("kill")) {
-                    kill.complete(null);
-                } else if (line.startsWith("heal")) {
-                    heal.complete(null);
-                }
-            }).toList(), Thread::startVirtualThread));
+            running.put(
+                    frontend,
+                    CompletableFuture.supplyAsync(
+                            () -> process.inputReader()
+                                    .lines()
+                                    .peek(line -> {
+                                        if (line.startsWith("kill")) {
+                                            kill.complete(null);
+                                        } else if (line.startsWith("heal")) {
+                                            heal.complete(null);
+                                        }
+                                    })
+                                    .toList(),
+                            Thread::startVirtualThread));
         }
         // A program that has exited sends no more requests, so wait for the exit too.
         CompletableFuture<Void> ended = CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
@@ -63,7 +70,9 @@ class NodeProgramsTest {
         ended.join();
         running.forEach((frontend, lines) ->
                 System.out.println(program + " through " + frontend + ": " + String.join("; ", lines.join())));
-        assertThat(running).allSatisfy((frontend, lines) -> assertThat(lines.join()).as(frontend).contains("wrong []"));
+        assertThat(running)
+                .allSatisfy((frontend, lines) ->
+                        assertThat(lines.join()).as(frontend).contains("wrong []"));
     }
 
     private static Process start(String program, String frontend, String more) throws IOException {
@@ -71,9 +80,12 @@ class NodeProgramsTest {
         String wanted = "{\"front\":\"" + frontend + "\",\"addresses\":[\"" + addresses + "\"],\"tag\":\""
                 + FailingCluster.TAG
                 + "\"," + more + "}";
-        Process process = new ProcessBuilder("node", NodePackages.program(program).toString(), wanted)
-                .redirectErrorStream(true).start();
-        var _ = process.onExit().completeOnTimeout(process, RUN_MAX_SECONDS, TimeUnit.SECONDS)
+        Process process = new ProcessBuilder(
+                        "node", NodePackages.program(program).toString(), wanted)
+                .redirectErrorStream(true)
+                .start();
+        var _ = process.onExit()
+                .completeOnTimeout(process, RUN_MAX_SECONDS, TimeUnit.SECONDS)
                 .thenAccept(Process::destroyForcibly);
         return process;
     }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class ProgramScenarios extends ClientScenarios {
     private static final Path SOURCE = Path.of("src/test/masters");
     /** The expected output for 300 keys with the values 0 to 299, each incremented once. */
-    private static final List<String> RIGHT = List.of("counted 300", "listed 300", "scanned 300", "scripts 45150",
-            "heard hello", "left 0 None");
+    private static final List<String> RIGHT =
+            List.of("counted 300", "listed 300", "scanned 300", "scripts 45150", "heard hello", "left 0 None");
 
     @BeforeEach
     void each_node_leads_one_group() throws IOException {
@@ -35,7 +35,10 @@ abstract class ProgramScenarios extends ClientScenarios {
     void redis_py() throws Exception {
         // Debian's Python: another one on the PATH would not find its libraries.
         Path python = Path.of("/usr/bin/python3");
-        requireLibrary(Files.isExecutable(python) ? List.of(python.toString(), "-c", "import redis.cluster") : List.of("false"),
+        requireLibrary(
+                Files.isExecutable(python)
+                        ? List.of(python.toString(), "-c", "import redis.cluster")
+                        : List.of("false"),
                 "python3-redis");
         passes(List.of(python.toString(), SOURCE.resolve("redis_py.py").toString()));
     }
@@ -60,7 +63,9 @@ abstract class ProgramScenarios extends ClientScenarios {
 
     private void passes(List<String> program) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(program);
-        IntStream.rangeClosed(1, ClientCluster.NODES).mapToObj(this::node).map(NodeProcess.Ports::clusterAddress)
+        IntStream.rangeClosed(1, ClientCluster.NODES)
+                .mapToObj(this::node)
+                .map(NodeProcess.Ports::clusterAddress)
                 .forEach(command::add);
         Tool.Result result = Tool.run("", command);
         assertThat(result.status()).as(result.output()).isZero();

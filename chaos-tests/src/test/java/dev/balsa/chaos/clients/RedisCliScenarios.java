@@ -45,7 +45,8 @@ abstract class RedisCliScenarios extends ClientScenarios {
         int leader = leaderOf("b");
         int other = leader % ClientCluster.NODES + 1;
         assertThat(aware(other, "GET", "b").getFirst())
-                .isEqualTo("MOVED 3300 " + node(leader).host() + ":" + node(leader).cluster());
+                .isEqualTo(
+                        "MOVED 3300 " + node(leader).host() + ":" + node(leader).cluster());
         assertThat(plain(other, "SET", "b", "1")).containsExactly("OK");
     }
 
@@ -123,8 +124,8 @@ abstract class RedisCliScenarios extends ClientScenarios {
     }
 
     private List<String> command(int number, int port, String... arguments) {
-        List<String> command = new ArrayList<>(
-                List.of("redis-cli", "-h", node(number).host(), "-p", Integer.toString(port)));
+        List<String> command =
+                new ArrayList<>(List.of("redis-cli", "-h", node(number).host(), "-p", Integer.toString(port)));
         command.addAll(List.of(arguments));
         return command;
     }

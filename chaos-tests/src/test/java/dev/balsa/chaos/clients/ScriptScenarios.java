@@ -28,7 +28,9 @@ abstract class ScriptScenarios extends ClientScenarios {
 
     @BeforeEach
     void connected_to_every_node_and_no_script_is_known() throws IOException {
-        nodes = new RespSocket[] {cluster().plain(1), cluster().plain(2), cluster().plain(3)};
+        nodes = new RespSocket[] {
+            cluster().plain(1), cluster().plain(2), cluster().plain(3)
+        };
         assertThat(nodes[0].call("SCRIPT", "FLUSH")).isEqualTo("+OK");
         assertThat(nodes[0].call("FUNCTION", "FLUSH")).isEqualTo("+OK");
     }
@@ -62,7 +64,8 @@ abstract class ScriptScenarios extends ClientScenarios {
                 String reply = evaluating.call("EVAL", script, "1", key, "1");
                 for (RespSocket node : nodes) {
                     for (String other : ClientCluster.KEY_OF_GROUP) {
-                        assertThat(node.call("EVALSHA", sha(script), "1", other, "2")).isEqualTo(reply);
+                        assertThat(node.call("EVALSHA", sha(script), "1", other, "2"))
+                                .isEqualTo(reply);
                         assertThat(node.call("GET", other)).isEqualTo("$2");
                     }
                     assertThat(node.call("EVALSHA", sha(script).toUpperCase(Locale.ROOT), "0", "x"))
@@ -92,15 +95,25 @@ abstract class ScriptScenarios extends ClientScenarios {
         String reply = nodes[0].call("EVAL", script, "1", "a", "1");
         for (RespSocket node : nodes) {
             for (String key : ClientCluster.KEY_OF_GROUP) {
-                assertThat(node.calls(List.of(List.of("MULTI"), List.of("INCR", "{" + key + "}n"),
-                        List.of("EVALSHA", sha(script), "1", key, "2"), List.of("EXEC"))).getLast())
-                        .startsWith("*:").endsWith(reply);
+                assertThat(node.calls(List.of(
+                                        List.of("MULTI"),
+                                        List.of("INCR", "{" + key + "}n"),
+                                        List.of("EVALSHA", sha(script), "1", key, "2"),
+                                        List.of("EXEC")))
+                                .getLast())
+                        .startsWith("*:")
+                        .endsWith(reply);
             }
         }
         // The script was loaded by EVAL in the same transaction.
         String other = script("within");
-        assertThat(nodes[0].calls(List.of(List.of("MULTI"), List.of("EVAL", other, "1", "b", "1"),
-                List.of("EVALSHA", sha(other), "1", "b", "2"), List.of("EXEC"))).getLast()).doesNotContain("NOSCRIPT");
+        assertThat(nodes[0].calls(List.of(
+                                List.of("MULTI"),
+                                List.of("EVAL", other, "1", "b", "1"),
+                                List.of("EVALSHA", sha(other), "1", "b", "2"),
+                                List.of("EXEC")))
+                        .getLast())
+                .doesNotContain("NOSCRIPT");
     }
 
     @Test
@@ -116,8 +129,12 @@ abstract class ScriptScenarios extends ClientScenarios {
         for (RespSocket node : nodes) {
             for (String key : ClientCluster.KEY_OF_GROUP) {
                 assertThat(node.call("EVALSHA", sha(script), "1", key, "3")).isEqualTo(UNKNOWN);
-                assertThat(node.calls(List.of(List.of("MULTI"), List.of("EVALSHA", sha(script), "1", key, "3"),
-                        List.of("EXEC"))).getLast()).isEqualTo("*" + UNKNOWN);
+                assertThat(node.calls(List.of(
+                                        List.of("MULTI"),
+                                        List.of("EVALSHA", sha(script), "1", key, "3"),
+                                        List.of("EXEC")))
+                                .getLast())
+                        .isEqualTo("*" + UNKNOWN);
             }
             assertThat(node.call("SCRIPT", "EXISTS", sha(script))).isEqualTo("*:0");
             assertThat(node.call("SCRIPT", "SHOW", sha(script))).startsWith("-NOSCRIPT");
@@ -135,7 +152,8 @@ abstract class ScriptScenarios extends ClientScenarios {
         String script = script("exists");
         nodes[0].call("EVAL", script, "1", "c", "1");
         for (RespSocket node : nodes) {
-            assertThat(node.call("SCRIPT", "EXISTS", sha(script), sha("nobody's"))).isEqualTo("*:1 :0");
+            assertThat(node.call("SCRIPT", "EXISTS", sha(script), sha("nobody's")))
+                    .isEqualTo("*:1 :0");
             assertThat(node.call("SCRIPT", "SHOW", sha(script))).isEqualTo("$" + script);
         }
     }
@@ -157,10 +175,14 @@ abstract class ScriptScenarios extends ClientScenarios {
 
     @Test
     void what_says_that_it_only_reads_does_not_go_through_the_log() throws IOException {
-        String script = "#!lua flags=allow-stale,no-writes\nreturn redis.call('GET', KEYS[1]) .. ' " + System.nanoTime() + "'";
-        nodes[0].call("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function{function_name='reading', "
-                + "callback=function(keys) return redis.call('GET', keys[1]) end, flags={'no-writes'}}\n"
-                + "redis.register_function('writing', function(keys) return redis.call('SET', keys[1], 'by') end)");
+        String script =
+                "#!lua flags=allow-stale,no-writes\nreturn redis.call('GET', KEYS[1]) .. ' " + System.nanoTime() + "'";
+        nodes[0].call(
+                "FUNCTION",
+                "LOAD",
+                "#!lua name=lib\nredis.register_function{function_name='reading', "
+                        + "callback=function(keys) return redis.call('GET', keys[1]) end, flags={'no-writes'}}\n"
+                        + "redis.register_function('writing', function(keys) return redis.call('SET', keys[1], 'by') end)");
         nodes[0].call("MSET", "a", "va", "b", "vb", "c", "vc");
         for (String key : ClientCluster.KEY_OF_GROUP) {
             // The first EVALSHA in each group copies the script there.
@@ -184,7 +206,9 @@ abstract class ScriptScenarios extends ClientScenarios {
         assertThat(indexes()).isNotEqualTo(before);
         assertThat(nodes[0].call("EVAL", "#!lua flags=no-writes\nreturn redis.call('SET', KEYS[1], 1)", "1", "a"))
                 .contains("Write commands are not allowed from read-only scripts");
-        assertThat(nodes[0].call("INFO", "commandstats")).contains("cmdstat_eval:").contains("cmdstat_evalsha:");
+        assertThat(nodes[0].call("INFO", "commandstats"))
+                .contains("cmdstat_eval:")
+                .contains("cmdstat_evalsha:");
     }
 
     @Test
@@ -193,9 +217,15 @@ abstract class ScriptScenarios extends ClientScenarios {
             String flags = i % 2 == 0 ? "flags={'no-writes'}, " : "";
             String body = i % 2 == 0 ? "return redis.call('GET', keys[1])" : "return redis.call('INCR', keys[1])";
             List<String> replies = nodes[i % 3].calls(List.of(
-                    List.of("FUNCTION", "LOAD", "REPLACE", "#!lua name=lib\nredis.register_function{function_name='f', "
-                            + flags + "callback=function(keys) " + body + " end}"),
-                    List.of("FCALL", "f", "1", "a"), List.of("FCALL", "f", "1", "a"), List.of("GET", "a")));
+                    List.of(
+                            "FUNCTION",
+                            "LOAD",
+                            "REPLACE",
+                            "#!lua name=lib\nredis.register_function{function_name='f', " + flags
+                                    + "callback=function(keys) " + body + " end}"),
+                    List.of("FCALL", "f", "1", "a"),
+                    List.of("FCALL", "f", "1", "a"),
+                    List.of("GET", "a")));
             String now = i == 0 ? "$-1" : "$" + (i / 2 * 2 + (i % 2 == 0 ? 0 : 2));
             assertThat(replies).last().isEqualTo(now);
         }

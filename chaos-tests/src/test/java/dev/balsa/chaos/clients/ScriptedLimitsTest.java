@@ -47,10 +47,12 @@ class ScriptedLimitsTest {
     private static final long RUN_MILLIS = 6000;
     /** The pause between two calls of a client. The call rate is still many times the limit. */
     private static final long PAUSE_NANOS = 2_000_000;
+
     private static final int LIMIT = 20;
     private static final long WINDOW_MICROS = 500_000;
     /** A call that takes longer does not reveal when it passed. */
     private static final long LATE_MILLIS = 100;
+
     private static final String NOW = "local t = redis.call('TIME') local now = t[1] * 1000000 + t[2] ";
 
     @RegisterExtension
@@ -112,15 +114,20 @@ class ScriptedLimitsTest {
 
     /** @param passed receives the time of each call that passes, in microseconds */
     private static Load<Jedis> load(Limiter limiter, Queue<Long> passed) {
-        String[] address = CLUSTER.addresses(limiter.ordinal() % 2 == 0 ? "node" : "proxy").getFirst().split(":", -1);
+        String[] address = CLUSTER.addresses(limiter.ordinal() % 2 == 0 ? "node" : "proxy")
+                .getFirst()
+                .split(":", -1);
         String key = "{" + FailingCluster.TAG + "}" + limiter;
         int least = (int) (RUN_MILLIS * 1000 / WINDOW_MICROS * LIMIT / 4);
-        return new Load<>(() -> new Jedis(address[0], Integer.parseInt(address[1]), 20_000), (jedis, id) -> {
-            long micros = call(jedis, limiter.script, key, id);
-            if (micros > 0) {
-                passed.add(micros);
-            }
-        }, killed -> passed.size() > least && passed.stream().anyMatch(micros -> micros > killed * 1000));
+        return new Load<>(
+                () -> new Jedis(address[0], Integer.parseInt(address[1]), 20_000),
+                (jedis, id) -> {
+                    long micros = call(jedis, limiter.script, key, id);
+                    if (micros > 0) {
+                        passed.add(micros);
+                    }
+                },
+                killed -> passed.size() > least && passed.stream().anyMatch(micros -> micros > killed * 1000));
     }
 
     private static void judge(Limiter limiter, Queue<Long> passed) {
@@ -129,7 +136,9 @@ class ScriptedLimitsTest {
         for (int i = 0; i < times.size(); i++) {
             for (int j = i + LIMIT; j < times.size() && times.get(j) - times.get(i) <= 4 * WINDOW_MICROS; j++) {
                 long micros = times.get(j) - times.get(i);
-                assertThat(j - i + 1.0).as(limiter + ": within " + micros + " us").isLessThanOrEqualTo(limiter.most(micros));
+                assertThat(j - i + 1.0)
+                        .as(limiter + ": within " + micros + " us")
+                        .isLessThanOrEqualTo(limiter.most(micros));
             }
         }
         System.out.println(limiter + ": " + times.size() + " passed, " + LIMIT + " in " + WINDOW_MICROS / 1000
@@ -148,8 +157,8 @@ class ScriptedLimitsTest {
 
     private static String sha(String script) {
         try {
-            return HexFormat.of().formatHex(
-                    MessageDigest.getInstance("SHA-1").digest(script.getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-1").digest(script.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }
@@ -161,24 +170,31 @@ class ScriptedLimitsTest {
         Queue<Long> passed = new ConcurrentLinkedQueue<>();
         AtomicInteger late = new AtomicInteger();
         Config config = new Config();
-        config.useSingleServer().setAddress("redis://" + CLUSTER.addresses("node").getFirst())
-                .setConnectionMinimumIdleSize(1).setConnectionPoolSize(CLIENTS).setTimeout(10_000);
+        config.useSingleServer()
+                .setAddress("redis://" + CLUSTER.addresses("node").getFirst())
+                .setConnectionMinimumIdleSize(1)
+                .setConnectionPoolSize(CLIENTS)
+                .setTimeout(10_000);
         RedissonClient client = Redisson.create(config);
         try {
             RRateLimiter limiter = client.getRateLimiter("{" + FailingCluster.TAG + "}redisson");
-            assertThat(limiter.trySetRate(RateType.OVERALL, LIMIT, Duration.ofMillis(millis))).isTrue();
-            run(List.of(new Load<>(() -> () -> {}, (none, id) -> {
-                long asked = System.currentTimeMillis();
-                if (!limiter.tryAcquire()) {
-                    return;
-                }
-                if (System.currentTimeMillis() - asked < LATE_MILLIS) {
-                    passed.add(asked);
-                } else {
-                    late.incrementAndGet();
-                }
-            }, killed -> passed.size() + late.get() > RUN_MILLIS / millis * LIMIT / 4
-                    && passed.stream().anyMatch(asked -> asked > killed))));
+            assertThat(limiter.trySetRate(RateType.OVERALL, LIMIT, Duration.ofMillis(millis)))
+                    .isTrue();
+            run(List.of(new Load<>(
+                    () -> () -> {},
+                    (none, id) -> {
+                        long asked = System.currentTimeMillis();
+                        if (!limiter.tryAcquire()) {
+                            return;
+                        }
+                        if (System.currentTimeMillis() - asked < LATE_MILLIS) {
+                            passed.add(asked);
+                        } else {
+                            late.incrementAndGet();
+                        }
+                    },
+                    killed -> passed.size() + late.get() > RUN_MILLIS / millis * LIMIT / 4
+                            && passed.stream().anyMatch(asked -> asked > killed))));
         } finally {
             client.shutdown();
         }
@@ -186,7 +202,9 @@ class ScriptedLimitsTest {
         // the two readings may be far apart, so such calls are excluded.
         List<Long> times = passed.stream().sorted().toList();
         for (int i = 0; i + LIMIT < times.size(); i++) {
-            assertThat(times.get(i + LIMIT) - times.get(i)).as("%d calls", LIMIT + 1).isGreaterThanOrEqualTo(millis - LATE_MILLIS);
+            assertThat(times.get(i + LIMIT) - times.get(i))
+                    .as("%d calls", LIMIT + 1)
+                    .isGreaterThanOrEqualTo(millis - LATE_MILLIS);
         }
         System.out.println("Redisson: " + times.size() + " passed, " + late + " late, " + LIMIT + " in " + millis
                 + " ms are allowed");
@@ -210,13 +228,15 @@ class ScriptedLimitsTest {
     private record Load<C extends Closeable>(Opening<C> opening, Asking<C> asking, LongPredicate enough) {
         /** The loop of one client. */
         void ask(int number, AtomicBoolean running, Queue<Throwable> failures) {
-            for (int n = 0; running.get();) {
+            for (int n = 0; running.get(); ) {
                 try (C connection = opening.open()) {
                     while (running.get()) {
                         asking.ask(connection, number + "-" + n++);
                         LockSupport.parkNanos(PAUSE_NANOS);
                     }
-                } catch (JedisConnectionException | JedisClusterException | RedisTimeoutException
+                } catch (JedisConnectionException
+                        | JedisClusterException
+                        | RedisTimeoutException
                         | RedisConnectionException lost) {
                     // The outcome is unknown, or the outage exceeded the client's timeout. Continue on a new
                     // connection.
@@ -248,9 +268,10 @@ class ScriptedLimitsTest {
                     .until(() -> System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS / 3));
             CLUSTER.killLeader();
             long killed = System.currentTimeMillis();
-            await().atMost(TIMEOUT).until(() -> !failures.isEmpty()
-                    || System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS)
-                            && loads.stream().allMatch(load -> load.enough.test(killed)));
+            await().atMost(TIMEOUT)
+                    .until(() -> !failures.isEmpty()
+                            || System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS)
+                                    && loads.stream().allMatch(load -> load.enough.test(killed)));
         } finally {
             running.set(false);
         }

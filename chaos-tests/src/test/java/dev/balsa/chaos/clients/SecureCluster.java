@@ -48,7 +48,14 @@ final class SecureCluster implements AutoCloseable {
         CertificateAuthority strangers = new CertificateAuthority("test", Duration.ofDays(90));
         Files.writeString(files.resolve("strangers.crt"), strangers.certificate());
         strangers.issue(files, "stranger", List.of());
-        process = balsa("up", "--tls", "--groups", "3", "--port", String.valueOf(ports.frontend()), "--dir",
+        process = balsa(
+                "up",
+                "--tls",
+                "--groups",
+                "3",
+                "--port",
+                String.valueOf(ports.frontend()),
+                "--dir",
                 directory.resolve("up").toString());
         try {
             Awaitility.await().atMost(START_SECONDS_MAX, TimeUnit.SECONDS).until(this::isReady);
@@ -101,7 +108,8 @@ final class SecureCluster implements AutoCloseable {
     /** Returns the ports on which the processes listen, according to the operating system. */
     Set<Integer> listening() throws IOException {
         Set<String> sockets = new TreeSet<>();
-        for (ProcessHandle one : Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()) {
+        for (ProcessHandle one : Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList()) {
             try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/" + one.pid() + "/fd"))) {
                 for (Path descriptor : open) {
                     sockets.add(linked(descriptor));
@@ -132,10 +140,11 @@ final class SecureCluster implements AutoCloseable {
 
     /** @param identity the certificate to present, such as {@code client}, or null for none */
     SSLContext context(@Nullable String identity) throws IOException {
-        Identity shown = identity == null ? Identity.NONE
-                : new Identity(file(identity + ".crt"), file(identity + ".key"), "");
-        return Tls.forTools(new TlsConfig(shown, Identity.NONE, file("ca.crt"), "", ClientAuth.NONE,
-                TlsConfig.PROTOCOLS, 0, 0), false);
+        Identity shown =
+                identity == null ? Identity.NONE : new Identity(file(identity + ".crt"), file(identity + ".key"), "");
+        return Tls.forTools(
+                new TlsConfig(shown, Identity.NONE, file("ca.crt"), "", ClientAuth.NONE, TlsConfig.PROTOCOLS, 0, 0),
+                false);
     }
 
     Socket inTheClear(int to) throws IOException {
@@ -145,8 +154,8 @@ final class SecureCluster implements AutoCloseable {
     }
 
     SSLSocket connect(int to, @Nullable String identity) throws IOException {
-        SSLSocket socket = (SSLSocket) context(identity).getSocketFactory()
-                .createSocket(InetAddress.getLoopbackAddress(), to);
+        SSLSocket socket =
+                (SSLSocket) context(identity).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), to);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
@@ -167,7 +176,9 @@ final class SecureCluster implements AutoCloseable {
     @Override
     public void close() {
         process.destroy();
-        process.onExit().completeOnTimeout(process, START_SECONDS_MAX, TimeUnit.SECONDS).join();
+        process.onExit()
+                .completeOnTimeout(process, START_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
     }

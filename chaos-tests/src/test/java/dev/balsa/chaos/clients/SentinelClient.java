@@ -26,7 +26,12 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 final class SentinelClient extends Application {
     static final String MASTER = "mymaster";
 
-    enum Library { JEDIS, LETTUCE, IOREDIS, REDIS_PY }
+    enum Library {
+        JEDIS,
+        LETTUCE,
+        IOREDIS,
+        REDIS_PY
+    }
 
     private final Library library;
     private final String key;
@@ -49,16 +54,22 @@ final class SentinelClient extends Application {
 
     private List<String> sentinels() {
         return Stream.concat(Stream.of(victim), survivors.stream())
-                .map(node -> node.ports().host() + ":" + node.ports().plain()).toList();
+                .map(node -> node.ports().host() + ":" + node.ports().plain())
+                .toList();
     }
 
     private void program(String interpreter, String file) throws IOException {
-        exposed.start(Stream.concat(Stream.of(interpreter, file, key), sentinels().stream()).toList(), Map.of());
+        exposed.start(
+                Stream.concat(Stream.of(interpreter, file, key), sentinels().stream())
+                        .toList(),
+                Map.of());
     }
 
     private void jedis() {
-        try (RedisSentinelClient client = RedisSentinelClient.builder().masterName(MASTER)
-                .sentinels(sentinels().stream().map(HostAndPort::from).collect(Collectors.toSet())).build()) {
+        try (RedisSentinelClient client = RedisSentinelClient.builder()
+                .masterName(MASTER)
+                .sentinels(sentinels().stream().map(HostAndPort::from).collect(Collectors.toSet()))
+                .build()) {
             exposed.repeat(n -> {
                 try {
                     client.rpush(key, Integer.toString(n));
@@ -101,8 +112,10 @@ final class SentinelClient extends Application {
             assertThat(stored).hasSizeLessThanOrEqualTo(distinct.size() + 1);
         }
         long outages = IntStream.range(1, sent.size())
-                .filter(i -> Integer.parseInt(sent.get(i)) != Integer.parseInt(sent.get(i - 1)) + 1).count();
-        assertThat(outages).as("series of failed requests, with %s", Set.copyOf(exposed.said("disconnected")))
+                .filter(i -> Integer.parseInt(sent.get(i)) != Integer.parseInt(sent.get(i - 1)) + 1)
+                .count();
+        assertThat(outages)
+                .as("series of failed requests, with %s", Set.copyOf(exposed.said("disconnected")))
                 .isLessThanOrEqualTo(1);
     }
 }

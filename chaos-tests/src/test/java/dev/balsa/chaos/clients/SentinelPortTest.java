@@ -44,18 +44,41 @@ class SentinelPortTest {
         authority.issue(directory, "node", List.of(HOST));
         HostAndPort sentinel = new HostAndPort(HOST, Ports.free());
         HostAndPort data = new HostAndPort(HOST, Ports.free());
-        NodeConfig config = NodeConfig.load(null, List.of("--dir", file("data"), "--bind", HOST, "--port", "0",
-                "--raft-port", "" + Ports.free(), "--tls-port", "" + data.getPort(), "--tls-cert-file",
-                file("node.crt"), "--tls-key-file", file("node.key"), "--tls-ca-cert-file", file("ca.crt"),
-                "--requirepass", "data", "--sentinel-port", "" + sentinel.getPort(), "--sentinel-requirepass",
-                "watch"));
+        NodeConfig config = NodeConfig.load(
+                null,
+                List.of(
+                        "--dir",
+                        file("data"),
+                        "--bind",
+                        HOST,
+                        "--port",
+                        "0",
+                        "--raft-port",
+                        "" + Ports.free(),
+                        "--tls-port",
+                        "" + data.getPort(),
+                        "--tls-cert-file",
+                        file("node.crt"),
+                        "--tls-key-file",
+                        file("node.key"),
+                        "--tls-ca-cert-file",
+                        file("ca.crt"),
+                        "--requirepass",
+                        "data",
+                        "--sentinel-port",
+                        "" + sentinel.getPort(),
+                        "--sentinel-requirepass",
+                        "watch"));
 
         try (Node _ = NodeMain.startGuest(config)) {
             assertThat(master(sentinel, "watch")).containsExactly(HOST, "" + data.getPort());
             assertThatThrownBy(() -> master(sentinel, null)).hasMessageStartingWith("NOAUTH");
             assertThatThrownBy(() -> master(sentinel, "data")).hasMessageStartingWith("WRONGPASS");
-            try (RedisSentinelClient client = RedisSentinelClient.builder().masterName(SentinelClient.MASTER)
-                    .sentinels(Set.of(sentinel)).sentinelClientConfig(config("watch")).clientConfig(config("data"))
+            try (RedisSentinelClient client = RedisSentinelClient.builder()
+                    .masterName(SentinelClient.MASTER)
+                    .sentinels(Set.of(sentinel))
+                    .sentinelClientConfig(config("watch"))
+                    .clientConfig(config("data"))
                     .build()) {
                 assertThat(client.incr("n")).isEqualTo(1);
             }
@@ -74,9 +97,20 @@ class SentinelPortTest {
 
     @SuppressWarnings("deprecation") // the replacement for ssl() requires key stores
     private JedisClientConfig config(@Nullable String password) throws IOException {
-        TlsConfig tls = new TlsConfig(new TlsConfig.Identity(file("node.crt"), file("node.key"), ""),
-                TlsConfig.Identity.NONE, file("ca.crt"), "", ClientAuth.NONE, TlsConfig.PROTOCOLS, 0, 0);
-        return DefaultJedisClientConfig.builder().ssl(true).timeoutMillis((int) TIMEOUT.toMillis()).password(password)
-                .sslSocketFactory(Tls.forTools(tls, false).getSocketFactory()).build();
+        TlsConfig tls = new TlsConfig(
+                new TlsConfig.Identity(file("node.crt"), file("node.key"), ""),
+                TlsConfig.Identity.NONE,
+                file("ca.crt"),
+                "",
+                ClientAuth.NONE,
+                TlsConfig.PROTOCOLS,
+                0,
+                0);
+        return DefaultJedisClientConfig.builder()
+                .ssl(true)
+                .timeoutMillis((int) TIMEOUT.toMillis())
+                .password(password)
+                .sslSocketFactory(Tls.forTools(tls, false).getSocketFactory())
+                .build();
     }
 }

@@ -58,7 +58,8 @@ final class ServiceAddress implements AutoCloseable {
         try {
             while (true) {
                 Socket client = listener.accept();
-                List<NodeProcess> candidates = Stream.concat(rotation.stream(), fallback.stream()).toList();
+                List<NodeProcess> candidates =
+                        Stream.concat(rotation.stream(), fallback.stream()).toList();
                 rotation.add(rotation.remove());
                 Thread.startVirtualThread(() -> serve(client, candidates));
             }
@@ -69,7 +70,8 @@ final class ServiceAddress implements AutoCloseable {
 
     private void serve(Socket client, List<NodeProcess> candidates) {
         for (NodeProcess node : candidates) {
-            try (Socket server = new Socket(node.ports().host(), node.ports().plain()); client) {
+            try (Socket server = new Socket(node.ports().host(), node.ports().plain());
+                    client) {
                 used.add(node.number());
                 new Relay(client, server).run(node.number());
                 return;

@@ -36,8 +36,12 @@ final class SocketIo extends Application {
             for (Instance receiver : spared) {
                 List<String> received = received(receiver, sender, sent.size());
                 // ioredis publishes a message again if its connection was cut before the reply.
-                assertThat(spared.contains(sender) ? received : received.stream().distinct().toList())
-                        .as("received by %s", receiver.name()).startsWith(sent.toArray(String[]::new));
+                assertThat(
+                                spared.contains(sender)
+                                        ? received
+                                        : received.stream().distinct().toList())
+                        .as("received by %s", receiver.name())
+                        .startsWith(sent.toArray(String[]::new));
             }
             // The exposed server misses the broadcasts that were sent while it was reconnecting.
             assertThat(received(exposed, sender, sent.size())).doesNotHaveDuplicates();
@@ -47,8 +51,11 @@ final class SocketIo extends Application {
     /** Returns the broadcasts of one sender, once one has arrived that follows the first {@code count}. */
     private static List<String> received(Instance receiver, Instance sender, int count) {
         String prefix = sender.name() + "/";
-        return await().atMost(TIMEOUT).until(
-                () -> receiver.said("received").stream().filter(id -> id.startsWith(prefix)).toList(),
-                ids -> ids.stream().anyMatch(id -> Integer.parseInt(id.substring(prefix.length())) >= count));
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> receiver.said("received").stream()
+                                .filter(id -> id.startsWith(prefix))
+                                .toList(),
+                        ids -> ids.stream().anyMatch(id -> Integer.parseInt(id.substring(prefix.length())) >= count));
     }
 }

@@ -61,7 +61,9 @@ final class SpringSession extends Application {
                 }
                 configured.complete(null);
             }
-            CompletableFuture.allOf(configured, listening).orTimeout(1, TimeUnit.MINUTES).join();
+            CompletableFuture.allOf(configured, listening)
+                    .orTimeout(1, TimeUnit.MINUTES)
+                    .join();
             instance.repeat(n -> {
                 try {
                     use(sessions, instance.name() + n, instance);
@@ -87,28 +89,31 @@ final class SpringSession extends Application {
         template.setConnectionFactory(connections);
         template.afterPropertiesSet();
         RedisIndexedSessionRepository sessions = new RedisIndexedSessionRepository(template);
-        sessions.setApplicationEventPublisher(event -> instance.say("received",
-                event.getClass().getSimpleName() + " " + ((AbstractSessionEvent) event).getSessionId()));
+        sessions.setApplicationEventPublisher(event -> instance.say(
+                "received", event.getClass().getSimpleName() + " " + ((AbstractSessionEvent) event).getSessionId()));
         sessions.afterPropertiesSet();
         return sessions;
     }
 
-    private static RedisMessageListenerContainer listener(LettuceConnectionFactory connections,
-            RedisIndexedSessionRepository sessions, Instance instance) {
+    private static RedisMessageListenerContainer listener(
+            LettuceConnectionFactory connections, RedisIndexedSessionRepository sessions, Instance instance) {
         RedisMessageListenerContainer listener = new RedisMessageListenerContainer();
         listener.setConnectionFactory(connections);
         listener.setMaxSubscriptionRegistrationWaitingTime(TIMEOUT.toMillis());
         listener.setErrorHandler(error -> instance.say(kind(error), error));
-        listener.addMessageListener(sessions, List.of(new ChannelTopic(sessions.getSessionDeletedChannel()),
-                new ChannelTopic(sessions.getSessionExpiredChannel()),
-                new PatternTopic(sessions.getSessionCreatedChannelPrefix() + "*")));
+        listener.addMessageListener(
+                sessions,
+                List.of(
+                        new ChannelTopic(sessions.getSessionDeletedChannel()),
+                        new ChannelTopic(sessions.getSessionExpiredChannel()),
+                        new PatternTopic(sessions.getSessionCreatedChannelPrefix() + "*")));
         listener.afterPropertiesSet();
         return listener;
     }
 
     /** Takes one session from login to logout, and leaves another to expire. Reports the events that must follow. */
-    private static <S extends Session> void use(FindByIndexNameSessionRepository<S> sessions, String user,
-            Instance instance) {
+    private static <S extends Session> void use(
+            FindByIndexNameSessionRepository<S> sessions, String user, Instance instance) {
         S session = sessions.createSession();
         session.setAttribute("cart", "three apples");
         session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
@@ -122,8 +127,10 @@ final class SpringSession extends Application {
         sessions.save(found);
         instance.say("renamed", before);
         assertThat(sessions.findById(before)).isNull();
-        assertThat(sessions.findByPrincipalName(user)).containsOnlyKeys(after).allSatisfy(
-                (_, renamed) -> assertThat(renamed.<String>getAttribute("cart")).isEqualTo("three apples"));
+        assertThat(sessions.findByPrincipalName(user))
+                .containsOnlyKeys(after)
+                .allSatisfy((_, renamed) ->
+                        assertThat(renamed.<String>getAttribute("cart")).isEqualTo("three apples"));
 
         sessions.deleteById(after);
         instance.say("caused", "SessionDeletedEvent " + after);
@@ -143,8 +150,11 @@ final class SpringSession extends Application {
     @Override
     void assertExactlyOnce() {
         Instance listener = spared.getFirst();
-        List<String> caused = instances().stream().flatMap(instance -> instance.said("caused").stream()).toList();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(listener.said("received")).containsAll(caused));
+        List<String> caused = instances().stream()
+                .flatMap(instance -> instance.said("caused").stream())
+                .toList();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(listener.said("received")).containsAll(caused));
         List<String> received = listener.said("received");
         for (String event : caused) {
             // Lettuce repeats the PUBLISH for a new session if its connection was cut before the reply.
@@ -153,8 +163,10 @@ final class SpringSession extends Application {
         }
         // A changed ID does not end the session.
         for (Instance instance : instances()) {
-            assertThat(received).doesNotContainAnyElementsOf(
-                    instance.said("renamed").stream().map(id -> "SessionDeletedEvent " + id).toList());
+            assertThat(received)
+                    .doesNotContainAnyElementsOf(instance.said("renamed").stream()
+                            .map(id -> "SessionDeletedEvent " + id)
+                            .toList());
         }
     }
 }

@@ -38,7 +38,9 @@ public final class Tool {
         });
         AtomicBoolean cut = new AtomicBoolean();
         Thread limit = Thread.ofVirtual().start(() -> {
-            process.onExit().completeOnTimeout(process, RUN_MAX_SECONDS, TimeUnit.SECONDS).join();
+            process.onExit()
+                    .completeOnTimeout(process, RUN_MAX_SECONDS, TimeUnit.SECONDS)
+                    .join();
             if (process.isAlive()) {
                 cut.set(true);
                 process.descendants().forEach(ProcessHandle::destroyForcibly);

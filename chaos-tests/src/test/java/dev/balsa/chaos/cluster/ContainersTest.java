@@ -19,8 +19,8 @@ import org.yaml.snakeyaml.Yaml;
 /** Nodes that are not local processes: the arguments passed to their control script, and the container files. */
 class ContainersTest {
     private static final Path DOCKER = Path.of("docker");
-    private static final List<String> WORDS = List.of("start", "stop", "kill", "pause", "resume", "alive", "cut",
-            "lose", "slow", "heal");
+    private static final List<String> WORDS =
+            List.of("start", "stop", "kill", "pause", "resume", "alive", "cut", "lose", "slow", "heal");
 
     @TempDir
     Path directory;
@@ -53,7 +53,8 @@ class ContainersTest {
             first.pause();
             first.resume();
             assertThat(first.isHere()).isFalse();
-            assertThatThrownBy(cluster.node(2)::start).isInstanceOf(IOException.class)
+            assertThatThrownBy(cluster.node(2)::start)
+                    .isInstanceOf(IOException.class)
                     .hasMessageContaining("start 2: no such container");
             Files.createDirectories(directory.resolve("data"));
         }
@@ -70,8 +71,8 @@ class ContainersTest {
     }
 
     private static List<NodeProcess.Ports> ports() {
-        return List.of(new NodeProcess.Ports("10.78.0.1", 6379, 6479, 0),
-                new NodeProcess.Ports("10.78.0.2", 6379, 6479, 0));
+        return List.of(
+                new NodeProcess.Ports("10.78.0.1", 6379, 6479, 0), new NodeProcess.Ports("10.78.0.2", 6379, 6479, 0));
     }
 
     @Test
@@ -79,7 +80,9 @@ class ContainersTest {
         String control = Files.readString(DOCKER.resolve("control"));
         assertThat(WORDS).allSatisfy(word -> assertThat(control).contains("\n    " + word + ")"));
         assertThat(List.of("control", "start")).allSatisfy(name -> {
-            Process shell = new ProcessBuilder("sh", "-n", DOCKER.resolve(name).toString()).inheritIO().start();
+            Process shell = new ProcessBuilder("sh", "-n", DOCKER.resolve(name).toString())
+                    .inheritIO()
+                    .start();
             assertThat(shell.waitFor()).isZero();
         });
     }

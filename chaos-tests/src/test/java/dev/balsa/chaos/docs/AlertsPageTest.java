@@ -20,9 +20,11 @@ class AlertsPageTest {
         GeneratedPage page = new GeneratedPage().table("Alert", "Severity", "Fires after", "Message", "Remedy");
         for (Map<String, Object> rule : rules()) {
             String alert = String.valueOf(rule.get("alert"));
-            page.row("[`" + alert + "`](../guides/runbook.md#" + alert.toLowerCase(Locale.ROOT) + ")",
+            page.row(
+                    "[`" + alert + "`](../guides/runbook.md#" + alert.toLowerCase(Locale.ROOT) + ")",
                     text(rule, "labels", "severity"),
-                    String.valueOf(rule.getOrDefault("for", "0s")), text(rule, "annotations", "summary"),
+                    String.valueOf(rule.getOrDefault("for", "0s")),
+                    text(rule, "annotations", "summary"),
                     text(rule, "annotations", "description"));
         }
         page.check("alerts.md", AlertsPageTest.class);
@@ -30,21 +32,25 @@ class AlertsPageTest {
 
     @Test
     void every_health_check_has_an_alert_and_every_alert_has_a_runbook_entry() throws IOException {
-        List<String> alerts = rules().stream().map(rule -> String.valueOf(rule.get("alert"))).toList();
+        List<String> alerts =
+                rules().stream().map(rule -> String.valueOf(rule.get("alert"))).toList();
 
-        assertThat(alerts).containsAll(Arrays.stream(Check.values()).map(Check::alert).toList());
+        assertThat(alerts)
+                .containsAll(Arrays.stream(Check.values()).map(Check::alert).toList());
         assertThat(Files.readAllLines(GeneratedPage.root().resolve("docs/guides/runbook.md")))
                 .containsAll(alerts.stream().map(alert -> "### " + alert).toList());
         for (Check check : Check.values()) {
-            String expression = String.valueOf(rules().get(alerts.indexOf(check.alert())).get("expr"));
+            String expression =
+                    String.valueOf(rules().get(alerts.indexOf(check.alert())).get("expr"));
             assertThat(!expression.contains("balsa_health_problem") || expression.contains('"' + check.label() + '"'))
-                    .as(expression).isTrue();
+                    .as(expression)
+                    .isTrue();
         }
     }
 
     private static List<Map<String, Object>> rules() throws IOException {
-        Map<String, List<Map<String, List<Map<String, Object>>>>> file = new Yaml().load(
-                Files.readString(GeneratedPage.root().resolve("deploy/helm/balsa/files/alerts.yaml")));
+        Map<String, List<Map<String, List<Map<String, Object>>>>> file =
+                new Yaml().load(Files.readString(GeneratedPage.root().resolve("deploy/helm/balsa/files/alerts.yaml")));
         return file.get("groups").getFirst().get("rules");
     }
 

@@ -21,7 +21,9 @@ class FaultTableTest {
 
     static List<String> rows() throws IOException {
         return Files.readAllLines(GeneratedPage.root().resolve("docs/guarantees.md")).stream()
-                .dropWhile(line -> !line.startsWith("| Fault |")).takeWhile(line -> line.startsWith("|")).skip(2)
+                .dropWhile(line -> !line.startsWith("| Fault |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .skip(2)
                 .toList();
     }
 
@@ -31,11 +33,16 @@ class FaultTableTest {
         List<MatchResult> tests = TEST.matcher(row).results().toList();
         assertThat(tests).as("the tests of %s", row).isNotEmpty();
         for (MatchResult test : tests) {
-            Class<?> type = Class.forName("dev.balsa.chaos." + test.group(1), false, getClass().getClassLoader());
-            assertThat(isAnnotated(type, Nightly.class)).as("%s is nightly", test.group()).isFalse();
-            assertThat(type.getDeclaredMethods()).as("a test of %s that is not nightly", test.group())
+            Class<?> type = Class.forName(
+                    "dev.balsa.chaos." + test.group(1), false, getClass().getClassLoader());
+            assertThat(isAnnotated(type, Nightly.class))
+                    .as("%s is nightly", test.group())
+                    .isFalse();
+            assertThat(type.getDeclaredMethods())
+                    .as("a test of %s that is not nightly", test.group())
                     .anyMatch(method -> method.getName().startsWith(test.group(2))
-                            && isAnnotated(method, Testable.class) && !isAnnotated(method, Nightly.class));
+                            && isAnnotated(method, Testable.class)
+                            && !isAnnotated(method, Nightly.class));
         }
     }
 }

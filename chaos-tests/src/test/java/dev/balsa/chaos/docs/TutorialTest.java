@@ -33,8 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Integration
 class TutorialTest {
-    private static final Pattern BLOCK =
-            Pattern.compile("(?s)(?:as `([\\w.]+)`[^\n]*\n\n)?```(\\w*)\n(.*?)```");
+    private static final Pattern BLOCK = Pattern.compile("(?s)(?:as `([\\w.]+)`[^\n]*\n\n)?```(\\w*)\n(.*?)```");
     private static final Pattern STEP = Pattern.compile("(?m)^\\$ (.*)\n((?:(?!\\$ ).*\n)*)");
     private static final Pattern PORT = Pattern.compile("\\b1?6[345][78]\\d\\b");
     private static final Pattern JEDIS_JAR =
@@ -47,7 +46,8 @@ class TutorialTest {
 
     private final Deque<Process> servers = new ArrayDeque<>();
     private final int port = Ports.free(IntStream.of(0, 100, 200, 10_000)
-            .flatMap(distance -> IntStream.rangeClosed(distance, distance + 4)).toArray());
+            .flatMap(distance -> IntStream.rangeClosed(distance, distance + 4))
+            .toArray());
 
     @Test
     void the_commands_print_what_the_tutorial_shows() throws Exception {
@@ -63,14 +63,18 @@ class TutorialTest {
                 check(step.group(1), step.group(2));
             }
         }
-        assertThat((long) steps).isPositive().isEqualTo(page.lines().filter(line -> line.startsWith("$ ")).count());
+        assertThat((long) steps)
+                .isPositive()
+                .isEqualTo(page.lines().filter(line -> line.startsWith("$ ")).count());
     }
 
     private void installPrograms() throws Exception {
         Prerequisites.program("redis-cli");
         NodePackages.install();
-        Files.createSymbolicLink(directory.resolve("balsa"), GeneratedPage.root().resolve("balsa"));
-        Files.createSymbolicLink(directory.resolve("node_modules"),
+        Files.createSymbolicLink(
+                directory.resolve("balsa"), GeneratedPage.root().resolve("balsa"));
+        Files.createSymbolicLink(
+                directory.resolve("node_modules"),
                 Path.of(NodePackages.program("node_modules")).toAbsolutePath());
         Path lib = Files.createDirectory(directory.resolve("lib"));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -100,14 +104,19 @@ class TutorialTest {
         String regex = normalized(expected).stream()
                 .map(line -> line.equals("...") ? "(?s:.*)" : Pattern.quote(line) + "\n")
                 .collect(Collectors.joining());
-        assertThat(String.join("\n", normalized(output)) + "\n").as("%s%n%s", command, output).matches(regex);
+        assertThat(String.join("\n", normalized(output)) + "\n")
+                .as("%s%n%s", command, output)
+                .matches(regex);
     }
 
     private static List<String> normalized(String output) {
         // Lines with a timestamp or only a size report progress, which depends on the speed of the machine.
-        return output.lines().filter(line -> !line.matches("\\d\\d:\\d\\d[:. ].*| +[\\d.,]+ (bytes|[kKMG]i?B)"))
+        return output.lines()
+                .filter(line -> !line.matches("\\d\\d:\\d\\d[:. ].*| +[\\d.,]+ (bytes|[kKMG]i?B)"))
                 .map(line -> line.replaceAll("(?<!\\S)/\\S+", "PATH")
-                        .replaceAll("\\b[0-9a-f]{8}\\b|[^\\s,(]*\\d[^\\s,)]*", "N").replaceAll(" +", " ").strip())
+                        .replaceAll("\\b[0-9a-f]{8}\\b|[^\\s,(]*\\d[^\\s,)]*", "N")
+                        .replaceAll(" +", " ")
+                        .strip())
                 .toList();
     }
 
@@ -116,7 +125,9 @@ class TutorialTest {
         Process process = start(command, output);
         try {
             assertThat(process.waitFor(TIMEOUT)).as(command).isTrue();
-            assertThat(process.exitValue()).as("%s%n%s", command, Files.readString(output)).isZero();
+            assertThat(process.exitValue())
+                    .as("%s%n%s", command, Files.readString(output))
+                    .isZero();
             return Files.readString(output);
         } finally {
             process.destroyForcibly();
@@ -126,11 +137,17 @@ class TutorialTest {
     /** Starts a command. redis-cli formats replies as it does in a terminal, unless its output goes into a pipe. */
     private Process start(String command, Path output) throws IOException {
         String line = command.replaceFirst("^redis-cli", "redis-cli --no-raw");
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile())
-                .redirectOutput(output.toFile()).redirectError(Path.of(output + ".errors").toFile());
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", line)
+                .directory(directory.toFile())
+                .redirectOutput(output.toFile())
+                .redirectError(Path.of(output + ".errors").toFile());
         // Debian's Python has the redis package.
-        builder.environment().put("PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator
-                + (command.startsWith("python3") ? "/usr/bin" : System.getenv("PATH")));
+        builder.environment()
+                .put(
+                        "PATH",
+                        Path.of(System.getProperty("java.home"), "bin")
+                                + File.pathSeparator
+                                + (command.startsWith("python3") ? "/usr/bin" : System.getenv("PATH")));
         return builder.start();
     }
 

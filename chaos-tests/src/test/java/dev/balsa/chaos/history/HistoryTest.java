@@ -19,8 +19,7 @@ class HistoryTest {
     @Test
     void a_line_is_what_knossos_reads() {
         Op op = new Op(3, 1, Op.Type.OK, "read", Value.vector(Value.of(7), Value.nil()), 99, "");
-        assertThat(Edn.write(op))
-                .isEqualTo("{:type :ok, :process 1, :f :read, :value [7 nil], :time 99, :index 3}");
+        assertThat(Edn.write(op)).isEqualTo("{:type :ok, :process 1, :f :read, :value [7 nil], :time 99, :index 3}");
     }
 
     @Test
@@ -42,7 +41,8 @@ class HistoryTest {
     @Test
     void elle_s_and_knossos_own_forms_are_read() {
         assertThat(Edn.read("#{1 2}")).isEqualTo(Value.numbers(List.of(1L, 2L)));
-        assertThat(Edn.readOp("{:index 0 :time 5 :process :nemesis :type :info :f :start :value nil}").process())
+        assertThat(Edn.readOp("{:index 0 :time 5 :process :nemesis :type :info :f :start :value nil}")
+                        .process())
                 .isEqualTo(Op.NEMESIS);
     }
 

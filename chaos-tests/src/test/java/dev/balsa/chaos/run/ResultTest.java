@@ -18,8 +18,11 @@ class ResultTest {
 
     @Test
     void each_workload_has_a_verdict_in_edn() {
-        Result result = result(List.of(), part("register", Verdict.Outcome.VALID, VALID),
-                part("append-groups", Verdict.Outcome.INVALID, VALID), part("large", Verdict.Outcome.UNDECIDED, VALID));
+        Result result = result(
+                List.of(),
+                part("register", Verdict.Outcome.VALID, VALID),
+                part("append-groups", Verdict.Outcome.INVALID, VALID),
+                part("large", Verdict.Outcome.UNDECIDED, VALID));
         assertThat(Edn.write(result.verdicts()))
                 .isEqualTo("{\"register\" :valid, \"append-groups\" :invalid, \"large\" :undecided}");
     }
@@ -40,13 +43,13 @@ class ResultTest {
     }
 
     private static Result.Part part(String workload, Verdict.Outcome outcome, Verdict service) {
-        return new Result.Part(workload, "", EMPTY, new Verdict(outcome, "", List.of()), service,
-                Availability.stats(EMPTY));
+        return new Result.Part(
+                workload, "", EMPTY, new Verdict(outcome, "", List.of()), service, Availability.stats(EMPTY));
     }
 
     private static Result result(List<Incident> incidents, Result.Part... parts) {
-        Plan plan = new Plan(3, 1, 1, List.of(), List.of(), false, 0, 1, 1, 1, 0, "", Path.of("out"), List.of(), null,
-                null);
+        Plan plan = new Plan(
+                3, 1, 1, List.of(), List.of(), false, 0, 1, 1, 1, 0, "", Path.of("out"), List.of(), null, null);
         return new Result(plan, List.of(parts), "", incidents, List.of(), Map.of(), List.of());
     }
 }

@@ -26,8 +26,12 @@ final class Installation {
 
     /** Packages the current build in {@code work} and unpacks it in {@code root}. */
     static Installation build(Path work, Path root, String... options) throws IOException, InterruptedException {
-        List<String> build = new ArrayList<>(List.of(Prerequisites.program("bash"), "../deploy/package/build", "tar",
-                "--out=" + work, "--jdk=" + System.getProperty("java.home")));
+        List<String> build = new ArrayList<>(List.of(
+                Prerequisites.program("bash"),
+                "../deploy/package/build",
+                "tar",
+                "--out=" + work,
+                "--jdk=" + System.getProperty("java.home")));
         build.addAll(List.of(options));
         Path tar = Path.of(succeed(new ProcessBuilder(build)).lines().toList().getLast());
         Files.createDirectories(root.resolve("path"));
@@ -69,12 +73,21 @@ final class Installation {
     Server serve(Path directory, Map<String, String> environment, String... directives) throws IOException {
         int port = Ports.free();
         Path log = Files.createDirectories(directory).resolve("server.log");
-        ProcessBuilder builder = command(environment, "server", "--bind", "127.0.0.1", "--port", "" + port,
-                "--dir", directory.resolve("data").toString());
+        ProcessBuilder builder = command(
+                environment,
+                "server",
+                "--bind",
+                "127.0.0.1",
+                "--port",
+                "" + port,
+                "--dir",
+                directory.resolve("data").toString());
         builder.command().addAll(List.of(directives));
         Server server = new Server(builder.redirectOutput(log.toFile()).start(), port, log);
-        await().atMost(Until.TIMEOUT).ignoreExceptions()
-                .until(() -> !server.process().isAlive() || server.call("DBSIZE").startsWith(":"));
+        await().atMost(Until.TIMEOUT)
+                .ignoreExceptions()
+                .until(() ->
+                        !server.process().isAlive() || server.call("DBSIZE").startsWith(":"));
         assertThat(server.process().isAlive()).as(server.output()).isTrue();
         return server;
     }

@@ -54,6 +54,7 @@ class PackageTest {
     private static final long TAR_BYTES_MAX = 70_000_000;
     /** Referenced only by unused code: the circuit breakers of commons-lang3, and the LDAP store of Bouncy Castle. */
     private static final Set<String> UNUSED_MODULES = Set.of("java.desktop", "java.sql");
+
     private static final Pattern PACKAGE_IN_DESCRIPTOR = Pattern.compile("L([a-z][\\w/]*)/[\\w$]+[;<]");
     private static final Map<String, String> NO_VARIABLES = Map.of();
 
@@ -78,22 +79,31 @@ class PackageTest {
     @Test
     void the_runtime_has_every_module_that_the_jars_reference() throws IOException {
         Set<String> packages = referencedPackages();
-        List<String> needed = ModuleFinder.ofSystem().findAll().stream().map(ModuleReference::descriptor)
-                .filter(module -> !Collections.disjoint(module.packages(), packages)).map(ModuleDescriptor::name)
-                .filter(module -> !UNUSED_MODULES.contains(module)).toList();
+        List<String> needed = ModuleFinder.ofSystem().findAll().stream()
+                .map(ModuleReference::descriptor)
+                .filter(module -> !Collections.disjoint(module.packages(), packages))
+                .map(ModuleDescriptor::name)
+                .filter(module -> !UNUSED_MODULES.contains(module))
+                .toList();
         String modules = Files.readAllLines(installed.home().resolve("runtime/release")).stream()
-                .filter(line -> line.startsWith("MODULES=")).findFirst().orElseThrow();
+                .filter(line -> line.startsWith("MODULES="))
+                .findFirst()
+                .orElseThrow();
         assertThat(needed).contains("java.base").isSubsetOf(modules.split("[\" ]"));
     }
 
     /** Scans the constant pools of the packaged classes, which takes seconds where jdeps takes minutes. */
     private static Set<String> referencedPackages() throws IOException {
         Set<String> packages = new HashSet<>();
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(installed.home().resolve("lib"), "*.jar")) {
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(installed.home().resolve("lib"), "*.jar")) {
             for (Path jar : jars) {
                 try (ZipFile zip = new ZipFile(jar.toFile())) {
-                    for (ZipEntry file : zip.stream().filter(each -> each.getName().endsWith(".class")).toList()) {
-                        ClassModel model = ClassFile.of().parse(zip.getInputStream(file).readAllBytes());
+                    for (ZipEntry file : zip.stream()
+                            .filter(each -> each.getName().endsWith(".class"))
+                            .toList()) {
+                        ClassModel model =
+                                ClassFile.of().parse(zip.getInputStream(file).readAllBytes());
                         model.constantPool().forEach(entry -> addPackages(entry, packages));
                     }
                 }
@@ -109,7 +119,9 @@ class PackageTest {
             case Utf8Entry text -> text.stringValue();
             default -> "";
         };
-        PACKAGE_IN_DESCRIPTOR.matcher(descriptors).results()
+        PACKAGE_IN_DESCRIPTOR
+                .matcher(descriptors)
+                .results()
                 .forEach(match -> packages.add(match.group(1).replace('/', '.')));
     }
 
@@ -117,8 +129,8 @@ class PackageTest {
     void a_server_backs_up_to_s3_and_the_backup_is_restored() throws Exception {
         String destination = "s3://backups/packaged";
         try (S3Server s3 = new S3Server();
-                Server source = installed.serve(directory.resolve("source"), s3.environment(),
-                        "--backup-to", destination);
+                Server source =
+                        installed.serve(directory.resolve("source"), s3.environment(), "--backup-to", destination);
                 Server target = installed.serve(directory.resolve("target"), NO_VARIABLES)) {
             assertThat(source.call("SET greeting hello")).isEqualTo("+OK");
             await().atMost(Until.TIMEOUT).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
@@ -131,15 +143,41 @@ class PackageTest {
     @Test
     void tls_and_the_native_transport_serve_clients() throws Exception {
         CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
-        String ca = Files.writeString(directory.resolve("ca.crt"), authority.certificate()).toString();
+        String ca = Files.writeString(directory.resolve("ca.crt"), authority.certificate())
+                .toString();
         authority.issue(directory, "node", List.of("127.0.0.1"));
         String certificate = directory.resolve("node.crt").toString();
         String key = directory.resolve("node.key").toString();
         int port = Ports.free();
-        try (Server server = installed.serve(directory, NO_VARIABLES, "--tls-port", "" + port,
-                "--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file", ca)) {
-            assertThat(Tool.run("", List.of(Reference.REDIS_8_8.program("cli"), "--tls", "--cacert", ca,
-                    "--cert", certificate, "--key", key, "-p", "" + port, "SET", "a", "b")).output()).isEqualTo("OK\n");
+        try (Server server = installed.serve(
+                directory,
+                NO_VARIABLES,
+                "--tls-port",
+                "" + port,
+                "--tls-cert-file",
+                certificate,
+                "--tls-key-file",
+                key,
+                "--tls-ca-cert-file",
+                ca)) {
+            assertThat(Tool.run(
+                                    "",
+                                    List.of(
+                                            Reference.REDIS_8_8.program("cli"),
+                                            "--tls",
+                                            "--cacert",
+                                            ca,
+                                            "--cert",
+                                            certificate,
+                                            "--key",
+                                            key,
+                                            "-p",
+                                            "" + port,
+                                            "SET",
+                                            "a",
+                                            "b"))
+                            .output())
+                    .isEqualTo("OK\n");
             assertThat(server.call("INFO server")).contains("multiplexing_api:epoll");
             assertThat(Files.readString(Path.of("/proc/" + server.process().pid() + "/maps")))
                     .contains(installed.home().toRealPath() + "/lib/libnetty_tcnative");
@@ -156,8 +194,13 @@ class PackageTest {
             exchange.close();
         });
         collector.start();
-        try (Server server = installed.serve(directory, NO_VARIABLES, "--slow-request-millis", "1",
-                        "--trace-endpoint", "http://127.0.0.1:" + collector.getAddress().getPort());
+        try (Server server = installed.serve(
+                        directory,
+                        NO_VARIABLES,
+                        "--slow-request-millis",
+                        "1",
+                        "--trace-endpoint",
+                        "http://127.0.0.1:" + collector.getAddress().getPort());
                 RawClient client = new RawClient(server.port())) {
             client.send("EVAL", "local n = 0 for i = 1, 3000000 do n = n + 1 end return n", "0");
             assertThat(client.reply()).isEqualTo(":3000000");
@@ -178,7 +221,8 @@ class PackageTest {
             assertThat(get(port, "/metrics")).contains("version=\"" + version + '"');
             // The console's overview shows the version from this reply.
             assertThat(server.call("BALSA STATUS")).contains(version);
-            assertThat(installed.run(NO_VARIABLES, "status", "--addr", server.address())).contains(version);
+            assertThat(installed.run(NO_VARIABLES, "status", "--addr", server.address()))
+                    .contains(version);
         }
         assertThat(installed.run(NO_VARIABLES, "--version")).startsWith("balsa " + version);
         if (Files.exists(Path.of("../.git"))) {
@@ -194,7 +238,8 @@ class PackageTest {
     }
 
     private static String get(int port, String path) throws IOException {
-        try (InputStream in = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+        try (InputStream in =
+                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -206,12 +251,16 @@ class PackageTest {
                 Server target = installed.serve(directory.resolve("target"), NO_VARIABLES)) {
             assertThat(source.call("SET greeting hello")).isEqualTo("+OK");
             String url = "redis://127.0.0.1:" + redis.port();
-            Process migration = installed.command(NO_VARIABLES, "migrate", url, "--to", target.address())
-                    .redirectOutput(directory.resolve("migrate.log").toFile()).start();
+            Process migration = installed
+                    .command(NO_VARIABLES, "migrate", url, "--to", target.address())
+                    .redirectOutput(directory.resolve("migrate.log").toFile())
+                    .start();
             try {
-                await().atMost(Until.TIMEOUT).until(() -> target.call("GET greeting").equals("$5 hello"));
-                await().atMost(Until.TIMEOUT).untilAsserted(
-                        () -> installed.run(NO_VARIABLES, "migrate", "finish", url, "--to", target.address()));
+                await().atMost(Until.TIMEOUT)
+                        .until(() -> target.call("GET greeting").equals("$5 hello"));
+                await().atMost(Until.TIMEOUT)
+                        .untilAsserted(
+                                () -> installed.run(NO_VARIABLES, "migrate", "finish", url, "--to", target.address()));
                 assertThat(target.call("APPEND greeting !")).isEqualTo(":6");
             } finally {
                 migration.destroyForcibly();
@@ -222,8 +271,17 @@ class PackageTest {
     @Nightly
     @Test
     void the_rocksdb_log_works_in_the_package_that_has_it_and_is_refused_in_the_other() throws Exception {
-        Process refused = installed.command(NO_VARIABLES, "server", "--raft-log", "rocksdb",
-                "--port", "" + Ports.free(), "--dir", directory.resolve("refused").toString()).start();
+        Process refused = installed
+                .command(
+                        NO_VARIABLES,
+                        "server",
+                        "--raft-log",
+                        "rocksdb",
+                        "--port",
+                        "" + Ports.free(),
+                        "--dir",
+                        directory.resolve("refused").toString())
+                .start();
         assertThat(refused.inputReader().readAllAsString()).contains("--with-rocksdb");
         assertThat(refused.waitFor()).isNotZero();
 

@@ -25,12 +25,31 @@ import org.jacoco.core.runtime.RuntimeData;
 /** Measures with JaCoCo which branches of the coordination code the simulation takes. */
 final class BranchCoverage implements SimulationLoader.Overlay {
     /** The packages that coordinate processes, and the classes that do so in other packages. */
-    private static final List<String> SCOPE = List.of("node.cluster", "node.controller", "node.controller.balance",
-            "node.replica", "node.reshard", "proxy.crossgroup", "proxy.pubsub", "proxy.recovery", "proxy.route",
-            "proxy.twophase", "proxy.upstream", "raft.jraft.lease", "node.LedGroup", "node.LocalReplicas",
-            "node.MembershipReconciler", "node.NodeClusterView", "node.RemoteGroups", "node.psync.ConsistentCuts",
-            "node.psync.WriteHold", "proxy.LeaderVotes", "proxy.Topology", "raft.jraft.DesiredMembers",
-            "raft.jraft.ReadIndexQuorum", "raft.jraft.ReadIndexRounds");
+    private static final List<String> SCOPE = List.of(
+            "node.cluster",
+            "node.controller",
+            "node.controller.balance",
+            "node.replica",
+            "node.reshard",
+            "proxy.crossgroup",
+            "proxy.pubsub",
+            "proxy.recovery",
+            "proxy.route",
+            "proxy.twophase",
+            "proxy.upstream",
+            "raft.jraft.lease",
+            "node.LedGroup",
+            "node.LocalReplicas",
+            "node.MembershipReconciler",
+            "node.NodeClusterView",
+            "node.RemoteGroups",
+            "node.psync.ConsistentCuts",
+            "node.psync.WriteHold",
+            "proxy.LeaderVotes",
+            "proxy.Topology",
+            "raft.jraft.DesiredMembers",
+            "raft.jraft.ReadIndexQuorum",
+            "raft.jraft.ReadIndexRounds");
 
     private final RuntimeData data = new RuntimeData();
     private final LoggerRuntime runtime = new LoggerRuntime();
@@ -69,16 +88,23 @@ final class BranchCoverage implements SimulationLoader.Overlay {
         data.collect(executed, new SessionInfoStore(), false);
         CoverageBuilder coverage = new CoverageBuilder();
         Set<Path> locations = new TreeSet<>();
-        for (Class<?> inModule : List.of(NodeMain.class, ControllerLoop.class, Replica.class, Proxy.class,
-                SessionRecovery.class, Leases.class)) {
-            locations.add(Path.of(inModule.getProtectionDomain().getCodeSource().getLocation().toURI()));
+        for (Class<?> inModule : List.of(
+                NodeMain.class,
+                ControllerLoop.class,
+                Replica.class,
+                Proxy.class,
+                SessionRecovery.class,
+                Leases.class)) {
+            locations.add(Path.of(
+                    inModule.getProtectionDomain().getCodeSource().getLocation().toURI()));
         }
         for (Path location : locations) {
             new Analyzer(executed, type -> {
-                if (isInScope(type.getName().replace('/', '.'))) {
-                    coverage.visitCoverage(type);
-                }
-            }).analyzeAll(location.toFile());
+                        if (isInScope(type.getName().replace('/', '.'))) {
+                            coverage.visitCoverage(type);
+                        }
+                    })
+                    .analyzeAll(location.toFile());
         }
         return coverage.getClasses();
     }

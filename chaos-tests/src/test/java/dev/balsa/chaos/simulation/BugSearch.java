@@ -38,16 +38,16 @@ final class BugSearch {
             case "follower-skips-unapplied" -> List.of(REPLICATED, READERS, "replica-lease");
             case "write-overtakes-read" -> List.of(REPLICATED, PIPELINES);
             case "read-retried-too-late", "unknown-is-refused", "deposed-leader-guesses" ->
-                    List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);
+                List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);
             case "recovery-resends-all", "recovery-off-by-one" -> List.of(REPLICATED, PIPELINES, LOST_LINK, SLOW);
             case "release-before-commit" -> List.of(GROUPS, TRANSACTIONS);
             case "unknown-commit-aborts" -> List.of(REPLICATED, "lose-replies ");
-            case "abort-not-recorded" -> List.of(GROUPS, TRANSACTIONS, SLOW,
-                    "(isolate|deafen|mute|pause|cut-links) .*for \\d{4,} ms");
+            case "abort-not-recorded" ->
+                List.of(GROUPS, TRANSACTIONS, SLOW, "(isolate|deafen|mute|pause|cut-links) .*for \\d{4,} ms");
             case "no-transaction-recovery" -> List.of(GROUPS, TRANSACTIONS, SLOW, "(kill|power-off)");
             case "last-changes-lost", "nodes-forward-in-circles" -> List.of(REPLICATED, GROUPS, MIGRATION, PIPELINES);
-            case "large-value-changes-lost" -> List.of(GROUPS, MIGRATION, SLOW, "tiny pieces",
-                    "workload (differential|append|set|queue|stream)");
+            case "large-value-changes-lost" ->
+                List.of(GROUPS, MIGRATION, SLOW, "tiny pieces", "workload (differential|append|set|queue|stream)");
             case "keys-counted-twice" -> List.of(GROUPS, MIGRATION, DIFFERENTIAL, SLOW);
             case "group-removed-with-slots" -> List.of("groups [34]", "reshard ");
             case "replica-deleted-early", "surplus-member-stays" -> List.of(REPLICATED, GROUPS, "replicas at");
@@ -59,15 +59,21 @@ final class BugSearch {
 
     private static double score(long seed, List<String> traits) {
         String text = ScenarioText.of(seed);
-        return traits.stream().mapToLong(trait -> Pattern.compile(trait).matcher(text).results().count())
-                .mapToDouble(count -> Math.log(WEIGHT_OF_A_MISSING_TRAIT + Math.sqrt((double) count))).sum();
+        return traits.stream()
+                .mapToLong(
+                        trait -> Pattern.compile(trait).matcher(text).results().count())
+                .mapToDouble(count -> Math.log(WEIGHT_OF_A_MISSING_TRAIT + Math.sqrt((double) count)))
+                .sum();
     }
 
     /** Runs {@code balsa simulate --bug} with the name that is the only argument. */
     public static void main(String[] arguments) throws InterruptedException, ExecutionException {
         String bug = arguments[0];
-        List<Long> seeds = LongStream.rangeClosed(1, SEEDS).mapToObj(seed -> Map.entry(seed, score(seed, traits(bug))))
-                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).map(Map.Entry::getKey).toList();
+        List<Long> seeds = LongStream.rangeClosed(1, SEEDS)
+                .mapToObj(seed -> Map.entry(seed, score(seed, traits(bug))))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
         System.exit(new SimulateCommand(SimulationLoader.Overlay.NONE, rank -> seeds.get((int) rank - 1))
                 .execute("--bug", bug, "--verbose", "--from", "1", "--seeds", Integer.toString(SEEDS)));
     }

@@ -38,7 +38,9 @@ class PlantedBugsTest {
     static List<String> bugsOfThisPart() throws IOException {
         List<String> all = bugs();
         int parts = Integer.getInteger("balsa.parts", 1);
-        return all.stream().filter(bug -> all.indexOf(bug) % parts + 1 == Integer.getInteger("balsa.part", 1)).toList();
+        return all.stream()
+                .filter(bug -> all.indexOf(bug) % parts + 1 == Integer.getInteger("balsa.part", 1))
+                .toList();
     }
 
     private static List<String> bugs() throws IOException {

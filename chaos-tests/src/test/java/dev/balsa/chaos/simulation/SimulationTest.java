@@ -24,18 +24,20 @@ class SimulationTest {
     void a_fixed_sample_passes_and_its_last_seed_replays_exactly_in_another_process() throws Exception {
         Result sample = run(SimulateCommand.class, SHORT, "--from 1 --verbose --seeds " + SAMPLE);
         assertThat(sample.status()).as(sample.output()).isZero();
-        Matcher last = Pattern.compile("seed " + SAMPLE + " passed: (.* trace .*)").matcher(sample.output());
+        Matcher last =
+                Pattern.compile("seed " + SAMPLE + " passed: (.* trace .*)").matcher(sample.output());
         assertThat(last.find()).as(sample.output()).isTrue();
 
-        assertThat(run(SimulateCommand.class, SHORT, "--seed " + SAMPLE).output()).contains(last.group(1));
+        assertThat(run(SimulateCommand.class, SHORT, "--seed " + SAMPLE).output())
+                .contains(last.group(1));
     }
 
     @Test
     @Nightly
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void new_seeds_pass() throws Exception {
-        Result result = run(SimulateCommand.class, LONG,
-                "--keep-going --seeds 1600 --from " + Seed.of(SimulationTest.class));
+        Result result =
+                run(SimulateCommand.class, LONG, "--keep-going --seeds 1600 --from " + Seed.of(SimulationTest.class));
         assertThat(result.status()).as(result.output()).isZero();
     }
 
@@ -45,9 +47,12 @@ class SimulationTest {
     void the_seeds_reach_most_branches_and_every_rare_state() throws Exception {
         Result result = run(BranchCoverage.class, LONG, "--keep-going --from 1 --seeds 2000");
         assertThat(result.status()).as(result.output()).isZero();
-        assertThat(result.output().lines().filter(line -> line.matches(" +0 .*"))).as("states never reached").isEmpty();
+        assertThat(result.output().lines().filter(line -> line.matches(" +0 .*")))
+                .as("states never reached")
+                .isEmpty();
         Matcher branches = Pattern.compile("covered (\\d+) of (\\d+) branches").matcher(result.output());
         assertThat(branches.find()).isTrue();
-        assertThat(Double.parseDouble(branches.group(1)) / Double.parseDouble(branches.group(2))).isGreaterThan(0.85);
+        assertThat(Double.parseDouble(branches.group(1)) / Double.parseDouble(branches.group(2)))
+                .isGreaterThan(0.85);
     }
 }

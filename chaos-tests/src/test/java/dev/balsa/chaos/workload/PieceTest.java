@@ -43,6 +43,7 @@ class PieceTest {
         changed[Piece.BLOCK_BYTES + 100] ^= 1;
         assertThat(seen(changed)).isEqualTo("[[3 0 1] [-1 0 1] [3 2 2]]");
         assertThat(seen(Arrays.copyOf(whole, whole.length - 1))).isEqualTo("[[3 0 3] [-1 0 1]]");
-        assertThat(seen(Arrays.copyOfRange(whole, Piece.BLOCK_BYTES, whole.length))).isEqualTo("[[3 1 3]]");
+        assertThat(seen(Arrays.copyOfRange(whole, Piece.BLOCK_BYTES, whole.length)))
+                .isEqualTo("[[3 1 3]]");
     }
 }

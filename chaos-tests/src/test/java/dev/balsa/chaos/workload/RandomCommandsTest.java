@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Constraints on the generated commands. */
 class RandomCommandsTest {
     private static final int MANY = 40_000;
-    private static final Set<String> BLOCKING = Set.of(
-            "BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX");
+    private static final Set<String> BLOCKING =
+            Set.of("BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX");
 
     @Test
     void they_are_of_every_type_and_harm_nobody_else() {
@@ -23,14 +23,33 @@ class RandomCommandsTest {
             List<String> command = commands.next();
             names.add(command.getFirst().toLowerCase(Locale.ROOT));
             if (BLOCKING.contains(command.getFirst())) {
-                assertThat(command.getLast()).as("%s would wait for ever", command).doesNotMatch("0+(\\.0*)?|\\.0+");
+                assertThat(command.getLast())
+                        .as("%s would wait for ever", command)
+                        .doesNotMatch("0+(\\.0*)?|\\.0+");
             }
         }
-        assertThat(names).hasSizeGreaterThan(150)
-                .contains("set", "lpop", "zadd", "hset", "sadd", "xadd", "setbit", "pfadd", "geoadd", "blpop", "copy",
+        assertThat(names)
+                .hasSizeGreaterThan(150)
+                .contains(
+                        "set", "lpop", "zadd", "hset", "sadd", "xadd", "setbit", "pfadd", "geoadd", "blpop", "copy",
                         "xgroup", "hexpire", "sort")
-                .doesNotContain("flushall", "flushdb", "swapdb", "select", "config", "shutdown", "migrate", "debug",
-                        "script", "function", "client", "subscribe", "multi", "acl", "failover", "replicaof");
+                .doesNotContain(
+                        "flushall",
+                        "flushdb",
+                        "swapdb",
+                        "select",
+                        "config",
+                        "shutdown",
+                        "migrate",
+                        "debug",
+                        "script",
+                        "function",
+                        "client",
+                        "subscribe",
+                        "multi",
+                        "acl",
+                        "failover",
+                        "replicaof");
     }
 
     @Test

@@ -51,8 +51,11 @@ final class LeaderVotes {
         List<RespReply> leader = ((RespReply.Array) items.get(2)).items();
         String host = Topology.text(leader.get(0));
         String address = host + ":" + ((RespReply.Int) leader.get(1)).value();
-        votes.add(new Vote((int) ((RespReply.Int) items.get(0)).value(), (int) ((RespReply.Int) items.get(1)).value(),
-                address, address.equals(node) ? 2 : 1));
+        votes.add(new Vote(
+                (int) ((RespReply.Int) items.get(0)).value(),
+                (int) ((RespReply.Int) items.get(1)).value(),
+                address,
+                address.equals(node) ? 2 : 1));
     }
 
     /** Returns the slot's leader with the most votes, or an empty string if there are no votes. */

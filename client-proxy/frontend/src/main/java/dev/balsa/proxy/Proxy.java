@@ -30,14 +30,15 @@ public final class Proxy implements AutoCloseable {
     private volatile ProxyRun run;
     /** The thread that is starting the next run. The current run is closed meanwhile. */
     private @Nullable Thread restarting;
+
     private volatile boolean closed;
 
     private Proxy(ProxyConfig config, EventLoopGroup loops, Runnable shutdown) throws IOException {
         this.config = config;
         this.loops = loops;
         this.shutdown = shutdown;
-        start = new ProxyRun.Start(config.seeds(), config.port(), config.settings(),
-                new Generation(Generation.UNKNOWN));
+        start = new ProxyRun.Start(
+                config.seeds(), config.port(), config.settings(), new Generation(Generation.UNKNOWN));
         run = startLatest(config.seeds(), config.port());
     }
 
@@ -63,7 +64,9 @@ public final class Proxy implements AutoCloseable {
             if (generation.later().isDone()) {
                 Generation.Later later = generation.later().join();
                 generation = new Generation(later.number());
-                seeds = Stream.of(List.of(later.address()), config.seeds(), nodes).flatMap(List::stream).distinct()
+                seeds = Stream.of(List.of(later.address()), config.seeds(), nodes)
+                        .flatMap(List::stream)
+                        .distinct()
                         .toList();
             }
             start = new ProxyRun.Start(seeds, port, start.settings().withoutListeners(), generation);
@@ -78,8 +81,10 @@ public final class Proxy implements AutoCloseable {
     }
 
     private void watch() {
-        var _ = start.generation().later()
-                .thenRun(() -> Thread.ofPlatform().daemon().name("balsa-proxy-restart").start(this::restart));
+        var _ = start.generation()
+                .later()
+                .thenRun(() ->
+                        Thread.ofPlatform().daemon().name("balsa-proxy-restart").start(this::restart));
     }
 
     private void restart() {

@@ -45,7 +45,11 @@ final class ProxyAdmin implements Backend {
      * @param shutdown stops this process; called on an event loop
      * @param frontend supplies the frontend that this backend serves
      */
-    ProxyAdmin(Topology topology, ProxySettings own, Runnable shutdown, UpstreamSettings links,
+    ProxyAdmin(
+            Topology topology,
+            ProxySettings own,
+            Runnable shutdown,
+            UpstreamSettings links,
             Supplier<Frontend> frontend) {
         this.topology = topology;
         this.atNodes = new AtNodes(topology.upstreams());
@@ -58,14 +62,21 @@ final class ProxyAdmin implements Backend {
     /** Returns the cluster address of a node that has all groups, preferably a leader, because that one is up. */
     private static String fullReplica(Topology topology) {
         ClusterMap map = topology.map();
-        List<String> full = map.nodes().stream().filter(node -> map.hasAllGroups(node.id()))
-                .map(ClusterMap.Node::clusterAddress).toList();
+        List<String> full = map.nodes().stream()
+                .filter(node -> map.hasAllGroups(node.id()))
+                .map(ClusterMap.Node::clusterAddress)
+                .toList();
         String first = topology.leaderAddress(topology.slots().groupOf(0));
         // Without a full replica, any node explains the remedy.
-        return full.isEmpty() || full.contains(first) ? first
-                : map.groups().stream().map(group -> topology.leaderAddress(group.id())).filter(full::contains)
-                        .findFirst().orElse(full.getFirst());
+        return full.isEmpty() || full.contains(first)
+                ? first
+                : map.groups().stream()
+                        .map(group -> topology.leaderAddress(group.id()))
+                        .filter(full::contains)
+                        .findFirst()
+                        .orElse(full.getFirst());
     }
+
     @Override
     public void submit(Request request, Args given) {
         Args kept = RequestBytes.copy(given);
@@ -86,8 +97,9 @@ final class ProxyAdmin implements Backend {
                 frontend.get().stats().reset();
                 answer(request, one(request, kept));
             }
-            case String name when InternalCommand.CONFIG.is(name) && kept.is(2, "LOCAL") ->
-                    error(request, "ERR a proxy is not a node: use BALSA AT <node> CONFIG SET");
+            case String name
+            when InternalCommand.CONFIG.is(name) && kept.is(2, "LOCAL") ->
+                error(request, "ERR a proxy is not a node: use BALSA AT <node> CONFIG SET");
             case "sync", "psync", "replconf" -> tunnels.submit(request, kept);
             default -> {
                 if (request.spec().mayWait(kept)) {
@@ -106,7 +118,8 @@ final class ProxyAdmin implements Backend {
     private CompletableFuture<byte[]> configSet(Request request, Args args) {
         List<byte[]> words = RequestBytes.words(args);
         return one(request, InternalCommand.CONFIG.args("SHARED", words.subList(2, words.size())))
-                .thenCompose(reply -> OneServer.cannotReplicate(reply) || reply[0] == ':' ? all(request, args)
+                .thenCompose(reply -> OneServer.cannotReplicate(reply) || reply[0] == ':'
+                        ? all(request, args)
                         : CompletableFuture.completedFuture(reply));
     }
 
@@ -173,18 +186,26 @@ final class ProxyAdmin implements Backend {
     /** Returns the reply of the leader of slot 0, falling back to any node. */
     private CompletableFuture<byte[]> ofLeader(Request request, Args args) {
         String leader = topology.leaderAddress(topology.slots().groupOf(0));
-        return leader.isEmpty() ? one(request, args)
+        return leader.isEmpty()
+                ? one(request, args)
                 : command(request, leader, args).exceptionallyCompose(_ -> one(request, args));
     }
 
     /** Merges the slow logs of all reachable nodes, because commands execute on the leaders of their groups. */
     private CompletableFuture<byte[]> slowLogs(Request request, Args args) {
         List<CompletableFuture<byte[]>> answers = topology.addresses().stream()
-                .map(node -> command(request, node, args).exceptionally(_ -> ReplyBytes.error(DOWN))).toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenCompose(_ -> {
-            List<byte[]> logs = answers.stream().map(CompletableFuture::join).filter(log -> log[0] != '-').toList();
-            return logs.isEmpty() ? one(request, args) : CompletableFuture.completedFuture(SlowLogs.merge(args, logs));
-        });
+                .map(node -> command(request, node, args).exceptionally(_ -> ReplyBytes.error(DOWN)))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ -> {
+                    List<byte[]> logs = answers.stream()
+                            .map(CompletableFuture::join)
+                            .filter(log -> log[0] != '-')
+                            .toList();
+                    return logs.isEmpty()
+                            ? one(request, args)
+                            : CompletableFuture.completedFuture(SlowLogs.merge(args, logs));
+                });
     }
 
     private void toOne(Request request, Args args, List<String> nodes, int tried, CompletableFuture<byte[]> reply) {
@@ -210,22 +231,24 @@ final class ProxyAdmin implements Backend {
     /** Sends the command to all nodes. Returns the first error, or else the first node's reply. */
     private CompletableFuture<byte[]> all(Request request, Args args) {
         List<String> nodes = topology.addresses();
-        List<CompletableFuture<byte[]>> answers = nodes.stream().map(node -> command(request, node, args)).toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).handle((_, _) -> {
-            byte[] first = {};
-            for (int i = 0; i < answers.size(); i++) {
-                if (answers.get(i).isCompletedExceptionally()) {
-                    return ReplyBytes.error(
-                            "ERR node " + nodes.get(i) + " did not answer; other nodes may have executed the command");
-                }
-                byte[] bytes = answers.get(i).join();
-                if (bytes[0] == '-') {
-                    return bytes;
-                }
-                first = first.length == 0 ? bytes : first;
-            }
-            return first;
-        });
+        List<CompletableFuture<byte[]>> answers =
+                nodes.stream().map(node -> command(request, node, args)).toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .handle((_, _) -> {
+                    byte[] first = {};
+                    for (int i = 0; i < answers.size(); i++) {
+                        if (answers.get(i).isCompletedExceptionally()) {
+                            return ReplyBytes.error("ERR node " + nodes.get(i)
+                                    + " did not answer; other nodes may have executed the command");
+                        }
+                        byte[] bytes = answers.get(i).join();
+                        if (bytes[0] == '-') {
+                            return bytes;
+                        }
+                        first = first.length == 0 ? bytes : first;
+                    }
+                    return first;
+                });
     }
 
     private static void error(Request request, String line) {

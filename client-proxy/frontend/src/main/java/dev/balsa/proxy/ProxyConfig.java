@@ -54,7 +54,9 @@ public record ProxyConfig(
 
     /** The directives that CONFIG handles in the proxy itself: TLS and client connections. */
     static final DirectiveTable OWN = new DirectiveTable(
-            Stream.concat(ConnectionDirectives.ALL.stream(), TlsDirectives.ALL.stream()).toList(), Map.of());
+            Stream.concat(ConnectionDirectives.ALL.stream(), TlsDirectives.ALL.stream())
+                    .toList(),
+            Map.of());
 
     /** Omits passwords, because records may be logged. */
     @Override
@@ -90,8 +92,17 @@ public record ProxyConfig(
 
     /** A proxy with default settings. */
     public static ProxyConfig of(List<String> seeds, String bind, int port) {
-        return new ProxyConfig(List.copyOf(seeds), List.of(bind), port, 1, IoTransport.named("auto"), "", START_SECONDS,
-                Map.of(), null, new FrontendSettings());
+        return new ProxyConfig(
+                List.copyOf(seeds),
+                List.of(bind),
+                port,
+                1,
+                IoTransport.named("auto"),
+                "",
+                START_SECONDS,
+                Map.of(),
+                null,
+                new FrontendSettings());
     }
 
     /**
@@ -106,7 +117,9 @@ public record ProxyConfig(
             directives.addAll(ConfigFile.read(Path.of(arguments.getFirst())));
         }
         directives.addAll(Arguments.parse(arguments.subList(file ? 1 : 0, arguments.size())));
-        return parse(directives, file ? Path.of(arguments.getFirst()).toAbsolutePath().normalize() : null);
+        return parse(
+                directives,
+                file ? Path.of(arguments.getFirst()).toAbsolutePath().normalize() : null);
     }
 
     /** Parses directives in order; the last occurrence of a name wins. */
@@ -148,14 +161,14 @@ public record ProxyConfig(
             throw new ConfigException("seeds is missing: list the nodes to contact, e.g. seeds 10.0.0.1:7379");
         }
         Map<String, String> own = own(directives);
-        String ignored = Ignored.sentence(OWN, directives.stream().map(Directive::name).toList(),
-                name -> own.getOrDefault(name, ""));
+        String ignored = Ignored.sentence(
+                OWN, directives.stream().map(Directive::name).toList(), name -> own.getOrDefault(name, ""));
         if (!ignored.isEmpty()) {
             log.warn("{}", ignored);
         }
         boolean onlyTls = port == 0 && !own.getOrDefault("tls-port", "0").equals("0");
-        return new ProxyConfig(seeds, bind, onlyTls ? -1 : port, threads, transport, masterauth, startSeconds, own,
-                file, frontend);
+        return new ProxyConfig(
+                seeds, bind, onlyTls ? -1 : port, threads, transport, masterauth, startSeconds, own, file, frontend);
     }
 
     /** Creates the runtime settings that CONFIG SET changes in the proxy instead of the nodes. */
@@ -170,8 +183,8 @@ public record ProxyConfig(
 
     private static IoTransport transport(Directive d) {
         if (!IoTransport.NAMES.contains(d.value())) {
-            throw d.error("'" + d.name() + "' must be one of " + String.join(", ", IoTransport.NAMES)
-                    + ", not " + d.value());
+            throw d.error(
+                    "'" + d.name() + "' must be one of " + String.join(", ", IoTransport.NAMES) + ", not " + d.value());
         }
         return IoTransport.named(d.value());
     }
@@ -188,9 +201,10 @@ public record ProxyConfig(
             case "client-unanswered-max" -> frontend.unansweredMax((int) d.number(1, 1 << 20));
             case "route-timeout-millis" -> frontend.routeTimeoutMillis(d.number(0, 3_600_000));
             case "busy-wait-millis" -> frontend.busyWaitMillis(d.number(0, 3_600_000));
-            case "proto-max-bulk-len" -> frontend.requestLimits(frontend.requestLimits().withBulkMaxBytes(size(d)));
+            case "proto-max-bulk-len" ->
+                frontend.requestLimits(frontend.requestLimits().withBulkMaxBytes(size(d)));
             case "client-query-buffer-limit" ->
-                    frontend.requestLimits(frontend.requestLimits().withRequestMaxBytes(size(d)));
+                frontend.requestLimits(frontend.requestLimits().withRequestMaxBytes(size(d)));
             case "client-output-buffer-limit" -> outputLimit(d, frontend);
             case "enable-debug-command" -> frontend.debugAccess(debugAccess(d));
             default -> throw d.unknown();

@@ -42,18 +42,20 @@ public final class ProxyMain {
         CountDownLatch stop = new CountDownLatch(1);
         CountDownLatch stopped = new CountDownLatch(1);
         EventLoopGroup loops = RespServer.newLoops(config.loopThreads(), config.transport());
-        Thread onSignal = new Thread(() -> {
-            stop.countDown();
-            await(stopped);
-        }, "balsa-proxy-signal");
+        Thread onSignal = new Thread(
+                () -> {
+                    stop.countDown();
+                    await(stopped);
+                },
+                "balsa-proxy-signal");
         try (Proxy proxy = Proxy.start(config, loops, stop::countDown)) {
             Runtime.getRuntime().addShutdownHook(onSignal);
             log.info("proxy ready on {} port {}", config.bind(), proxy.port());
             serving.accept(proxy);
             await(stop);
         } finally {
-            loops.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly(STOP_SECONDS,
-                    TimeUnit.SECONDS);
+            loops.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS)
+                    .awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
             stopped.countDown();
         }
         return 0;

@@ -19,13 +19,19 @@ final class ProxyMetrics implements MetricsSource {
 
     private static final List<Metric<Topology>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
-            Metric.gauge("redis_uptime_in_seconds", "Time since the process started, in seconds.",
+            Metric.gauge(
+                    "redis_uptime_in_seconds",
+                    "Time since the process started, in seconds.",
                     _ -> ManagementFactory.getRuntimeMXBean().getUptime() / 1000),
-            Metric.gauges("balsa_memory_bytes", "Memory usage by kind, in bytes.",
+            Metric.gauges(
+                    "balsa_memory_bytes",
+                    "Memory usage by kind, in bytes.",
                     (_, text) -> text.sample(Jvm.now().heapUsedBytes(), "kind", "heap")),
             Jvm.HEAP_MAX.from(_ -> Jvm.now()),
-            Metric.gauges("balsa_group_has_leader",
-                    "1 if this process knows the group's leader, otherwise 0.", ProxyMetrics::leaders));
+            Metric.gauges(
+                    "balsa_group_has_leader",
+                    "1 if this process knows the group's leader, otherwise 0.",
+                    ProxyMetrics::leaders));
 
     private final Topology topology;
 
@@ -50,7 +56,8 @@ final class ProxyMetrics implements MetricsSource {
     }
 
     private boolean answers(String address) {
-        return topology.upstreams().ask(topology.loop(), address, Args.of("PING"))
+        return topology.upstreams()
+                .ask(topology.loop(), address, Args.of("PING"))
                 .handle((_, failure) -> failure == null)
                 .completeOnTimeout(false, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                 .join();

@@ -47,7 +47,11 @@ final class ProxyRun implements AutoCloseable {
     private final @Nullable HttpPort http;
     private final List<Future<?>> refreshes = new CopyOnWriteArrayList<>();
 
-    private ProxyRun(Topology topology, Frontend frontend, UpstreamSettings settings, Listeners listeners,
+    private ProxyRun(
+            Topology topology,
+            Frontend frontend,
+            UpstreamSettings settings,
+            Listeners listeners,
             @Nullable HttpPort http) {
         this.http = http;
         this.topology = topology;
@@ -68,8 +72,10 @@ final class ProxyRun implements AutoCloseable {
         Settings settings = start.settings;
         Tls tls = Tls.start(settings::value, config.tlsLinks());
         HttpPort http = HttpPort.open(HttpConfig.of(settings::value), tls, loops);
-        UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(config.masterauth())
-                .withTls(TlsLinks.of(settings.value("tls-cluster"), tls)).withGeneration(start.generation);
+        UpstreamSettings links = UpstreamSettings.DEFAULT
+                .withSecret(config.masterauth())
+                .withTls(TlsLinks.of(settings.value("tls-cluster"), tls))
+                .withGeneration(start.generation);
         Topology topology = new Topology(start.seeds, links, loops.next());
         List<CommandSpec> commands;
         try {
@@ -110,13 +116,20 @@ final class ProxyRun implements AutoCloseable {
         if (http != null) {
             http.serve(new ProxyMetrics(topology), frontend);
         }
-        proxy.refreshes.add(topology.loop().scheduleWithFixedDelay(
-                BackgroundFailures.guarded("command table refresh", proxy::refreshCommands),
-                COMMANDS_REFRESH_SECONDS, COMMANDS_REFRESH_SECONDS, TimeUnit.SECONDS));
-        proxy.refreshes.add(topology.loop().scheduleWithFixedDelay(
-                BackgroundFailures.guarded("user refresh", () -> {
-                    var _ = proxy.refreshUsers();
-                }), USERS_REFRESH_MILLIS, USERS_REFRESH_MILLIS, TimeUnit.MILLISECONDS));
+        proxy.refreshes.add(topology.loop()
+                .scheduleWithFixedDelay(
+                        BackgroundFailures.guarded("command table refresh", proxy::refreshCommands),
+                        COMMANDS_REFRESH_SECONDS,
+                        COMMANDS_REFRESH_SECONDS,
+                        TimeUnit.SECONDS));
+        proxy.refreshes.add(topology.loop()
+                .scheduleWithFixedDelay(
+                        BackgroundFailures.guarded("user refresh", () -> {
+                            var _ = proxy.refreshUsers();
+                        }),
+                        USERS_REFRESH_MILLIS,
+                        USERS_REFRESH_MILLIS,
+                        TimeUnit.MILLISECONDS));
         return proxy;
     }
 
@@ -172,7 +185,9 @@ final class ProxyRun implements AutoCloseable {
     /** Waits for the cluster's ACL users, so that no client is served under outdated rules. */
     private void awaitUsers(int seconds, Generation generation) throws IOException {
         try {
-            var _ = insist(seconds, generation,
+            var _ = insist(
+                    seconds,
+                    generation,
                     () -> refreshUsers().thenApply(nothing -> true).get(seconds, TimeUnit.SECONDS));
         } catch (IOException e) {
             close();
@@ -188,11 +203,13 @@ final class ProxyRun implements AutoCloseable {
 
     /** Never fails, because a proxy also runs without a leader. */
     private CompletableFuture<?> usersOfLeader(String leader) {
-        return topology.ask(leader, InternalCommand.USERS.args(frontend.users().version())).thenAccept(bytes -> {
-            if (RespReply.parse(bytes) instanceof RespReply.Array(List<RespReply> items) && items.size() > 1) {
-                frontend.users().take(Definition.of(items));
-            }
-        }).handle((_, failure) -> failure == null);
+        return topology.ask(leader, InternalCommand.USERS.args(frontend.users().version()))
+                .thenAccept(bytes -> {
+                    if (RespReply.parse(bytes) instanceof RespReply.Array(List<RespReply> items) && items.size() > 1) {
+                        frontend.users().take(Definition.of(items));
+                    }
+                })
+                .handle((_, failure) -> failure == null);
     }
 
     private CompletableFuture<?> usersOfAnyNode() {

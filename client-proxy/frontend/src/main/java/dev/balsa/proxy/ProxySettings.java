@@ -47,7 +47,8 @@ final class ProxySettings {
      * @param node queries any node; not called if all requested settings are local
      */
     CompletableFuture<byte[]> get(Request request, Args args, Function<Args, CompletableFuture<byte[]>> node) {
-        List<String> patterns = IntStream.range(2, args.count()).mapToObj(args::text).toList();
+        List<String> patterns =
+                IntStream.range(2, args.count()).mapToObj(args::text).toList();
         int protocol = request.protocol();
         Map<String, String> found = own.matching(patterns);
         if (patterns.stream().allMatch(this::isOwn)) {
@@ -101,14 +102,17 @@ final class ProxySettings {
         if (changes.isEmpty() || args.count() % 2 != 0) {
             return nodes.apply(args);
         }
-        List<Change> before =
-                changes.stream().map(change -> new Change(change.name(), own.value(change.name()))).toList();
+        List<Change> before = changes.stream()
+                .map(change -> new Change(change.name(), own.value(change.name())))
+                .toList();
         return waiting(() -> {
             String refused = own.set(changes);
             if (refused != null) {
                 return ReplyBytes.error(refused);
             }
-            byte[] answer = others.size() == 2 ? OK : nodes.apply(Args.of(others.toArray(byte[][]::new))).join();
+            byte[] answer = others.size() == 2
+                    ? OK
+                    : nodes.apply(Args.of(others.toArray(byte[][]::new))).join();
             if (answer[0] == '-') {
                 var _ = own.set(before);
             }

@@ -39,6 +39,7 @@ final class Topology implements ClusterView, LeaderSource {
     private static final int REFRESH_MILLIS = 1_000;
     /** The polling interval while a leader is unknown. */
     private static final int HURRY_MILLIS = 25;
+
     private static final int PLACING_MILLIS = 2;
     private static final int ASK_TIMEOUT_MILLIS = 1_000;
     private static final int ASKED_MAX = 9;
@@ -57,10 +58,12 @@ final class Topology implements ClusterView, LeaderSource {
         final ClusterMap map;
         /** Newer than the map during a slot migration. */
         volatile SlotMap slots;
+
         ClusterMap placed;
         final AtomicReferenceArray<String> leaders;
         /** The leaders last logged. Avoids repeated log lines while nodes report a leader that is down. */
         final AtomicReferenceArray<String> logged;
+
         final @Nullable Backend[] backends;
 
         Known(ClusterMap map) {
@@ -105,9 +108,13 @@ final class Topology implements ClusterView, LeaderSource {
     }
 
     void start() {
-        refreshing = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("topology refresh", () -> {
-            var _ = refresh();
-        }), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        refreshing = loop.scheduleWithFixedDelay(
+                BackgroundFailures.guarded("topology refresh", () -> {
+                    var _ = refresh();
+                }),
+                0,
+                REFRESH_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** Stops refreshing and closes the links. */
@@ -122,7 +129,10 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** The cluster addresses of the nodes, or the seeds until the map is known. */
     List<String> addresses() {
-        List<String> all = known.map.nodes().stream().map(ClusterMap.Node::clusterAddress).distinct().toList();
+        List<String> all = known.map.nodes().stream()
+                .map(ClusterMap.Node::clusterAddress)
+                .distinct()
+                .toList();
         return all.isEmpty() ? seeds : all;
     }
 
@@ -152,14 +162,16 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** Fetches the map, then the leaders. Always completes, even if the map is still unknown. */
     CompletableFuture<Void> refresh() {
-        return askAny(InternalCommand.MAP.args()).handle((bytes, failure) -> {
-            if (failure != null) {
-                log.debug("cannot fetch the cluster map: {}", failure.getMessage());
-            } else {
-                take(bytes);
-            }
-            return bytes;
-        }).thenCompose(_ -> refreshLeaders());
+        return askAny(InternalCommand.MAP.args())
+                .handle((bytes, failure) -> {
+                    if (failure != null) {
+                        log.debug("cannot fetch the cluster map: {}", failure.getMessage());
+                    } else {
+                        take(bytes);
+                    }
+                    return bytes;
+                })
+                .thenCompose(_ -> refreshLeaders());
     }
 
     private void take(byte[] reply) {
@@ -167,12 +179,18 @@ final class Topology implements ClusterView, LeaderSource {
             if (RespReply.parse(reply) instanceof RespReply.Bulk bulk) {
                 ClusterMap map = ClusterMapCodec.decode(bulk.bytes());
                 synchronized (this) {
-                    if (map.epoch() > known.map.epoch() || (known.map.groups().isEmpty() && !map.groups().isEmpty())) {
-                        log.info("cluster map {}: {} nodes, {} groups", map.epoch(), map.nodes().size(),
+                    if (map.epoch() > known.map.epoch()
+                            || (known.map.groups().isEmpty() && !map.groups().isEmpty())) {
+                        log.info(
+                                "cluster map {}: {} nodes, {} groups",
+                                map.epoch(),
+                                map.nodes().size(),
                                 map.groups().size());
                         Known before = known;
                         Known next = new Known(map);
-                        map.groups().stream().map(ClusterMap.Group::id).filter(before::has)
+                        map.groups().stream()
+                                .map(ClusterMap.Group::id)
+                                .filter(before::has)
                                 .forEach(group -> next.leaders.set(group, before.leaders.get(group)));
                         known = next;
                     }
@@ -216,7 +234,8 @@ final class Topology implements ClusterView, LeaderSource {
             } else if (now.leaders.get(group.id()).isEmpty() && !group.members().isEmpty()) {
                 // CLUSTER SLOTS omits a group that has no slots in the map yet; any member redirects to the leader.
                 List<String> members = group.members();
-                ClusterMap.Node any = now.map.node(members.get(ThreadLocalRandom.current().nextInt(members.size())));
+                ClusterMap.Node any =
+                        now.map.node(members.get(ThreadLocalRandom.current().nextInt(members.size())));
                 now.leaders.set(group.id(), any == null ? "" : any.clusterAddress());
             }
         }
@@ -232,9 +251,11 @@ final class Topology implements ClusterView, LeaderSource {
     @Override
     public void slotsDiffer(String address) {
         if (!stopped && placing.compareAndSet(false, true)) {
-            var _ = ask(address, InternalCommand.MAP.args("NOW")).thenCompose(this::place).whenComplete((_, _) -> {
-                var _ = loop.schedule(() -> placing.set(false), PLACING_MILLIS, TimeUnit.MILLISECONDS);
-            });
+            var _ = ask(address, InternalCommand.MAP.args("NOW"))
+                    .thenCompose(this::place)
+                    .whenComplete((_, _) -> {
+                        var _ = loop.schedule(() -> placing.set(false), PLACING_MILLIS, TimeUnit.MILLISECONDS);
+                    });
         }
     }
 

@@ -30,9 +30,11 @@ class AtNodesTest extends ScriptedNodes {
 
     private String map() {
         List<ClusterMap.Node> members = IntStream.range(0, 2)
-                .mapToObj(i -> new ClusterMap.Node("n" + i, "127.0.0.1", 7000 + i, nodes.get(i).port(), 1)).toList();
-        return ScriptedNode.reply(new ClusterMap(1, members,
-                List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16383)), List.of("n0", "n1")))));
+                .mapToObj(i -> new ClusterMap.Node(
+                        "n" + i, "127.0.0.1", 7000 + i, nodes.get(i).port(), 1))
+                .toList();
+        return ScriptedNode.reply(new ClusterMap(
+                1, members, List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16383)), List.of("n0", "n1")))));
     }
 
     private Proxy start() throws IOException {
@@ -41,7 +43,8 @@ class AtNodesTest extends ScriptedNodes {
 
     @Test
     void one_node_or_all_say_it_and_one_that_hangs_holds_nobody_up() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("BALSA AT * INFO")).isEqualTo("*4 $2 n0 $5 node0 $2 n1 $5 node1");
             assertThat(client.call("BALSA AT n1 INFO server")).isEqualTo("$5 node1");
             assertThat(client.call("BALSA AT 127.0.0.1:7000 INFO")).isEqualTo("$5 node0");
@@ -53,9 +56,9 @@ class AtNodesTest extends ScriptedNodes {
 
     @Test
     void only_what_a_node_says_of_itself_is_handed_on_and_only_to_who_may_ask() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
-            assertThat(client.call("BALSA AT * GET k"))
-                    .startsWith("-ERR BALSA AT supports only node-local commands");
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
+            assertThat(client.call("BALSA AT * GET k")).startsWith("-ERR BALSA AT supports only node-local commands");
             assertThat(client.call("BALSA AT * BALSA GROUP 0 GET")).startsWith("-ERR BALSA AT supports only");
             assertThat(client.call("BALSA AT n7 INFO")).startsWith("-ERR unknown node 'n7'");
             proxy.frontend().users().configure(List.of("few", "on", "nopass", "+balsa|at", "+time"));
@@ -66,7 +69,9 @@ class AtNodesTest extends ScriptedNodes {
             assertThat(client.call("BALSA AT n0 INFO")).isEqualTo("$5 node0");
             assertThat(client.call("BALSA AT * " + "BALSA AT * ".repeat(20_000) + "INFO"))
                     .startsWith("-ERR BALSA AT supports only");
-            assertThat(client.call("INFO")).as("the user may also ask the proxy").startsWith("$");
+            assertThat(client.call("INFO"))
+                    .as("the user may also ask the proxy")
+                    .startsWith("$");
         }
     }
 }

@@ -24,9 +24,10 @@ class ConfigFileTest {
     @Test
     void a_line_is_a_directive_and_its_values() {
         List<Directive> read = ConfigFile.parse("# comment\n\n  PORT\t7000  \nbind 127.0.0.1 ::1\n", "a.conf");
-        assertThat(read).containsExactly(
-                new Directive("port", List.of("7000"), "a.conf", 3),
-                new Directive("bind", List.of("127.0.0.1", "::1"), "a.conf", 4));
+        assertThat(read)
+                .containsExactly(
+                        new Directive("port", List.of("7000"), "a.conf", 3),
+                        new Directive("bind", List.of("127.0.0.1", "::1"), "a.conf", 4));
     }
 
     @Test
@@ -38,7 +39,8 @@ class ConfigFileTest {
     @Test
     void an_open_quote_is_reported_with_its_line() {
         assertThatThrownBy(() -> ConfigFile.parse("port 1\nrequirepass \"abc\n", "b.conf"))
-                .isInstanceOf(ConfigException.class).hasMessage("b.conf:2: unbalanced quotes");
+                .isInstanceOf(ConfigException.class)
+                .hasMessage("b.conf:2: unbalanced quotes");
         assertThatThrownBy(() -> ConfigFile.parse("requirepass \"abc\"def\n", "b.conf"))
                 .hasMessage("b.conf:1: closing quote must be followed by a space");
     }
@@ -57,9 +59,7 @@ class ConfigFileTest {
         assertThat(Arguments.parse(List.of("--port", "7000", "--bind", "a", "b", "--save", "")))
                 .extracting(Directive::name, Directive::values)
                 .containsExactly(
-                        tuple("port", List.of("7000")),
-                        tuple("bind", List.of("a", "b")),
-                        tuple("save", List.of("")));
+                        tuple("port", List.of("7000")), tuple("bind", List.of("a", "b")), tuple("save", List.of("")));
         assertThatThrownBy(() -> Arguments.parse(List.of("port"))).hasMessageContaining("command line:1");
     }
 
@@ -72,7 +72,9 @@ class ConfigFileTest {
     }
 
     private static List<String> lines(List<String> arguments) {
-        return Arguments.parse(arguments).stream().map(line -> line.name() + line.values()).toList();
+        return Arguments.parse(arguments).stream()
+                .map(line -> line.name() + line.values())
+                .toList();
     }
 
     /** The expected values are those of redis-server 7.2. */
@@ -86,7 +88,8 @@ class ConfigFileTest {
                 .containsExactly("requirepass[--secret]", "save[]", "port[1]", "save[]");
         assertThat(lines(List.of("--bind", "127.0.0.1", "-::1", "--save", "")))
                 .containsExactly("bind[127.0.0.1, -::1]", "save[]");
-        assertThatThrownBy(() -> lines(List.of("-a", "dummy"))).hasMessageContaining("expected a directive")
+        assertThatThrownBy(() -> lines(List.of("-a", "dummy")))
+                .hasMessageContaining("expected a directive")
                 .hasMessageNotContaining("dummy");
     }
 
@@ -98,13 +101,16 @@ class ConfigFileTest {
         Files.writeString(directory.resolve("conf.d/.3.conf"), "port 3");
         Path file = directory.resolve("a.conf");
         Files.writeString(file, "port 0\ndir " + directory + "\ninclude conf.d/*.conf\ninclude none.d/*\nport 9\n");
-        assertThat(ConfigFile.read(file)).extracting(Directive::shown)
+        assertThat(ConfigFile.read(file))
+                .extracting(Directive::shown)
                 .containsExactly("port 0", "dir " + directory, "port 1", "port 2", "port 9");
         assertThat(Arguments.parse(List.of("--include", directory + "/conf.d/1.conf", "--timeout", "1")))
-                .extracting(Directive::shown).containsExactly("port 1", "timeout 1");
+                .extracting(Directive::shown)
+                .containsExactly("port 1", "timeout 1");
 
         Files.writeString(file, "include " + directory + "/missing.conf");
-        assertThatThrownBy(() -> ConfigFile.read(file)).hasMessageContaining("a.conf:1")
+        assertThatThrownBy(() -> ConfigFile.read(file))
+                .hasMessageContaining("a.conf:1")
                 .hasMessageContaining("no such file");
         Files.writeString(file, "include " + directory + "/*.conf");
         assertThatThrownBy(() -> ConfigFile.read(file)).hasMessageContaining("includes itself");
@@ -114,7 +120,8 @@ class ConfigFileTest {
     @Test
     void bytes_are_taken_as_they_are() throws IOException {
         byte[] latin = "requirepass gr\u00FC\u00DFe".getBytes(StandardCharsets.ISO_8859_1);
-        Directive line = ConfigFile.read(new ByteArrayInputStream(latin), "latin.conf").getFirst();
+        Directive line =
+                ConfigFile.read(new ByteArrayInputStream(latin), "latin.conf").getFirst();
         assertThat(ConfigText.bytes(line.value())).isEqualTo("gr\u00FC\u00DFe".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(ConfigFile.split("\"gr\\xc3\\xbcn\"")).containsExactly("gr\u00FCn");
         assertThat(ConfigText.latin("gr\u00FCn\uD83D\uDE00")).isEqualTo("gr\u00C3\u00BCn\u00F0\u009F\u0098\u0080");
@@ -129,8 +136,8 @@ class ConfigFileTest {
             for (int n = random.nextInt(12); n > 0; n--) {
                 value.append((char) random.nextInt(256));
             }
-            assertThat(ConfigFile.split("x " + ConfigFile.quote(value.toString()))).containsExactly("x",
-                    value.toString());
+            assertThat(ConfigFile.split("x " + ConfigFile.quote(value.toString())))
+                    .containsExactly("x", value.toString());
         }
     }
 }

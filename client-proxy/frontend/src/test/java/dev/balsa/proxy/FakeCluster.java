@@ -37,6 +37,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     public volatile @Nullable FakeGroup onward;
     /** Runs before each lookup of a backend. */
     public volatile Runnable beforeLookup = () -> {};
+
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final ClusterMap map;
     private volatile SlotMap slots;
@@ -71,9 +72,12 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     }
 
     public int listen(Mode mode, @Nullable Tls tls) throws IOException {
-        RespServer server =
-                RespServer.listen(frontend, mode, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                loops, tls == null ? null : tls.accepting(mode == Mode.CLUSTER ? Tls.Port.CLUSTER : Tls.Port.CLIENTS));
+        RespServer server = RespServer.listen(
+                frontend,
+                mode,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                loops,
+                tls == null ? null : tls.accepting(mode == Mode.CLUSTER ? Tls.Port.CLUSTER : Tls.Port.CLIENTS));
         servers.add(server);
         return server.port();
     }

@@ -33,6 +33,7 @@ public final class FakeGroup implements Backend {
     public volatile int served;
     /** Whether this replica is a follower with a lease. */
     public volatile boolean leased;
+
     public volatile boolean lacksLeader;
 
     private record Submitted(Request request, Args args) {}
@@ -115,7 +116,8 @@ public final class FakeGroup implements Backend {
                 keys.put(key, args.text(2));
                 out.ok();
             }
-            case "append" -> out.integer(keys.merge(key, args.text(2), String::concat).length());
+            case "append" ->
+                out.integer(keys.merge(key, args.text(2), String::concat).length());
             case "strlen" -> out.integer(keys.getOrDefault(key, "").length());
             case "mget" -> {
                 out.array(args.count() - 1);

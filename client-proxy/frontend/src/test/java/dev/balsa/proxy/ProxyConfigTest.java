@@ -53,11 +53,11 @@ class ProxyConfigTest {
 
     @Test
     void what_is_wrong_is_said_with_its_line() {
-        assertThatThrownBy(() -> parse("seeds a:1\nport 99999")).hasMessage(
-                "proxy.conf:2: 'port' must be between 0 and 65535, not 99999");
+        assertThatThrownBy(() -> parse("seeds a:1\nport 99999"))
+                .hasMessage("proxy.conf:2: 'port' must be between 0 and 65535, not 99999");
         assertThatThrownBy(() -> parse("seeds a:1\nprot 1")).hasMessage("proxy.conf:2: unknown directive 'prot'");
-        assertThatThrownBy(() -> parse("seeds a:1\nio-transport x")).hasMessage(
-                "proxy.conf:2: 'io-transport' must be one of auto, epoll, io_uring, nio, not x");
+        assertThatThrownBy(() -> parse("seeds a:1\nio-transport x"))
+                .hasMessage("proxy.conf:2: 'io-transport' must be one of auto, epoll, io_uring, nio, not x");
         assertThatThrownBy(() -> parse("seeds a")).hasMessageContaining("'a' is not an address");
         assertThatThrownBy(() -> parse("port 1")).hasMessageContaining("seeds is missing");
         assertThatThrownBy(() -> ProxyConfig.read(List.of("--port"))).hasMessageContaining("command line:1");
@@ -76,13 +76,17 @@ class ProxyConfigTest {
                 tls-protocols TLSv1.3
                 """, "proxy.conf"));
         assertThat(config.port()).isEqualTo(-1);
-        assertThat(config.own()).containsEntry("tls-port", "6380").containsEntry("tls-cluster", "yes")
-                .containsEntry("tls-cert-file", "/c").containsEntry("tls-protocols", "TLSv1.3")
+        assertThat(config.own())
+                .containsEntry("tls-port", "6380")
+                .containsEntry("tls-cluster", "yes")
+                .containsEntry("tls-cert-file", "/c")
+                .containsEntry("tls-protocols", "TLSv1.3")
                 .containsEntry("tls-auth-clients", "yes");
         assertThat(config.tlsLinks()).isTrue();
-        assertThat(ProxyConfig.of(List.of("10.0.0.1:7379"), "127.0.0.1", 0).tlsLinks()).isFalse();
+        assertThat(ProxyConfig.of(List.of("10.0.0.1:7379"), "127.0.0.1", 0).tlsLinks())
+                .isFalse();
         assertThatThrownBy(() -> ProxyConfig.parse(ConfigFile.parse("seeds a:1\ntls-auth-clients maybe", "proxy.conf")))
-                .hasMessageStartingWith("proxy.conf:2: 'tls-auth-clients': argument(s) must be one of the following:"
-                        + " no, yes");
+                .hasMessageStartingWith(
+                        "proxy.conf:2: 'tls-auth-clients': argument(s) must be one of the following:" + " no, yes");
     }
 }

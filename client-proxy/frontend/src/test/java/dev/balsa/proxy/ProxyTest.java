@@ -30,10 +30,12 @@ class ProxyTest extends ScriptedNodes {
     private final Map<String, String> keys = new ConcurrentHashMap<>();
     /** The leader of each group. */
     private final AtomicIntegerArray leaders = new AtomicIntegerArray(new int[] {0, 1});
+
     private final AtomicBoolean stopped = new AtomicBoolean();
     private volatile int hanging = -1;
     /** The first node that receives this request hangs from then on. */
     private volatile String hangsAt = "";
+
     private volatile boolean refuseConfig;
     private volatile String usersOfLeader = ":0\r\n";
     /** The number of requests for the users that go unanswered. */
@@ -64,20 +66,25 @@ class ProxyTest extends ScriptedNodes {
         return switch (words[0]) {
             case "COMMAND" -> TestCommands.reply();
             case "CLUSTER" -> slots();
-            case "BALSA" -> switch (words[1]) {
-                case "MAP" -> map();
-                case "USERS" -> usersUnanswered.getAndDecrement() > 0 ? ScriptedNode.CLOSE
-                        : self == leaders.get(0) ? usersOfLeader : ":0\r\n";
-                default -> ":" + keys.size() + "\r\n";
-            };
-            case "SET" -> keyed(self, words, () -> {
-                keys.put(words[1], words[2]);
-                return "+OK\r\n";
-            });
-            case "GET" -> keyed(self, words, () -> {
-                String value = keys.getOrDefault(words[1], "");
-                return "$" + value.length() + "\r\n" + value + "\r\n";
-            });
+            case "BALSA" ->
+                switch (words[1]) {
+                    case "MAP" -> map();
+                    case "USERS" ->
+                        usersUnanswered.getAndDecrement() > 0
+                                ? ScriptedNode.CLOSE
+                                : self == leaders.get(0) ? usersOfLeader : ":0\r\n";
+                    default -> ":" + keys.size() + "\r\n";
+                };
+            case "SET" ->
+                keyed(self, words, () -> {
+                    keys.put(words[1], words[2]);
+                    return "+OK\r\n";
+                });
+            case "GET" ->
+                keyed(self, words, () -> {
+                    String value = keys.getOrDefault(words[1], "");
+                    return "$" + value.length() + "\r\n" + value + "\r\n";
+                });
             case "CONFIG" -> refuseConfig && self == 1 ? "-ERR not here\r\n" : "+OK\r\n";
             case "WAIT" -> ScriptedNode.SILENCE;
             case "CLIENT" -> ":7\r\n";
@@ -94,7 +101,9 @@ class ProxyTest extends ScriptedNodes {
     private String keyed(int self, String[] words, Served served) {
         int slot = slot(words[1]);
         int leader = leaders.get(slot < 8192 ? 0 : 1);
-        return leader == self ? served.answer() : "-MOVED " + slot + " " + nodes.get(leader).address() + "\r\n";
+        return leader == self
+                ? served.answer()
+                : "-MOVED " + slot + " " + nodes.get(leader).address() + "\r\n";
     }
 
     private static int slot(String key) {
@@ -107,15 +116,20 @@ class ProxyTest extends ScriptedNodes {
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             ids.add("n" + i);
-            members.add(new ClusterMap.Node("n" + i, "127.0.0.1", 0, nodes.get(i).port(), 1));
+            members.add(
+                    new ClusterMap.Node("n" + i, "127.0.0.1", 0, nodes.get(i).port(), 1));
         }
-        return ScriptedNode.reply(new ClusterMap(1, members, List.of(
-                new ClusterMap.Group(0, List.of(new SlotRange(0, 8191)), ids),
-                new ClusterMap.Group(1, List.of(new SlotRange(8192, 16383)), ids))));
+        return ScriptedNode.reply(new ClusterMap(
+                1,
+                members,
+                List.of(
+                        new ClusterMap.Group(0, List.of(new SlotRange(0, 8191)), ids),
+                        new ClusterMap.Group(1, List.of(new SlotRange(8192, 16383)), ids))));
     }
 
     private String slots() {
-        return "*2\r\n" + nodes.get(leaders.get(0)).leads(0, 8191) + nodes.get(leaders.get(1)).leads(8192, 16383);
+        return "*2\r\n" + nodes.get(leaders.get(0)).leads(0, 8191)
+                + nodes.get(leaders.get(1)).leads(8192, 16383);
     }
 
     /** A key of the group. */
@@ -127,7 +141,8 @@ class ProxyTest extends ScriptedNodes {
     void a_starting_proxy_has_the_users_of_the_leader_although_the_first_node_is_behind() throws IOException {
         leaders.set(0, 2);
         usersOfLeader = "*3\r\n:1\r\n$7\r\ndefault\r\n$3\r\noff\r\n";
-        try (Proxy started = start(); RawClient anonymous = new RawClient(started.port())) {
+        try (Proxy started = start();
+                RawClient anonymous = new RawClient(started.port())) {
             assertThat(anonymous.call("GET a")).startsWith("-NOAUTH");
         }
     }
@@ -143,7 +158,8 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void a_message_whose_link_to_an_older_node_is_lost_is_not_sent_again() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("PUBLISH news last")).isEqualTo(":0");
             assertThat(client.call("PUBLISH news next")).isEqualTo(":5");
             assertThat(nodes.stream().flatMap(node -> node.asked.stream()))
@@ -155,7 +171,8 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void commands_go_to_the_leaders_of_their_groups() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("SET " + key(0) + " x")).isEqualTo("+OK");
             assertThat(client.call("SET " + key(1) + " y")).isEqualTo("+OK");
             assertThat(client.call("GET " + key(0))).isEqualTo("$1 x");
@@ -205,8 +222,10 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void settings_of_connections_are_the_proxy_s_own() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
-            assertThat(client.call("CONFIG SET tcp-keepalive 60 protected-mode no")).isEqualTo("+OK");
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
+            assertThat(client.call("CONFIG SET tcp-keepalive 60 protected-mode no"))
+                    .isEqualTo("+OK");
             assertThat(proxy.frontend().settings().keepaliveSeconds()).isEqualTo(60);
             assertThat(proxy.frontend().settings().protectedMode()).isFalse();
             assertThat(client.call("CONFIG GET tcp-keepalive")).isEqualTo("*2 $13 tcp-keepalive $2 60");
@@ -216,7 +235,8 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void a_new_leader_is_followed() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("SET a 1")).isEqualTo("+OK");
             leaders.set(1, 2);
             assertThat(client.call("SET a 2")).isEqualTo("+OK");
@@ -242,7 +262,8 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void a_read_survives_the_loss_of_its_leader() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("SET a 1")).isEqualTo("+OK");
             assertThat(client.call("GET a")).isEqualTo("$1 1");
             hangsAt = "GET a";
@@ -255,17 +276,20 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void administration_goes_to_one_node_or_to_all() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             answers(client, "INFO", info(0));
             nodes.getFirst().close();
             answers(client, "INFO", info(1));
-            assertThat(client.call("CONFIG SET maxmemory 1")).startsWith("-ERR node " + nodes.getFirst().address());
+            assertThat(client.call("CONFIG SET maxmemory 1"))
+                    .startsWith("-ERR node " + nodes.getFirst().address());
         }
     }
 
     @Test
     void a_setting_reaches_every_node_and_the_first_error_wins() throws IOException {
-        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
             answers(client, "CONFIG SET maxmemory 1", "+OK");
             assertThat(nodes).allMatch(node -> node.asked.contains("CONFIG SET maxmemory 1"));
             refuseConfig = true;
@@ -281,7 +305,8 @@ class ProxyTest extends ScriptedNodes {
                 RawClient waiting = new RawClient(proxy.port());
                 RawClient other = new RawClient(proxy.port())) {
             waiting.send("WAIT", "2", "0");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.getFirst().asked.contains("WAIT 2 0"));
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> nodes.getFirst().asked.contains("WAIT 2 0"));
             answers(other, "INFO", info(0));
             answers(other, "CONFIG SET maxmemory 1", "+OK");
             // The node on which the client is blocked fails; the client blocks on the next one.
@@ -294,15 +319,18 @@ class ProxyTest extends ScriptedNodes {
 
     @Test
     void a_client_that_leaves_while_it_waits_costs_no_other_its_connection() throws IOException {
-        try (Proxy proxy = start(); RawClient other = new RawClient(proxy.port())) {
+        try (Proxy proxy = start();
+                RawClient other = new RawClient(proxy.port())) {
             assertThat(other.call("SET a 1")).isEqualTo("+OK");
             try (RawClient waiting = new RawClient(proxy.port())) {
                 waiting.send("BLPOP", "a", "0");
-                await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.get(1).asked.contains("BLPOP a 0"));
+                await().atMost(20, TimeUnit.SECONDS)
+                        .until(() -> nodes.get(1).asked.contains("BLPOP a 0"));
                 // Reset the connection, as after a crash.
                 waiting.socket().setSoLinger(true, 0);
             }
-            await().atMost(20, TimeUnit.SECONDS).until(() -> proxy.frontend().clients().count() == 1);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> proxy.frontend().clients().count() == 1);
             // Both requests are in flight together.
             other.send("SET a 2\r\nSET a 3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(other.replies(2)).containsOnly("+OK");
@@ -316,14 +344,16 @@ class ProxyTest extends ScriptedNodes {
     /** Retries until the reply matches, because a node that stalls for a second is skipped. */
     private static void answers(RawClient client, String command, String reply) {
         await().atMost(20, TimeUnit.SECONDS)
-                .untilAsserted(() -> assertThat(client.call(command)).as(command).isEqualTo(reply));
+                .untilAsserted(
+                        () -> assertThat(client.call(command)).as(command).isEqualTo(reply));
     }
 
     @Test
     void without_a_cluster_it_does_not_start() {
-        ProxyConfig config = ProxyConfig.parse(ConfigFile.parse("seeds 127.0.0.1:1\nport 0\nstart-timeout-seconds 1",
-                "p"));
+        ProxyConfig config =
+                ProxyConfig.parse(ConfigFile.parse("seeds 127.0.0.1:1\nport 0\nstart-timeout-seconds 1", "p"));
         assertThatThrownBy(() -> Proxy.start(config, loops, () -> {}))
-                .isInstanceOf(IOException.class).hasMessageContaining("did not answer within 1 s");
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("did not answer within 1 s");
     }
 }

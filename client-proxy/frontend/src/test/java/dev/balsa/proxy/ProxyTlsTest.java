@@ -69,8 +69,9 @@ class ProxyTlsTest {
         authority.issue(files, "node", List.of("localhost"));
         authority.issue(files, "other", List.of("localhost"));
         Files.writeString(files.resolve("hello"), "hello");
-        Files.write(file("proxy.conf"), List.of("# mine", "port 0", "tls-files-check-millis 20",
-                "seeds " + node.address()));
+        Files.write(
+                file("proxy.conf"),
+                List.of("# mine", "port 0", "tls-files-check-millis 20", "seeds " + node.address()));
         proxy = Proxy.start(ProxyConfig.read(List.of(file("proxy.conf").toString())), loops, () -> {});
         plain = new RawClient(proxy.port());
         clients.add(plain);
@@ -97,11 +98,12 @@ class ProxyTlsTest {
             case "COMMAND" -> TestCommands.reply();
             case "CLUSTER" -> "*1\r\n" + node.leads(0, 16383);
             case "BALSA" -> words[1].equals("MAP") ? map() : ":0\r\n";
-            case "CONFIG" -> switch (words[1]) {
-                case "GET" -> settings();
-                case "SET" -> request.contains("maxkeys") ? "-ERR not here\r\n" : "+OK\r\n";
-                default -> "+OK\r\n";
-            };
+            case "CONFIG" ->
+                switch (words[1]) {
+                    case "GET" -> settings();
+                    case "SET" -> request.contains("maxkeys") ? "-ERR not here\r\n" : "+OK\r\n";
+                    default -> "+OK\r\n";
+                };
             default -> "";
         };
     }
@@ -114,7 +116,8 @@ class ProxyTlsTest {
     }
 
     private String map() {
-        return ScriptedNode.reply(new ClusterMap(1,
+        return ScriptedNode.reply(new ClusterMap(
+                1,
                 List.of(new ClusterMap.Node("n", "127.0.0.1", 0, node.port(), 1)),
                 List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16383)), List.of("n")))));
     }
@@ -135,8 +138,12 @@ class ProxyTlsTest {
 
     /** @param identity the certificate to present, or empty for none */
     private RawClient connect(String identity) throws IOException {
-        Identity shown = identity.isEmpty() ? Identity.NONE
-                : new Identity(file(identity + ".crt").toString(), file(identity + ".key").toString(), "");
+        Identity shown = identity.isEmpty()
+                ? Identity.NONE
+                : new Identity(
+                        file(identity + ".crt").toString(),
+                        file(identity + ".key").toString(),
+                        "");
         SSLSocket socket =
                 (SSLSocket) trusting(shown).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), tlsPort);
         RawClient client = new RawClient(socket);
@@ -146,8 +153,17 @@ class ProxyTlsTest {
     }
 
     private SSLContext trusting(Identity shown) throws IOException {
-        return Tls.forTools(new TlsConfig(shown, Identity.NONE, file("ca.crt").toString(), "", ClientAuth.NONE,
-                TlsConfig.PROTOCOLS, 0, 0), false);
+        return Tls.forTools(
+                new TlsConfig(
+                        shown,
+                        Identity.NONE,
+                        file("ca.crt").toString(),
+                        "",
+                        ClientAuth.NONE,
+                        TlsConfig.PROTOCOLS,
+                        0,
+                        0),
+                false);
     }
 
     private BigInteger serial() throws IOException {
@@ -192,7 +208,8 @@ class ProxyTlsTest {
         assertThat(turnOn()).isEqualTo("+OK");
         RawClient before = connect("other");
         BigInteger first = serial();
-        assertThat(set("tls-cert-file " + file("other.crt") + " tls-key-file " + file("other.key"))).isEqualTo("+OK");
+        assertThat(set("tls-cert-file " + file("other.crt") + " tls-key-file " + file("other.key")))
+                .isEqualTo("+OK");
         BigInteger second = serial();
         assertThat(second).isNotEqualTo(first);
         assertThat(before.call("PING")).isEqualTo("+PONG");
@@ -207,16 +224,22 @@ class ProxyTlsTest {
     void what_cannot_be_used_is_refused_in_redis_words_and_changes_nothing() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
         BigInteger first = serial();
-        for (String bad : List.of("tls-cert-file " + file("hello"), "tls-cert-file /none",
-                "tls-key-file " + file("other.key"), "tls-ca-cert-file " + file("hello"))) {
-            assertThat(set(bad)).startsWith("-ERR CONFIG SET failed (possibly related to argument 'tls-")
+        for (String bad : List.of(
+                "tls-cert-file " + file("hello"),
+                "tls-cert-file /none",
+                "tls-key-file " + file("other.key"),
+                "tls-ca-cert-file " + file("hello"))) {
+            assertThat(set(bad))
+                    .startsWith("-ERR CONFIG SET failed (possibly related to argument 'tls-")
                     .endsWith(REFUSED);
         }
         assertThat(set("tls-protocols SSLv2")).endsWith(REFUSED);
-        assertThat(set("tls-auth-clients maybe")).isEqualTo("-ERR CONFIG SET failed (possibly related to argument "
-                + "'tls-auth-clients') - argument(s) must be one of the following: no, yes, optional");
-        assertThat(set("tls-cluster yes")).isEqualTo(
-                "-ERR CONFIG SET failed (possibly related to argument 'tls-cluster') - can't set immutable config");
+        assertThat(set("tls-auth-clients maybe"))
+                .isEqualTo("-ERR CONFIG SET failed (possibly related to argument "
+                        + "'tls-auth-clients') - argument(s) must be one of the following: no, yes, optional");
+        assertThat(set("tls-cluster yes"))
+                .isEqualTo(
+                        "-ERR CONFIG SET failed (possibly related to argument 'tls-cluster') - can't set immutable config");
         assertThat(set("tls-port 0 tls-port 1")).endsWith("'tls-port') - duplicate parameter");
         assertThat(value("tls-cert-file")).isEqualTo(file("node.crt").toString());
         assertThat(value("tls-protocols")).isEmpty();
@@ -229,7 +252,8 @@ class ProxyTlsTest {
         BigInteger first = serial();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(set("tls-port " + taken.getLocalPort() + " tls-cert-file " + file("other.crt") + " tls-key-file "
-                    + file("other.key"))).endsWith(" - Unable to listen on this port. Check server logs.");
+                            + file("other.key")))
+                    .endsWith(" - Unable to listen on this port. Check server logs.");
         }
         assertThat(serial()).isEqualTo(first);
         assertThat(value("tls-port")).isEqualTo(Integer.toString(tlsPort));
@@ -252,12 +276,14 @@ class ProxyTlsTest {
     void config_get_shows_what_is_in_force_here_among_the_settings_of_the_nodes() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
         String all = plain.call("CONFIG GET *");
-        assertThat(all).startsWith("*")
+        assertThat(all)
+                .startsWith("*")
                 .contains("$7 maxkeys $1 7 $8 tls-port $5 " + tlsPort + " $15 tls-replication $3 yes")
                 .contains("$13 tls-cert-file $" + file("node.crt").toString().length() + " " + file("node.crt"));
         plain.send("HELLO", "3");
         assertThat(plain.reply()).startsWith("%");
-        assertThat(plain.call("CONFIG GET tls-p*")).startsWith("%")
+        assertThat(plain.call("CONFIG GET tls-p*"))
+                .startsWith("%")
                 .contains("tls-port $5 " + tlsPort, "tls-protocols $0");
     }
 
@@ -265,7 +291,8 @@ class ProxyTlsTest {
     void config_rewrite_writes_the_proxys_file() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
         assertThat(plain.call("CONFIG REWRITE")).isEqualTo("+OK");
-        assertThat(Files.readAllLines(file("proxy.conf"))).startsWith("# mine", "port 0", "tls-files-check-millis 20")
+        assertThat(Files.readAllLines(file("proxy.conf")))
+                .startsWith("# mine", "port 0", "tls-files-check-millis 20")
                 .contains("tls-port " + tlsPort, "tls-cert-file " + file("node.crt"))
                 .noneMatch(line -> line.startsWith("tls-cluster") || line.startsWith("tls-ciphers"));
         assertThat(node.asked).contains("CONFIG REWRITE");

@@ -53,8 +53,7 @@ public final class ScriptedNode implements AutoCloseable {
 
     /** Returns the CLUSTER SLOTS element for a range that this node leads. */
     public String leads(int first, int last) {
-        return "*3\r\n:" + first + "\r\n:" + last + "\r\n*3\r\n$9\r\n127.0.0.1\r\n:" + port()
-                + "\r\n$2\r\nid\r\n";
+        return "*3\r\n:" + first + "\r\n:" + last + "\r\n*3\r\n$9\r\n127.0.0.1\r\n:" + port() + "\r\n$2\r\nid\r\n";
     }
 
     /** Returns the reply to BALSA MAP. */

@@ -56,11 +56,24 @@ public final class TestCommands {
             specs.add(plain(name, -1, 0));
         }
         specs.add(plain("wait", 3, CommandFlag.BLOCKING.bit()));
-        specs.add(container("config", List.of(sub("config|get", -3), sub("config|set", -4),
-                sub("config|rewrite", 2), sub("config|resetstat", 2))));
-        specs.add(container("balsa", List.of(sub("balsa|map", 2), sub("balsa|status", 2), sub("balsa|users", -2),
-                sub("balsa|at", -4), sub("balsa|group", -4), sub("balsa|track", -2),
-                sub("balsa|peer", -3), sub("balsa|search", -5))));
+        specs.add(container(
+                "config",
+                List.of(
+                        sub("config|get", -3),
+                        sub("config|set", -4),
+                        sub("config|rewrite", 2),
+                        sub("config|resetstat", 2))));
+        specs.add(container(
+                "balsa",
+                List.of(
+                        sub("balsa|map", 2),
+                        sub("balsa|status", 2),
+                        sub("balsa|users", -2),
+                        sub("balsa|at", -4),
+                        sub("balsa|group", -4),
+                        sub("balsa|track", -2),
+                        sub("balsa|peer", -3),
+                        sub("balsa|search", -5))));
         specs.add(container("debug", List.of(sub("debug|sleep", 3), keyed("debug|object", 3, READONLY, 2, 2, 1))));
         specs.addAll(session());
         specs.addAll(pubSub());
@@ -106,9 +119,15 @@ public final class TestCommands {
         }
         specs.add(plain("publish", 3, CommandFlag.PUBSUB.bit()));
         specs.add(plain("spublish", 3, CommandFlag.PUBSUB.bit()));
-        specs.add(container("pubsub", List.of(sub("pubsub|channels", -2), sub("pubsub|numsub", -2),
-                sub("pubsub|numpat", 2), sub("pubsub|shardchannels", -2), sub("pubsub|shardnumsub", -2),
-                sub("pubsub|help", 2))));
+        specs.add(container(
+                "pubsub",
+                List.of(
+                        sub("pubsub|channels", -2),
+                        sub("pubsub|numsub", -2),
+                        sub("pubsub|numpat", 2),
+                        sub("pubsub|shardchannels", -2),
+                        sub("pubsub|shardnumsub", -2),
+                        sub("pubsub|help", 2))));
         return specs;
     }
 
@@ -125,19 +144,38 @@ public final class TestCommands {
 
     private static CommandSpec keyed(String name, int arity, CommandFlag flag, int first, int last, int step) {
         List<KeySpec> keys = List.of(KeySpec.range(flag == WRITE ? "RW" : "RO", first, last, step));
-        return new CommandSpec(name, arity, flag.bit(), first, last, step, keys, List.of(), List.of(),
-                CommandSpec.Doc.NONE);
+        return new CommandSpec(
+                name, arity, flag.bit(), first, last, step, keys, List.of(), List.of(), CommandSpec.Doc.NONE);
     }
 
     private static CommandSpec split(CommandSpec keyed, String response) {
-        return new CommandSpec(keyed.name(), keyed.arity(), keyed.flagBits(), 1, -1, keyed.keyStep(), keyed.keySpecs(),
-                List.of(), List.of(), CommandSpec.Doc.NONE,
+        return new CommandSpec(
+                keyed.name(),
+                keyed.arity(),
+                keyed.flagBits(),
+                1,
+                -1,
+                keyed.keyStep(),
+                keyed.keySpecs(),
+                List.of(),
+                List.of(),
+                CommandSpec.Doc.NONE,
                 List.of("request_policy:multi_shard", "response_policy:" + response));
     }
 
     private static CommandSpec ofAll(String name, int arity, CommandFlag flag) {
-        return new CommandSpec(name, arity, flag.bit(), 0, 0, 0, List.of(), List.of("keyspace"), List.of(),
-                CommandSpec.Doc.NONE, List.of("request_policy:all_shards"));
+        return new CommandSpec(
+                name,
+                arity,
+                flag.bit(),
+                0,
+                0,
+                0,
+                List.of(),
+                List.of("keyspace"),
+                List.of(),
+                CommandSpec.Doc.NONE,
+                List.of("request_policy:all_shards"));
     }
 
     private static CommandSpec sort() {
@@ -150,8 +188,17 @@ public final class TestCommands {
     }
 
     private static CommandSpec blpop() {
-        return new CommandSpec("blpop", -3, WRITE.bit() | CommandFlag.BLOCKING.bit(), 1, -2, 1,
-                List.of(KeySpec.range("RW", 1, -2, 1)), List.of(), List.of(), CommandSpec.Doc.NONE);
+        return new CommandSpec(
+                "blpop",
+                -3,
+                WRITE.bit() | CommandFlag.BLOCKING.bit(),
+                1,
+                -2,
+                1,
+                List.of(KeySpec.range("RW", 1, -2, 1)),
+                List.of(),
+                List.of(),
+                CommandSpec.Doc.NONE);
     }
 
     private static CommandSpec plain(String name, int arity, long flags) {

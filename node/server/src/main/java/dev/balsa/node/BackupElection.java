@@ -17,15 +17,18 @@ record BackupElection(NodeView.Identity identity, Replica metadataGroup) {
 
     private ClusterMap.@Nullable Node fixedWriter() {
         ClusterMap map = identity.map();
-        List<ClusterMap.Node> whole = map.nodes().stream().filter(node -> map.hasAllGroups(node.id())).toList();
+        List<ClusterMap.Node> whole =
+                map.nodes().stream().filter(node -> map.hasAllGroups(node.id())).toList();
         return whole.isEmpty() || whole.size() == map.nodes().size() ? null : whole.getFirst();
     }
 
     /** Returns why no node writes backups, or an empty string. Only the leader of the metadata group can know. */
     String vacancy() {
         ClusterMap.Node writer = fixedWriter();
-        return writer != null && metadataGroup.raft().status().followers().stream()
-                .anyMatch(follower -> follower.peer().equals(writer.raftAddress()) && !follower.alive())
-                ? identity.map().name(writer) + ", which has all groups and writes the backups, is down" : "";
+        return writer != null
+                        && metadataGroup.raft().status().followers().stream()
+                                .anyMatch(follower -> follower.peer().equals(writer.raftAddress()) && !follower.alive())
+                ? identity.map().name(writer) + ", which has all groups and writes the backups, is down"
+                : "";
     }
 }

@@ -30,7 +30,10 @@ final class ClusterCredentials {
     /** A Raft peer can write anything, so the secret alone admits it only while the secret is also valid for links. */
     boolean admitsRaftPeer(SocketAddress peer) {
         LinkLogin login = linkLogin;
-        return (login == null ? identity.map().nodes().size() > 1 || !config.value("cluster-secret").isEmpty()
-                : login.isSecretValid()) || MemberAddresses.contain(identity.map(), peer);
+        return (login == null
+                        ? identity.map().nodes().size() > 1
+                                || !config.value("cluster-secret").isEmpty()
+                        : login.isSecretValid())
+                || MemberAddresses.contain(identity.map(), peer);
     }
 }

@@ -20,7 +20,10 @@ import java.util.function.Consumer;
  * @param ask sends a command to a cluster address
  * @param join stops this node and makes it join the cluster at that address
  */
-record ClusterMeet(NodeView node, ReplicaRegistry groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+record ClusterMeet(
+        NodeView node,
+        ReplicaRegistry groups,
+        BiFunction<String, Args, CompletableFuture<byte[]>> ask,
         Consumer<String> join) {
     private static final int TIMEOUT_MILLIS = 5_000;
 

@@ -40,6 +40,7 @@ final class CrashGuard implements CommandGuard {
     private final long startMillis = System.currentTimeMillis();
     /** Null after the replay. */
     private @Nullable ByteBuffer marker;
+
     private @Nullable Args running;
     private long index;
     private int number;
@@ -50,8 +51,11 @@ final class CrashGuard implements CommandGuard {
         this.group = group;
         this.skipped = skipped;
         if (Files.isDirectory(directory)) {
-            try (FileChannel file = FileChannel.open(directory.resolve("replaying"), StandardOpenOption.CREATE,
-                    StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            try (FileChannel file = FileChannel.open(
+                    directory.resolve("replaying"),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE)) {
                 ByteBuffer earlier = ByteBuffer.allocate(FILE_BYTES);
                 int _ = file.read(earlier, 0);
                 report(earlier);
@@ -66,7 +70,9 @@ final class CrashGuard implements CommandGuard {
 
     /** Parses the value of {@code skip-commands}. */
     static Set<String> positions(String directive) {
-        Set<String> all = Pattern.compile(",").splitAsStream(directive).filter(one -> !one.isEmpty())
+        Set<String> all = Pattern.compile(",")
+                .splitAsStream(directive)
+                .filter(one -> !one.isEmpty())
                 .collect(Collectors.toUnmodifiableSet());
         if (!all.stream().allMatch(one -> one.matches("g(0|[1-9][0-9]*)(:[1-9][0-9]*){2}"))) {
             throw new ConfigFile.ConfigException("skip-commands must list positions from the log, separated by commas,"
@@ -79,14 +85,24 @@ final class CrashGuard implements CommandGuard {
         if (earlier.getLong(0) != 0) {
             byte[] name = new byte[Math.clamp(earlier.get(NAME_AT - 1), 0, FILE_BYTES - NAME_AT)];
             earlier.get(NAME_AT, name);
-            warn("the previous run ended", earlier.getLong(0), earlier.getInt(NUMBER_AT),
+            warn(
+                    "the previous run ended",
+                    earlier.getLong(0),
+                    earlier.getInt(NUMBER_AT),
                     new String(name, StandardCharsets.US_ASCII));
         }
     }
 
     private void warn(String event, long entry, int command, String name) {
-        LOG.warn("group {}: {} in command {} ({}) of log entry {}. If this repeats, see 'Crash loop' in the runbook;"
-                + " the position is {}", group, event, command, name, entry, position(entry, command));
+        LOG.warn(
+                "group {}: {} in command {} ({}) of log entry {}. If this repeats, see 'Crash loop' in the runbook;"
+                        + " the position is {}",
+                group,
+                event,
+                command,
+                name,
+                entry,
+                position(entry, command));
     }
 
     private String position(long entry, int command) {
@@ -99,8 +115,9 @@ final class CrashGuard implements CommandGuard {
         number = 0;
         quarantined = false;
         // An entry that ends each run is soon older than the start, even if its leader's clock was ahead.
-        if (marker != null && data.duplicate().order(ByteOrder.LITTLE_ENDIAN)
-                .getLong(data.position() + EntryHeader.TIME_AT) > startMillis) {
+        if (marker != null
+                && data.duplicate().order(ByteOrder.LITTLE_ENDIAN).getLong(data.position() + EntryHeader.TIME_AT)
+                        > startMillis) {
             marker = null;
         }
     }
@@ -111,7 +128,9 @@ final class CrashGuard implements CommandGuard {
         number++;
         if (marker != null) {
             int length = Math.min(args.length(0), FILE_BYTES - NAME_AT);
-            marker.putLong(0, index).putInt(NUMBER_AT, number).put(NAME_AT - 1, (byte) length)
+            marker.putLong(0, index)
+                    .putInt(NUMBER_AT, number)
+                    .put(NAME_AT - 1, (byte) length)
                     .put(NAME_AT, args.array(), args.offset(0), length);
         }
         if (skipped.isEmpty() || !skipped.contains(position(index, number))) {

@@ -22,8 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects the {@link NodeFacts} of this node without waiting for an event loop. Thread-safe. */
-record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry groups, NodeView.Services services,
-        ControllerLoop controllers, Tls tls, Supplier<Frontend> frontend) {
+record FactCollector(
+        NodeConfig config,
+        Settings settings,
+        ReplicaRegistry groups,
+        NodeView.Services services,
+        ControllerLoop controllers,
+        Tls tls,
+        Supplier<Frontend> frontend) {
 
     /** Longer than an election, during which any operation may fail. */
     private static final long STUCK_MILLIS = 15_000;
@@ -42,24 +48,33 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
                 groups.stream().anyMatch(group -> group.backend().isBusy()),
                 frontend.get().pause().millisLeft(true, false),
                 groups.stream().anyMatch(group -> group.stats().followsSource()),
-                !services.dump().view().lastOk() || groups.stream().anyMatch(group -> !group.saved().view().lastOk()),
-                settings.value("backup-to").isEmpty() ? 0 : Times.of(settings.value("backup-every")).toMillis(),
+                !services.dump().view().lastOk()
+                        || groups.stream()
+                                .anyMatch(group -> !group.saved().view().lastOk()),
+                settings.value("backup-to").isEmpty()
+                        ? 0
+                        : Times.of(settings.value("backup-every")).toMillis(),
                 age(now, backups.newestMillis()),
                 age(now, backups.logMillis()),
                 stuck(),
                 age(now, BackgroundFailures.lastMillis()),
                 certificate == null ? 0 : certificate.toEpochMilli() - now,
-                settings.table().all().stream().filter(Scope::isClusterWide).map(Directive::name)
+                settings.table().all().stream()
+                        .filter(Scope::isClusterWide)
+                        .map(Directive::name)
                         .filter(name -> !settings.value(name).equals(config.value(name)))
                         .collect(Collectors.joining(" ")));
     }
 
     private String stuck() {
-        Stream<String> indexing = groups.stream().filter(group -> group.stats().indexingPaused())
+        Stream<String> indexing = groups.stream()
+                .filter(group -> group.stats().indexingPaused())
                 .map(group -> "indexing in group " + group.id() + " has paused: arena-max-bytes is nearly used up");
-        Stream<String> writes = groups.stream().filter(Replica::waitsForSnapshot)
+        Stream<String> writes = groups.stream()
+                .filter(Replica::waitsForSnapshot)
                 .map(group -> "writes in group " + group.id() + " wait for a snapshot that retains too much memory");
-        return Stream.of(controllers.failingFor(STUCK_MILLIS).stream(), indexing, writes).flatMap(lines -> lines)
+        return Stream.of(controllers.failingFor(STUCK_MILLIS).stream(), indexing, writes)
+                .flatMap(lines -> lines)
                 .collect(Collectors.joining("\n"));
     }
 
@@ -68,9 +83,13 @@ record FactCollector(NodeConfig config, Settings settings, ReplicaRegistry group
     }
 
     private boolean canEvict() {
-        EvictionPolicy policy =
-                EvictionSettings.DEFAULT.with("maxmemory-policy", settings.value("maxmemory-policy")).policy();
-        return policy.evicts() && (!policy.onlyWithExpiry() || groups.stream()
-                .flatMap(group -> group.stats().keys().stream()).anyMatch(keys -> keys.withExpiry() > 0));
+        EvictionPolicy policy = EvictionSettings.DEFAULT
+                .with("maxmemory-policy", settings.value("maxmemory-policy"))
+                .policy();
+        return policy.evicts()
+                && (!policy.onlyWithExpiry()
+                        || groups.stream()
+                                .flatMap(group -> group.stats().keys().stream())
+                                .anyMatch(keys -> keys.withExpiry() > 0));
     }
 }

@@ -97,16 +97,24 @@ final class FirstStart {
 
     private static @Nullable Staging read(NodeConfig config, LoadProgress progress) {
         try {
-            RedisData data = RedisData.in(config.dir(), new RedisData.Names(config.dbFileName(),
-                    config.value("appendfilename"), config.value("appenddirname"),
-                    config.value("appendonly").equals("yes")));
+            RedisData data = RedisData.in(
+                    config.dir(),
+                    new RedisData.Names(
+                            config.dbFileName(),
+                            config.value("appendfilename"),
+                            config.value("appenddirname"),
+                            config.value("appendonly").equals("yes")));
             if (data == null) {
                 return null;
             }
             LOG.info("first start: reading Redis data from {}", data);
-            data.passedOver().forEach(path -> LOG.info("first start: ignoring {}, {}", path, data.isAppendOnly()
-                    ? "because the append-only file takes precedence"
-                            : "because 'appendonly no' is configured"));
+            data.passedOver()
+                    .forEach(path -> LOG.info(
+                            "first start: ignoring {}, {}",
+                            path,
+                            data.isAppendOnly()
+                                    ? "because the append-only file takes precedence"
+                                    : "because 'appendonly no' is configured"));
             Staging staging = Staging.streaming(data, new ImportLogger(progress));
             staging.fitsInto(config.databases());
             return staging;
@@ -134,8 +142,10 @@ final class FirstStart {
         for (String name : List.of(config.value("appenddirname"), config.value("appendfilename"))) {
             Path file = config.dir().resolve(name);
             if (!name.isEmpty() && Files.exists(file)) {
-                LOG.warn("ignoring {}: Balsa uses its own log. A redis-server with 'appendonly yes' would load it"
-                        + " instead of the newer {}: move it away before you roll back to Redis", file,
+                LOG.warn(
+                        "ignoring {}: Balsa uses its own log. A redis-server with 'appendonly yes' would load it"
+                                + " instead of the newer {}: move it away before you roll back to Redis",
+                        file,
                         config.dbFileName());
             }
         }
@@ -176,7 +186,9 @@ final class FirstStart {
         } catch (UncheckedIOException e) {
             throw new IOException("importing " + staging + " failed: " + e.getMessage(), e);
         }
-        LOG.info("first start: imported {} in {} s", staging,
+        LOG.info(
+                "first start: imported {} in {} s",
+                staging,
                 String.format(Locale.ROOT, "%.1f", (System.nanoTime() - start) / 1e9));
     }
 
@@ -218,11 +230,12 @@ final class FirstStart {
         take(bytes);
         EventLoop loop = group.loop();
         Request request = new InternalRequest(set, loop, response -> {
-            if (response.failure() != null) {
-                failure.set(response.failure());
-            }
-            room.release(bytes);
-        }).database(database);
+                    if (response.failure() != null) {
+                        failure.set(response.failure());
+                    }
+                    room.release(bytes);
+                })
+                .database(database);
         loop.execute(() -> group.backend().submit(request, args));
     }
 

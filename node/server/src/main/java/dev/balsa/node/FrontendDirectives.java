@@ -31,9 +31,12 @@ final class FrontendDirectives {
                 .tcpBacklog(Kind.toInt(config.value("tcp-backlog")))
                 .debugAccess(DebugAccess.valueOf(config.debugCommand().toUpperCase(Locale.ROOT)));
         frontend.follow(settings);
-        if (!frontend.protectedMode() && !Bind.isLoopback(config.bind()) && config.requirepass().isEmpty()) {
-            LOG.warn("any client that can reach {} is accepted without authentication: protected-mode is no and the"
-                    + " default user has no password",
+        if (!frontend.protectedMode()
+                && !Bind.isLoopback(config.bind())
+                && config.requirepass().isEmpty()) {
+            LOG.warn(
+                    "any client that can reach {} is accepted without authentication: protected-mode is no and the"
+                            + " default user has no password",
                     config.value("bind"));
         }
         frontend.aclFile(config.aclFile());
@@ -57,10 +60,12 @@ final class FrontendDirectives {
         settings.followNumber("tracking-table-max-keys", frontend::trackedKeysMax);
         settings.followNumber("route-timeout-millis", frontend::routeTimeoutMillis);
         settings.followNumber("busy-wait-millis", frontend::busyWaitMillis);
-        settings.followNumber("client-query-buffer-limit",
+        settings.followNumber(
+                "client-query-buffer-limit",
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withRequestMaxBytes(Math.min(bytes, REQUEST_BYTES_MAX))));
-        settings.followNumber("proto-max-bulk-len",
+        settings.followNumber(
+                "proto-max-bulk-len",
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withBulkMaxBytes((int) Math.min(bytes, BULK_BYTES_MAX))));
         if (config.given().contains("client-query-buffer-limit")) {
@@ -75,8 +80,8 @@ final class FrontendDirectives {
 
     /** As in Redis, a percentage of {@code maxmemory} means no limit while {@code maxmemory} is 0. */
     private static @Nullable String clientsMemory(FrontendSettings frontend, UnaryOperator<String> values) {
-        frontend.clientsMaxBytes(BytesOrPercent.of(values.apply("maxmemory-clients"),
-                Long.parseLong(values.apply("maxmemory"))));
+        frontend.clientsMaxBytes(
+                BytesOrPercent.of(values.apply("maxmemory-clients"), Long.parseLong(values.apply("maxmemory"))));
         return null;
     }
 

@@ -30,7 +30,10 @@ final class GracefulShutdown {
     private long deadlineNanos;
 
     /** @param handOver makes one attempt to transfer all of this node's leaderships */
-    GracefulShutdown(ReplicaRegistry groups, Supplier<CompletableFuture<Boolean>> handOver, Frontend frontend,
+    GracefulShutdown(
+            ReplicaRegistry groups,
+            Supplier<CompletableFuture<Boolean>> handOver,
+            Frontend frontend,
             Listeners listeners) {
         this.groups = groups;
         this.handOver = handOver;
@@ -45,7 +48,9 @@ final class GracefulShutdown {
         while (leftMillis() > 0 && hasSuccessor()) {
             try {
                 long timeout = Math.min(leftMillis(), ATTEMPT_MILLIS);
-                var _ = handOver.get().completeOnTimeout(false, timeout, TimeUnit.MILLISECONDS).join();
+                var _ = handOver.get()
+                        .completeOnTimeout(false, timeout, TimeUnit.MILLISECONDS)
+                        .join();
             } catch (CompletionException e) {
                 // Retried, like a rejected transfer.
             }
@@ -70,8 +75,9 @@ final class GracefulShutdown {
 
     /** Returns whether this node leads a group that another member could lead. */
     private boolean hasSuccessor() {
-        return groups.stream().anyMatch(group -> group.isLeader()
-                && group.raft().status().followers().stream().anyMatch(follower -> follower.alive()));
+        return groups.stream()
+                .anyMatch(group -> group.isLeader()
+                        && group.raft().status().followers().stream().anyMatch(follower -> follower.alive()));
     }
 
     private long leftMillis() {

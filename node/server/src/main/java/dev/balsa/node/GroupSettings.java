@@ -43,8 +43,13 @@ final class GroupSettings implements GroupEnvironment {
     private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
 
     /** @param groups this node's replicas, which may change at any time */
-    GroupSettings(Settings settings, NodeView.Identity identity, ReplicaRegistry groups,
-            KeyspaceNotifications notifications, ScriptServices scripts, Function<String, CommandGuard> guards,
+    GroupSettings(
+            Settings settings,
+            NodeView.Identity identity,
+            ReplicaRegistry groups,
+            KeyspaceNotifications notifications,
+            ScriptServices scripts,
+            Function<String, CommandGuard> guards,
             LoadProgress progress) {
         this.guards = guards;
         this.progress = progress;
@@ -139,9 +144,11 @@ final class GroupSettings implements GroupEnvironment {
     @Override
     public boolean evictElsewhere() {
         EvictionPolicy policy = eviction.policy();
-        boolean possible = policy.evicts() && groups.size() > 1 && groups.stream()
-                .flatMap(group -> group.stats().keys().stream())
-                .anyMatch(keys -> (policy.onlyWithExpiry() ? keys.withExpiry() : keys.count()) > 0);
+        boolean possible = policy.evicts()
+                && groups.size() > 1
+                && groups.stream()
+                        .flatMap(group -> group.stats().keys().stream())
+                        .anyMatch(keys -> (policy.onlyWithExpiry() ? keys.withExpiry() : keys.count()) > 0);
         if (possible) {
             evictIfFull();
         }

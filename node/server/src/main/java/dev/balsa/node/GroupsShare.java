@@ -13,7 +13,8 @@ record GroupsShare(ReplicaRegistry replicas) implements Supplier<String> {
     @Override
     public String get() {
         List<GroupStats> all = replicas.stream().map(Replica::stats).toList();
-        List<GroupStats> led = replicas.stream().filter(Replica::isLeader).map(Replica::stats).toList();
+        List<GroupStats> led =
+                replicas.stream().filter(Replica::isLeader).map(Replica::stats).toList();
         InfoText text = new InfoText();
         text.section("Stats");
         text.field("keyspace_hits", all.stream().mapToLong(GroupStats::hits).sum());
@@ -21,8 +22,12 @@ record GroupsShare(ReplicaRegistry replicas) implements Supplier<String> {
         text.section("Keyspace");
         for (DatabaseStats database : DatabaseStats.of(led, System.currentTimeMillis())) {
             GroupStats.Keys keys = database.keys();
-            text.line(database.name(), line -> line.field("keys", keys.count()).field("expires", keys.withExpiry())
-                    .field("avg_ttl", database.meanTtlMillis()).field("subexpiry", keys.withFieldExpiry()));
+            text.line(
+                    database.name(),
+                    line -> line.field("keys", keys.count())
+                            .field("expires", keys.withExpiry())
+                            .field("avg_ttl", database.meanTtlMillis())
+                            .field("subexpiry", keys.withFieldExpiry()));
         }
         return text.toString();
     }

@@ -28,7 +28,9 @@ final class LastRun {
     /** Returns the next run. An unreadable file counts as a missed run. */
     static Broker.Run next(Path directory, int tlsPort, int sentinelPort) throws IOException {
         Path file = directory.resolve(FILE);
-        String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "";
+        String text = Files.exists(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
+                : "";
         long previous = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
         return new Broker.Run(Math.max(System.currentTimeMillis(), previous + 1), previous, tlsPort, sentinelPort);
     }

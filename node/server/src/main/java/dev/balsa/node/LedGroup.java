@@ -44,13 +44,17 @@ record LedGroup(Replica group, NodeView.Identity identity, Supplier<PlacementPol
 
     private boolean mayLead(ClusterMap.Group row, String raftAddress) {
         ClusterMap.Node node = identity.leaders().nodeAt(raftAddress);
-        return node != null && row.members().contains(node.id()) && !policy.get().drained().contains(node.id());
+        return node != null
+                && row.members().contains(node.id())
+                && !policy.get().drained().contains(node.id());
     }
 
     @Override
     public boolean isDesired() {
-        return hasToLeave() || policy.get().leaders().containsKey(group.id())
-                || policy.get().balance() == PlacementPolicy.Balance.NOW && identity.map().groups().size() > 1;
+        return hasToLeave()
+                || policy.get().leaders().containsKey(group.id())
+                || policy.get().balance() == PlacementPolicy.Balance.NOW
+                        && identity.map().groups().size() > 1;
     }
 
     @Override

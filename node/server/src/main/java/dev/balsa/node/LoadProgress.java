@@ -19,6 +19,7 @@ final class LoadProgress {
     private static final Logger LOG = LoggerFactory.getLogger(LoadProgress.class);
     /** Less is loaded before a client would ask twice. */
     private static final long NOTICEABLE_BYTES = 4 << 20;
+
     private static final long LONG_LOG_BYTES = 32 << 20;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -61,15 +62,19 @@ final class LoadProgress {
         GroupStatus start = replica.raft().status();
         long applied = start.appliedIndex();
         long advancedNanos = System.nanoTime();
-        while (start.logBytes() >= LONG_LOG_BYTES && (applied < start.lastIndex() || replica.isBehind())
-                && System.nanoTime() - advancedNanos < STALLED_NANOS && !replica.backend().isBusy()
+        while (start.logBytes() >= LONG_LOG_BYTES
+                && (applied < start.lastIndex() || replica.isBehind())
+                && System.nanoTime() - advancedNanos < STALLED_NANOS
+                && !replica.backend().isBusy()
                 && !stopped.getAsBoolean()) {
             openPorts();
             LockSupport.parkNanos(POLL_NANOS);
             long before = applied;
             applied = replica.raft().status().appliedIndex();
             advancedNanos = applied > before ? System.nanoTime() : advancedNanos;
-            report("replaying the log of group " + Replica.name(replica.id()), applied - start.snapshotIndex(),
+            report(
+                    "replaying the log of group " + Replica.name(replica.id()),
+                    applied - start.snapshotIndex(),
                     start.lastIndex() - start.snapshotIndex());
         }
     }

@@ -59,6 +59,7 @@ final class LocalReplicas implements AutoCloseable {
     private final String groupPrefix;
     /** Replicas of groups that are not in the map yet, and get no requests. */
     private final Map<Integer, Replica> bootstrapping = new ConcurrentHashMap<>();
+
     private volatile ClusterMetadata followed = ClusterMetadata.NONE;
     private boolean closed;
 
@@ -70,9 +71,17 @@ final class LocalReplicas implements AutoCloseable {
      * @param onCreated receives each replica before it applies its first entry
      * @param groupPrefix precedes the names of the groups in Raft
      */
-    LocalReplicas(NodeConfig config, NodeView.Identity identity, InitialMap initialMap, GroupSettings settings,
-            EventLoopGroup loops, JRaftHost raft, Replica.Surroundings shared, ReplicaRegistry groups,
-            Consumer<Replica> onCreated, String groupPrefix) {
+    LocalReplicas(
+            NodeConfig config,
+            NodeView.Identity identity,
+            InitialMap initialMap,
+            GroupSettings settings,
+            EventLoopGroup loops,
+            JRaftHost raft,
+            Replica.Surroundings shared,
+            ReplicaRegistry groups,
+            Consumer<Replica> onCreated,
+            String groupPrefix) {
         this.onCreated = onCreated;
         this.groupPrefix = groupPrefix;
         this.config = config;
@@ -121,7 +130,10 @@ final class LocalReplicas implements AutoCloseable {
     }
 
     private static List<String> addresses(ClusterMap map, Predicate<String> ids) {
-        return map.nodes().stream().filter(node -> ids.test(node.id())).map(ClusterMap.Node::raftAddress).toList();
+        return map.nodes().stream()
+                .filter(node -> ids.test(node.id()))
+                .map(ClusterMap.Node::raftAddress)
+                .toList();
     }
 
     /** @param initialMembers if this node is not listed, the members that already have the data */
@@ -134,10 +146,15 @@ final class LocalReplicas implements AutoCloseable {
                 initialMembers,
                 new RaftConfig.Elections(config.electionTimeoutMillis(), config.electionSpreadMillis()),
                 new RaftConfig.Log(config.raftLog(), settings::syncsEachBatch, config.logMemoryMaxBytes()),
-                RaftLimits.of(4 * Math.max(Window.ENTRIES_MAX, config.entriesInFlightMax()),
-                        config.diskReserveBytes()));
-        Replica replica = new Replica(identity.firstSlots().of(group), limits(), leastUsedLoop(), shared,
-                self.raftAddress(), new SecureRandom().nextLong());
+                RaftLimits.of(
+                        4 * Math.max(Window.ENTRIES_MAX, config.entriesInFlightMax()), config.diskReserveBytes()));
+        Replica replica = new Replica(
+                identity.firstSlots().of(group),
+                limits(),
+                leastUsedLoop(),
+                shared,
+                self.raftAddress(),
+                new SecureRandom().nextLong());
         onCreated.accept(replica);
         replica.open(raft.start(raftConfig.withTimes(replica.times()), replica.machine()));
         return replica;
@@ -145,15 +162,18 @@ final class LocalReplicas implements AutoCloseable {
 
     /** Returns the loop with the fewest replicas. Netty's round robin would skip loops, because others call it too. */
     private EventLoop leastUsedLoop() {
-        List<EventLoop> used = Stream.concat(groups.stream(), bootstrapping.values().stream()).map(Replica::loop)
+        List<EventLoop> used = Stream.concat(groups.stream(), bootstrapping.values().stream())
+                .map(Replica::loop)
                 .toList();
         return (EventLoop) StreamSupport.stream(loops.spliterator(), false)
-                .min(Comparator.comparingInt(loop -> Collections.frequency(used, loop))).orElseThrow();
+                .min(Comparator.comparingInt(loop -> Collections.frequency(used, loop)))
+                .orElseThrow();
     }
 
     private SlotGroupConfig limits() {
         // All groups fill their apply queues at the same time when they replay their logs.
-        long replicas = Math.max(1, identity.map().groups().stream().filter(this::isMember).count());
+        long replicas = Math.max(
+                1, identity.map().groups().stream().filter(this::isMember).count());
         long heapShare = Runtime.getRuntime().maxMemory() / 8 / replicas;
         return new SlotGroupConfig(
                 config.databases(),
@@ -175,18 +195,21 @@ final class LocalReplicas implements AutoCloseable {
     /** Returns the controller that opens and closes replicas as the map and the spec change. */
     Controller controller(MetadataStore metadata, RemoteGroups remote) {
         // Opening a replica blocks in file I/O, which would occupy the carrier of a virtual thread.
-        Scheduler threads = new ThreadScheduler(Thread.ofPlatform().daemon().name("balsa-groups").factory());
+        Scheduler threads = new ThreadScheduler(
+                Thread.ofPlatform().daemon().name("balsa-groups").factory());
         return _ -> {
             ClusterMetadata now = metadata.cached();
             boolean due = now.map().epoch() != followed.map().epoch()
                     || now.groups().version() != followed.groups().version()
                     || groups.stream().anyMatch(this::isSurplus);
-            return !due ? List.of() : List.of(threads.step("opening and closing replicas", () -> {
-                // The read is linearizable, because a replay of the log would bring removed groups back.
-                ClusterMetadata newest = metadata.read();
-                follow(metadata.map(newest), newest.groups(), remote);
-                followed = newest;
-            }));
+            return !due
+                    ? List.of()
+                    : List.of(threads.step("opening and closing replicas", () -> {
+                        // The read is linearizable, because a replay of the log would bring removed groups back.
+                        ClusterMetadata newest = metadata.read();
+                        follow(metadata.map(newest), newest.groups(), remote);
+                        followed = newest;
+                    }));
         };
     }
 
@@ -226,7 +249,9 @@ final class LocalReplicas implements AutoCloseable {
         spec.bootstrapping().forEach((id, initialMembers) -> {
             // Without all of them, this node would bootstrap with a different member list.
             boolean complete = initialMembers.stream().allMatch(node -> map.node(node) != null);
-            if (complete && map.group(id) == null && !bootstrapping.containsKey(id)
+            if (complete
+                    && map.group(id) == null
+                    && !bootstrapping.containsKey(id)
                     && initialMembers.contains(self.id())) {
                 LOG.info("group {} is being bootstrapped", id);
                 ClusterMap.Group row = new ClusterMap.Group(id, List.of(), initialMembers);
@@ -244,7 +269,8 @@ final class LocalReplicas implements AutoCloseable {
             // A restart with the old map would miss the directory of a group that it lists.
             throw new IOException("the latest cluster map has not been saved yet");
         }
-        Predicate<Integer> needed = id -> map.group(id) != null || spec.bootstrapping().containsKey(id);
+        Predicate<Integer> needed =
+                id -> map.group(id) != null || spec.bootstrapping().containsKey(id);
         List<Replica> ended = new ArrayList<>(bootstrapping.values());
         groups.forEach(ended::add);
         ended.removeIf(group -> needed.test(group.id()));

@@ -40,7 +40,8 @@ final class LostNodeRemoval implements Controller {
 
     @Override
     public List<Step> reconcile(long nowMillis) {
-        return done || metadata.replica().raft().leadership().leader() == null ? List.of()
+        return done || metadata.replica().raft().leadership().leader() == null
+                ? List.of()
                 : List.of(ThreadScheduler.VIRTUAL.step("removing the lost nodes", this::remove));
     }
 
@@ -50,7 +51,9 @@ final class LostNodeRemoval implements Controller {
         ClusterMap map = stored;
         for (ClusterMap.Node node : stored.nodes()) {
             if (!recovery.survivors().contains(node.id())) {
-                map = new MapChange.RemoveNode(node.id(), state.groups().policy().spread(), Map.of()).applyTo(map);
+                map = new MapChange.RemoveNode(
+                                node.id(), state.groups().policy().spread(), Map.of())
+                        .applyTo(map);
             }
         }
         // A survivor may have heard of a map that the log lacks, and adopts only a higher epoch.

@@ -37,6 +37,7 @@ final class MembershipReconciler implements Controller {
 
     /** A new node enters the map before it opens its ports, so adding it fails at first. */
     private static final long STARTUP_MILLIS = 30_000;
+
     private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
 
     private final NodeView.Identity identity;
@@ -63,7 +64,11 @@ final class MembershipReconciler implements Controller {
      *
      * @param directory the directory in which the map is saved for the next start
      */
-    MembershipReconciler(NodeView.Identity identity, ReplicaRegistry groups, MetadataStore metadata, Path directory,
+    MembershipReconciler(
+            NodeView.Identity identity,
+            ReplicaRegistry groups,
+            MetadataStore metadata,
+            Path directory,
             Executor background,
             Others others) {
         this.identity = identity;
@@ -105,9 +110,11 @@ final class MembershipReconciler implements Controller {
     /** Returns the desired members of a group, as node IDs by Raft address. */
     private static Map<String, String> desired(ClusterMap map, Replica group) {
         ClusterMap.Group row = map.group(group.id());
-        return row == null ? Map.of() : map.nodes().stream()
-                .filter(node -> row.members().contains(node.id()))
-                .collect(Collectors.toMap(ClusterMap.Node::raftAddress, ClusterMap.Node::id, (id, _) -> id));
+        return row == null
+                ? Map.of()
+                : map.nodes().stream()
+                        .filter(node -> row.members().contains(node.id()))
+                        .collect(Collectors.toMap(ClusterMap.Node::raftAddress, ClusterMap.Node::id, (id, _) -> id));
     }
 
     private void keep(ClusterMap map) {
@@ -122,20 +129,26 @@ final class MembershipReconciler implements Controller {
     public List<Step> reconcile(long nowMillis) {
         ClusterMap map = identity.map();
         // A group that this node is leaving may have stopped replicating to it.
-        boolean led = groups.stream().allMatch(group -> group.raft().leadership().leader() != null
-                || map.node(identity.nodeId()) != null && !desired(map, group).containsValue(identity.nodeId()));
+        boolean led = groups.stream()
+                .allMatch(group -> group.raft().leadership().leader() != null
+                        || map.node(identity.nodeId()) != null
+                                && !desired(map, group).containsValue(identity.nodeId()));
         alone = led ? 0 : alone + 1;
         if (map.epoch() != seenEpoch) {
             seenEpoch = map.epoch();
             seenMillis = nowMillis;
         }
         boolean recent = nowMillis - seenMillis < STARTUP_MILLIS;
-        return List.of(new Step("membership change", () -> !recent ? step(map) : step(map).handle((_, failure) -> {
-            if (failure != null) {
-                LOG.debug("membership change failed, will retry: {}", failure.toString());
-            }
-            return true;
-        })));
+        return List.of(new Step(
+                "membership change",
+                () -> !recent
+                        ? step(map)
+                        : step(map).handle((_, failure) -> {
+                            if (failure != null) {
+                                LOG.debug("membership change failed, will retry: {}", failure.toString());
+                            }
+                            return true;
+                        })));
     }
 
     private CompletableFuture<?> step(ClusterMap map) {
@@ -153,8 +166,10 @@ final class MembershipReconciler implements Controller {
         for (Replica group : groups) {
             if (group.isLeader() && !group.raft().hasDesiredMembers()) {
                 // The local metadata may be stale.
-                return metadata.replica().newest(state -> state.cluster().map().epoch())
-                        .thenCompose(epoch -> epoch > map.epoch() ? DONE : group.raft().changeMembers());
+                return metadata.replica()
+                        .newest(state -> state.cluster().map().epoch())
+                        .thenCompose(epoch ->
+                                epoch > map.epoch() ? DONE : group.raft().changeMembers());
             }
         }
         return DONE;
@@ -170,8 +185,12 @@ final class MembershipReconciler implements Controller {
 
     /** Writes this node's entry into the map, unless the map has changed (compare-and-set). */
     private CompletableFuture<byte[]> enter(ClusterMap map, ClusterMap.Node leader) {
-        return others.ask.apply(leader.clusterAddress(), InternalCommand.GROUP.args(0,
-                InternalCommand.SET_MAP.words(ClusterMapCodec.encode(map.with(self).next()))));
+        return others.ask.apply(
+                leader.clusterAddress(),
+                InternalCommand.GROUP.args(
+                        0,
+                        InternalCommand.SET_MAP.words(
+                                ClusterMapCodec.encode(map.with(self).next()))));
     }
 
     /**
@@ -179,24 +198,29 @@ final class MembershipReconciler implements Controller {
      * down. It may also have been meant to bootstrap a cluster that the others have formed without it.
      */
     private CompletableFuture<?> askAround(ClusterMap map) {
-        List<ClusterMap.Node> nodes = map.nodes().stream().filter(node -> !node.id().equals(self.id())).toList();
+        List<ClusterMap.Node> nodes = map.nodes().stream()
+                .filter(node -> !node.id().equals(self.id()))
+                .toList();
         if (nodes.isEmpty()) {
             return DONE;
         }
         ClusterMap.Node asked = nodes.get(alone % nodes.size());
-        return others.ask.apply(asked.clusterAddress(), InternalCommand.MAP.args()).thenCompose(reply -> {
-            ClusterMap heard = RespReply.parse(reply) instanceof RespReply.Bulk bulk
-                    ? ClusterMapCodec.decode(bulk.bytes()) : ClusterMap.EMPTY;
-            // The address may belong to a different cluster by now.
-            boolean known = heard.node(asked.id()) != null;
-            if (known && heard.node(self.id()) == null && isNew()) {
-                return enter(heard, asked);
-            }
-            if (known) {
-                take(heard);
-            }
-            return CompletableFuture.completedFuture(reply);
-        });
+        return others.ask
+                .apply(asked.clusterAddress(), InternalCommand.MAP.args())
+                .thenCompose(reply -> {
+                    ClusterMap heard = RespReply.parse(reply) instanceof RespReply.Bulk bulk
+                            ? ClusterMapCodec.decode(bulk.bytes())
+                            : ClusterMap.EMPTY;
+                    // The address may belong to a different cluster by now.
+                    boolean known = heard.node(asked.id()) != null;
+                    if (known && heard.node(self.id()) == null && isNew()) {
+                        return enter(heard, asked);
+                    }
+                    if (known) {
+                        take(heard);
+                    }
+                    return CompletableFuture.completedFuture(reply);
+                });
     }
 
     /** Returns whether no local replica has ever been a member of its group. */

@@ -58,7 +58,6 @@ import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.connection.SocketFile;
-import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
@@ -116,8 +115,9 @@ final class NodeBuilder {
     private final EventLoopGroup loops;
     private final ExecutorService background;
     /** Runs the controllers and samples the metrics. They take Raft's locks and read files, which delays requests. */
-    private final ScheduledExecutorService control =
-            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("balsa-control").factory());
+    private final ScheduledExecutorService control = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("balsa-control").factory());
+
     private final ClusterCredentials credentials;
     private final ReplicaRegistry registry = new ReplicaRegistry();
     private final Broker broker;
@@ -131,8 +131,13 @@ final class NodeBuilder {
 
     private record Replicas(LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds) {}
 
-    private record Routing(NodeClusterView routes, UpstreamSettings links, @Nullable TlsLinks tls,
-            BiFunction<String, Args, CompletableFuture<byte[]>> ask, MetadataStore metadata, NodeStatusClient nodes,
+    private record Routing(
+            NodeClusterView routes,
+            UpstreamSettings links,
+            @Nullable TlsLinks tls,
+            BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+            MetadataStore metadata,
+            NodeStatusClient nodes,
             NodeStatusClient probes) {}
 
     /** Starts a node, and returns when its ports are open. */
@@ -166,23 +171,28 @@ final class NodeBuilder {
         if (map.epoch() == 1 || LastRun.exists(config.dir())) {
             initialMap.warnOfMissing();
         }
-        identity = new NodeView.Identity(nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map),
-                recovery.recovery());
+        identity = new NodeView.Identity(
+                nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map), recovery.recovery());
         self = Objects.requireNonNull(map.node(nodeId));
         LocalReplicas.verify(config.dir(), map, self);
         settings = config.settings();
         node = new Node(settings.number("shutdown-timeout"));
         credentials = new ClusterCredentials(config, identity);
-        broker = new Broker(config.clusterPort() == 0 ? null
-                : LastRun.next(config.dir(), config.tlsPort(), Kind.toInt(config.value("sentinel-port"))),
+        broker = new Broker(
+                config.clusterPort() == 0
+                        ? null
+                        : LastRun.next(config.dir(), config.tlsPort(), Kind.toInt(config.value("sentinel-port"))),
                 System::nanoTime);
         notifications = new KeyspaceNotifications(broker);
         int threads = config.ioThreads(
-                (int) map.groups().stream().filter(group -> group.members().contains(nodeId)).count(),
+                (int) map.groups().stream()
+                        .filter(group -> group.members().contains(nodeId))
+                        .count(),
                 Runtime.getRuntime().availableProcessors());
         settings.found("io-threads", Integer.toString(threads));
         loops = RespServer.newLoops(threads, config.ioTransport());
-        background = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("balsa-background").factory());
+        background = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name("balsa-background").factory());
     }
 
     private Node build(Consumer<String> logLevel) throws IOException {
@@ -214,12 +224,23 @@ final class NodeBuilder {
         PeerProbe probe = new PeerProbe(identity, config.dir(), registry.metadataGroup(), routing.probes, node);
         controllers.add(probe).add(new LostNodeRemoval(recovery, config.dir(), routing.metadata));
         if (identity.recovery().generation() > 0) {
-            controllers.add(_ -> replicated.isVerified() || registry.metadataGroup().raft().status().leader() == null
-                    ? List.of() : List.of(ThreadScheduler.VIRTUAL.step("verifying the saved settings",
-                            () -> replicated.verify(routing.metadata.readRetrying().config()))));
+            controllers.add(_ -> replicated.isVerified()
+                            || registry.metadataGroup().raft().status().leader() == null
+                    ? List.of()
+                    : List.of(ThreadScheduler.VIRTUAL.step(
+                            "verifying the saved settings",
+                            () -> replicated.verify(
+                                    routing.metadata.readRetrying().config()))));
         }
-        Administration administration = new Administration(view, settings, latency.slowLog, latency.requests,
-                latency.events, routing.ask::apply, shared, clusterCommands(view, replicas, routing, services, probe));
+        Administration administration = new Administration(
+                view,
+                settings,
+                latency.slowLog,
+                latency.requests,
+                latency.events,
+                routing.ask::apply,
+                shared,
+                clusterCommands(view, replicas, routing, services, probe));
         node.onClose(administration::close);
         settings.follow("loglevel", logLevel);
         Frontend clients = startFrontend(routing, administration);
@@ -241,10 +262,16 @@ final class NodeBuilder {
             http.serve(administration.metrics(), clients);
         }
         ClusterMap map = identity.map();
-        LOG.info("Balsa {} serves: node {} ({}), port {}, tls-port {}, cluster-port {}, {} of {} members, data in {}",
-                Versions.BALSA, map.name(identity.nodeId()), identity.nodeId(), config.port(), config.tlsPort(),
+        LOG.info(
+                "Balsa {} serves: node {} ({}), port {}, tls-port {}, cluster-port {}, {} of {} members, data in {}",
+                Versions.BALSA,
+                map.name(identity.nodeId()),
+                identity.nodeId(),
+                config.port(),
+                config.tlsPort(),
                 config.clusterPort(),
-                map.groups().size() == 1 ? "one group" : map.groups().size() + " groups", map.nodes().size(),
+                map.groups().size() == 1 ? "one group" : map.groups().size() + " groups",
+                map.nodes().size(),
                 config.dir());
         return node;
     }
@@ -264,17 +291,35 @@ final class NodeBuilder {
 
     private Replicas openReplicas(Latency latency, LoadProgress progress) throws IOException {
         Set<String> skipped = CrashGuard.positions(config.value("skip-commands"));
-        GroupSettings groupSettings = new GroupSettings(settings, identity, registry, notifications, scripts,
-                group -> new CrashGuard(group, config.dir().resolve(group), skipped), progress);
+        GroupSettings groupSettings = new GroupSettings(
+                settings,
+                identity,
+                registry,
+                notifications,
+                scripts,
+                group -> new CrashGuard(group, config.dir().resolve(group), skipped),
+                progress);
         var limits = new DumpFile.Limits(
                 config.dbFileName().isEmpty(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         // The dump has its own thread, so that snapshots do not wait for it with their views open.
-        DumpFile dump = new DumpFile(config.dumpFile(), self.host() + ":" + config.clientPort(), limits, registry,
+        DumpFile dump = new DumpFile(
+                config.dumpFile(),
+                self.host() + ":" + config.clientPort(),
+                limits,
+                registry,
                 task -> Thread.ofPlatform().daemon().name("balsa-dump").start(task));
         Feeds feeds = new Feeds(registry, identity.nodeId(), identity::map, identity.level());
-        LocalReplicas local = new LocalReplicas(config, identity, initialMap, groupSettings, loops, openRaft(),
+        LocalReplicas local = new LocalReplicas(
+                config,
+                identity,
+                initialMap,
+                groupSettings,
+                loops,
+                openRaft(),
                 new Replica.Surroundings(groupSettings, latency.requests, background, this::onLeader, node::fail),
-                registry, feeds::attach, groupPrefix);
+                registry,
+                feeds::attach,
+                groupPrefix);
         node.onClose(local::close);
         Staging redisData = FirstStart.begin(config, progress);
         FirstStart.setRedisFilesAside(config, redisData, dump);
@@ -299,8 +344,7 @@ final class NodeBuilder {
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
         if (identity.level().get() != ClusterVersion.NEWEST) {
-            LOG.warn("new features are disabled: {}",
-                    identity.level().get().unfinalizedReason());
+            LOG.warn("new features are disabled: {}", identity.level().get().unfinalizedReason());
         }
         // The first release does not know the journal, and could not open the logs after a crash.
         if (identity.level().supports(Feature.JOURNAL)) {
@@ -320,14 +364,16 @@ final class NodeBuilder {
         long millis = config.bootstrapDelayMillis();
         if (millis > 0 && identity.map().epoch() == 1) {
             host.holdBootstrap(true);
-            var _ = frontend.thenRunAsync(() -> host.holdBootstrap(node.isStopped() || !node.joins().isEmpty()),
+            var _ = frontend.thenRunAsync(
+                    () -> host.holdBootstrap(node.isStopped() || !node.joins().isEmpty()),
                     CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
         }
     }
 
     private void followLeasePolicy(JRaftHost host) {
         Settings.JointApplier apply = values -> {
-            String mode = values.apply("read-consistency").toUpperCase(Locale.ROOT).replace('-', '_');
+            String mode =
+                    values.apply("read-consistency").toUpperCase(Locale.ROOT).replace('-', '_');
             host.leasePolicy(new LeasePolicy(LeasePolicy.Mode.valueOf(mode), Kind.toInt(values.apply("lease-millis"))));
             return null;
         };
@@ -337,7 +383,9 @@ final class NodeBuilder {
 
     private void onLeader(int group, long term, String raftAddress) {
         identity.leaders().onLeader(group, term, raftAddress.isEmpty() ? null : raftAddress);
-        if (!raftAddress.isEmpty() && identity.map().group(group) != null && groupsWithLeader.add(group)
+        if (!raftAddress.isEmpty()
+                && identity.map().group(group) != null
+                && groupsWithLeader.add(group)
                 && groupsWithLeader.size() == identity.map().groups().size()) {
             background.execute(this::keepMap);
         }
@@ -355,8 +403,10 @@ final class NodeBuilder {
 
     private Routing connect(Replicas replicas) {
         TlsLinks clusterTls = TlsLinks.of(config.value("tls-cluster"), tls);
-        UpstreamSettings anyNode = UpstreamSettings.DEFAULT.withSecret(credentials::linkSecret).withTls(clusterTls);
-        UpstreamSettings links = anyNode.withGeneration(new Generation(identity.recovery().generation()));
+        UpstreamSettings anyNode =
+                UpstreamSettings.DEFAULT.withSecret(credentials::linkSecret).withTls(clusterTls);
+        UpstreamSettings links =
+                anyNode.withGeneration(new Generation(identity.recovery().generation()));
         NodeClusterView routes = new NodeClusterView(identity, replicas.feeds::group, links, settings, loops.next());
         node.onClose(routes::close);
         // Only the probe has links to the nodes of other generations.
@@ -364,9 +414,17 @@ final class NodeBuilder {
         node.onClose(probes::close);
         BiFunction<String, Args, CompletableFuture<byte[]>> ask =
                 (address, query) -> routes.ask(loops.next(), address, query);
-        ClusterClient cluster = new ClusterClient(identity.leaders(), routes::send, ThreadScheduler.VIRTUAL,
+        ClusterClient cluster = new ClusterClient(
+                identity.leaders(),
+                routes::send,
+                ThreadScheduler.VIRTUAL,
                 new NodeMigrationPolicy(settings, identity.level()));
-        return new Routing(routes, links, clusterTls, ask, new MetadataStore(registry.metadataGroup(), cluster),
+        return new Routing(
+                routes,
+                links,
+                clusterTls,
+                ask,
+                new MetadataStore(registry.metadataGroup(), cluster),
                 new NodeStatusClient(ask, cluster.scheduler()),
                 new NodeStatusClient((to, query) -> probes.ask(loops.next(), to, query), cluster.scheduler()));
     }
@@ -375,7 +433,11 @@ final class NodeBuilder {
 
     private NodeView.Services createServices(Replicas replicas, Routing routing, ControllerLoop controllers) {
         MetadataStore metadata = routing.metadata;
-        PsyncServer psync = new PsyncServer(registry, config, settings, frontend::resultNow,
+        PsyncServer psync = new PsyncServer(
+                registry,
+                config,
+                settings,
+                frontend::resultNow,
                 new ConsistentCuts.Others(identity.nodeId(), identity.leaders(), routing.ask),
                 identity.recovery().shortId());
         BackupElection election = new BackupElection(identity, metadata.replica());
@@ -383,12 +445,22 @@ final class NodeBuilder {
                 new BackupScheduler(settings, psync.origin(), election::isWriter, election::vacancy, config.dir());
         var migrations = new SlotMigrationController(registry, metadata, settings.number("move-bytes-per-second-max"));
         LoadBalancer balancer = new LoadBalancer(metadata, routing.nodes, settings.number("balance-after-seconds"));
-        controllers.add(new TransactionRecovery(registry, metadata))
-                .add(new LeaderBalancer(() -> registry.stream()
-                        .map(group -> new LedGroup(group, identity, () -> metadata.cached().groups().policy()))
-                        .toList(),
+        controllers
+                .add(new TransactionRecovery(registry, metadata))
+                .add(new LeaderBalancer(
+                        () -> registry.stream()
+                                .map(group -> new LedGroup(
+                                        group,
+                                        identity,
+                                        () -> metadata.cached().groups().policy()))
+                                .toList(),
                         settings.number("spread-leaders-after-millis")))
-                .add(new MembershipReconciler(identity, registry, metadata, config.dir(), background,
+                .add(new MembershipReconciler(
+                        identity,
+                        registry,
+                        metadata,
+                        config.dir(),
+                        background,
                         new MembershipReconciler.Others(routing.ask, () -> node.stop(false))))
                 .add(migrations)
                 .add(replicas.local.controller(metadata, routing.routes.elsewhere()))
@@ -402,13 +474,16 @@ final class NodeBuilder {
         return new NodeView.Services(replicas.dump, psync, backups, () -> migrations.doing(controllers), balancer);
     }
 
-    private List<AdminRow> clusterCommands(NodeView view, Replicas replicas, Routing routing,
-            NodeView.Services services, PeerProbe probe) {
+    private List<AdminRow> clusterCommands(
+            NodeView view, Replicas replicas, Routing routing, NodeView.Services services, PeerProbe probe) {
         ClusterAdminCommands changes = new ClusterAdminCommands(view, routing.metadata, routing.nodes);
         List<AdminRow> own = List.of(
                 new AdminRow(InternalCommand.AT, call -> {
                     call.later();
-                    routing.routes.at(call.request(), call.args().copy(), frontend.resultNow().commands());
+                    routing.routes.at(
+                            call.request(),
+                            call.args().copy(),
+                            frontend.resultNow().commands());
                 }),
                 new AdminRow("cluster|failover", changes::failover),
                 new AdminRow("cluster|forget", changes::forget),
@@ -416,7 +491,8 @@ final class NodeBuilder {
                 HeatCommand.row(registry));
         List<AdminRow> migrations = new MigrationCommands(view, routing.metadata, routing.nodes).table();
         return Stream.of(own, services.psync().table(), replicas.feeds.table(), migrations, probe.table())
-                .flatMap(List::stream).toList();
+                .flatMap(List::stream)
+                .toList();
     }
 
     private void startTasks(Replicas replicas, NodeView.Services services, ControllerLoop controllers) {
@@ -434,7 +510,10 @@ final class NodeBuilder {
             every(PROGRESS_MILLIS, "Pub/Sub positions", () -> registry.forEach(Replica::reportApplied));
         }
         every(TASK_MILLIS, "change feeds", replicas.feeds::reconcile);
-        every(control, ControllerLoop.TICK_MILLIS, "cluster controllers",
+        every(
+                control,
+                ControllerLoop.TICK_MILLIS,
+                "cluster controllers",
                 () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
         node.onClose(controllers::close);
     }
@@ -451,9 +530,10 @@ final class NodeBuilder {
     // -- frontend and ports -----------------------------------------------------------------------------------------
 
     private Frontend startFrontend(Routing routing, Administration administration) throws IOException {
-        List<CommandSpec> commands = Commands.TABLE.all().stream().map(Command::spec).toList();
-        Frontend made = new Frontend(FrontendDirectives.bind(settings, config), commands, routing.routes,
-                administration.backend(), broker);
+        List<CommandSpec> commands =
+                Commands.TABLE.all().stream().map(Command::spec).toList();
+        Frontend made = new Frontend(
+                FrontendDirectives.bind(settings, config), commands, routing.routes, administration.backend(), broker);
         frontend.complete(made);
         notifications.serve(made);
         scripts.serve(made);
@@ -485,7 +565,9 @@ final class NodeBuilder {
         listeners.followPort(settings, config.members().size() < 2);
         listeners.follow(settings, config.tlsLinks());
         listeners.openSentinelPort(settings, config.port() == 0 && config.tlsPort() != 0);
-        listeners.open(config.clusterPort() == 0 ? -1 : config.clusterPort(), Mode.CLUSTER,
+        listeners.open(
+                config.clusterPort() == 0 ? -1 : config.clusterPort(),
+                Mode.CLUSTER,
                 clusterTls == null ? null : clusterTls.accepting(Tls.Port.CLUSTER));
     }
 }

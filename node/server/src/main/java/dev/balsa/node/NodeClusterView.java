@@ -46,8 +46,12 @@ final class NodeClusterView implements ClusterView, LeaderSource {
      * @param local returns the local replica of a group
      * @param loop any event loop, for requests that this process originates
      */
-    NodeClusterView(NodeView.Identity identity, IntFunction<@Nullable Backend> local, UpstreamSettings links,
-            Settings settings, EventLoop loop) {
+    NodeClusterView(
+            NodeView.Identity identity,
+            IntFunction<@Nullable Backend> local,
+            UpstreamSettings links,
+            Settings settings,
+            EventLoop loop) {
         this.nodeId = identity.nodeId();
         this.leaders = identity.leaders();
         this.local = local;
@@ -55,8 +59,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         this.upstreams = new Upstreams(links, this);
         upstreams.follow(settings);
         this.atNodes = new AtNodes(upstreams);
-        this.elsewhere =
-                new RemoteGroups(nodeId, leaders, (address, question) -> ask(loop, address, question), loop);
+        this.elsewhere = new RemoteGroups(nodeId, leaders, (address, question) -> ask(loop, address, question), loop);
     }
 
     @Override
@@ -84,7 +87,8 @@ final class NodeClusterView implements ClusterView, LeaderSource {
             return here;
         }
         Backend known = remote.get(group);
-        return known != null || leaders.map().group(group) == null ? known
+        return known != null || leaders.map().group(group) == null
+                ? known
                 : remote.computeIfAbsent(group, upstreams::group);
     }
 
@@ -148,7 +152,8 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         if (backend == null) {
             then.accept(new Response.Refused(new Request.Refusal.Unavailable("there is no group " + group), command));
         } else {
-            CommandSpec spec = Objects.requireNonNull(Commands.TABLE.find(command)).spec();
+            CommandSpec spec =
+                    Objects.requireNonNull(Commands.TABLE.find(command)).spec();
             loop.execute(() -> backend.submit(new InternalRequest(spec, loop, then), command));
         }
     }

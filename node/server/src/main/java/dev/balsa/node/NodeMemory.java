@@ -42,7 +42,8 @@ final class NodeMemory implements ReplySpool.Memory {
 
     /** Returns the error that names the exceeded limit. */
     String refusal(String atMaxMemory) {
-        return overMaxMemoryBytes() <= 0 ? HeapLimits.LASTING_USED_UP
+        return overMaxMemoryBytes() <= 0
+                ? HeapLimits.LASTING_USED_UP
                 : maxMemoryBytes == 0 ? MachineMemory.USED_UP : atMaxMemory;
     }
 

@@ -41,10 +41,10 @@ final class NodeUsers {
     static void start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
             throws IOException {
         Users users = frontend.users();
-        settings.follow("acl-pubsub-default",
-                value -> users.newUsersHaveAllChannels(value.equals("allchannels")));
+        settings.follow("acl-pubsub-default", value -> users.newUsersHaveAllChannels(value.equals("allchannels")));
         settings.follow("acllog-max-len", value -> frontend.aclLog().lengthMax(Kind.toInt(value)));
-        users.links().secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
+        users.links()
+                .secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
         configure(config, frontend);
         if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {
             LOG.warn("requirepass has no effect, and clients need no password: the aclfile or a user line defines the"
@@ -77,20 +77,25 @@ final class NodeUsers {
     private static boolean warn(NodeConfig config, Definition configured, Users users) {
         List<String> others = overruled(config, configured, users.definition());
         if (!others.isEmpty()) {
-            LOG.warn("the configuration of {} differs from the ACL in force and is IGNORED: since the first ACL"
-                    + " change, the cluster stores its own users. The old password is still valid and a newly"
-                    + " configured one is not: change it with 'ACL SETUSER {} resetpass >PASSWORD'",
-                    String.join(", ", others), others.getFirst());
+            LOG.warn(
+                    "the configuration of {} differs from the ACL in force and is IGNORED: since the first ACL"
+                            + " change, the cluster stores its own users. The old password is still valid and a newly"
+                            + " configured one is not: change it with 'ACL SETUSER {} resetpass >PASSWORD'",
+                    String.join(", ", others),
+                    others.getFirst());
         }
         return !others.isEmpty();
     }
 
     /** Returns the users whose definition by requirepass, user lines or the aclfile differs from the one in force. */
     static List<String> overruled(NodeConfig config, Definition configured, Definition now) {
-        boolean ofDefault = !config.requirepass().isEmpty() || !config.aclFile().isEmpty()
-                || config.users().stream().anyMatch(line -> line.values().getFirst().equals(User.DEFAULT));
+        boolean ofDefault = !config.requirepass().isEmpty()
+                || !config.aclFile().isEmpty()
+                || config.users().stream()
+                        .anyMatch(line -> line.values().getFirst().equals(User.DEFAULT));
         return configured.rules().entrySet().stream()
-                .filter(user -> now.version() > 0 && (ofDefault || !user.getKey().equals(User.DEFAULT))
+                .filter(user -> now.version() > 0
+                        && (ofDefault || !user.getKey().equals(User.DEFAULT))
                         && !user.getValue().equals(now.rules().get(user.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
@@ -98,21 +103,25 @@ final class NodeUsers {
 
     private static void configure(NodeConfig config, Frontend frontend) throws IOException {
         if (!config.aclFile().isEmpty() && !config.users().isEmpty()) {
-            throw config.users().getFirst().error("users are defined here and in the aclfile "
-                    + config.aclFile() + ": use only one of them");
+            throw config.users()
+                    .getFirst()
+                    .error("users are defined here and in the aclfile " + config.aclFile() + ": use only one of them");
         }
         boolean any = !config.users().isEmpty() || !config.aclFile().isEmpty();
         if (any && config.members().size() > 1 && config.clusterSecret().isEmpty()) {
             throw new ConfigFile.ConfigException("users need cluster-secret, the same on every node");
         }
         for (ConfigFile.Directive line : config.users()) {
-            String problem = frontend.users().configure(line.values().stream().map(ConfigText::latin).toList());
+            String problem = frontend.users()
+                    .configure(line.values().stream().map(ConfigText::latin).toList());
             if (problem != null) {
                 throw line.error(problem);
             }
         }
         if (!config.aclFile().isEmpty()) {
-            Users read = UserFile.read(Path.of(config.aclFile()), frontend.commands(),
+            Users read = UserFile.read(
+                    Path.of(config.aclFile()),
+                    frontend.commands(),
                     frontend.users().newUsersHaveAllChannels());
             for (String line : UserFile.lines(read.definition())) {
                 List<String> words = List.of(line.split(" ", -1));
@@ -137,8 +146,8 @@ final class NodeUsers {
     }
 
     private static Definition read(Path file) throws IOException {
-        SharedUsers known = SharedUsers.of(Files.readString(file, StandardCharsets.ISO_8859_1)
-                .getBytes(StandardCharsets.ISO_8859_1));
+        SharedUsers known = SharedUsers.of(
+                Files.readString(file, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1));
         return new Definition(known.version(), known.rules());
     }
 }

@@ -44,12 +44,22 @@ final class NodeView implements NodeState {
     private final Supplier<NodeFacts> facts;
 
     /** The background services that report their state. */
-    record Services(DumpFile dump, PsyncServer psync, BackupScheduler backups, Supplier<List<String>> migrations,
+    record Services(
+            DumpFile dump,
+            PsyncServer psync,
+            BackupScheduler backups,
+            Supplier<List<String>> migrations,
             LoadBalancer balancer) {}
 
     /** @param shutdown ends the process; if the argument is true, without transferring leadership first */
-    NodeView(Identity identity, NodeConfig config, ReplicaRegistry groups, Services services,
-            Supplier<NodeFacts> facts, Supplier<Frontend> frontend, Consumer<Boolean> shutdown) {
+    NodeView(
+            Identity identity,
+            NodeConfig config,
+            ReplicaRegistry groups,
+            Services services,
+            Supplier<NodeFacts> facts,
+            Supplier<Frontend> frontend,
+            Consumer<Boolean> shutdown) {
         this.facts = facts;
         this.config = config;
         this.identity = identity;
@@ -120,8 +130,7 @@ final class NodeView implements NodeState {
         return groups.find(group).map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
     }
 
-    record Identity(String nodeId, LeaderTable leaders, VersionFile level, FirstSlots firstSlots,
-            Recovery recovery) {
+    record Identity(String nodeId, LeaderTable leaders, VersionFile level, FirstSlots firstSlots, Recovery recovery) {
         ClusterMap map() {
             return leaders.map();
         }
@@ -149,10 +158,13 @@ final class NodeView implements NodeState {
 
     @Override
     public List<String> members(int group) {
-        return groups.find(group).stream().flatMap(here -> here.raft().peers().stream()).map(address -> {
-            ClusterMap.Node node = leaders().nodeAt(address);
-            return node == null ? address : node.id();
-        }).toList();
+        return groups.find(group).stream()
+                .flatMap(here -> here.raft().peers().stream())
+                .map(address -> {
+                    ClusterMap.Node node = leaders().nodeAt(address);
+                    return node == null ? address : node.id();
+                })
+                .toList();
     }
 
     @Override
@@ -196,9 +208,14 @@ final class NodeView implements NodeState {
 
     private GroupState state(Replica group) {
         int id = group.id();
-        return new GroupState(Objects.requireNonNullElse(map().group(id), group.spec()),
-                leaders().leader(id), leaders().leaderChanges(id), group.raft().status(),
-                group.stats(), group.saved().view(), group.times());
+        return new GroupState(
+                Objects.requireNonNullElse(map().group(id), group.spec()),
+                leaders().leader(id),
+                leaders().leaderChanges(id),
+                group.raft().status(),
+                group.stats(),
+                group.saved().view(),
+                group.times());
     }
 
     @Override
@@ -209,7 +226,8 @@ final class NodeView implements NodeState {
     @Override
     public CompletableFuture<Void> save() {
         String missing = Placement.missing(map(), nodeId());
-        return missing.isEmpty() ? services.dump.save()
+        return missing.isEmpty()
+                ? services.dump.save()
                 : CompletableFuture.failedFuture(new IllegalStateException(missing));
     }
 
@@ -247,12 +265,9 @@ final class NodeView implements NodeState {
         List<CompletableFuture<Boolean>> transfers = new ArrayList<>();
         for (Replica group : groups) {
             if (group.isLeader()) {
-                String peer =
-                        group.successor(address -> toNodeId == null ? mayLead(address) : isAt(address, toNodeId));
+                String peer = group.successor(address -> toNodeId == null ? mayLead(address) : isAt(address, toNodeId));
                 peer = peer != null || toNodeId != null ? peer : group.successor(_ -> true);
-                transfers.add(peer == null
-                        ? CompletableFuture.completedFuture(false)
-                        : group.transferLeadership(peer));
+                transfers.add(peer == null ? CompletableFuture.completedFuture(false) : group.transferLeadership(peer));
             }
         }
         return CompletableFuture.allOf(transfers.toArray(CompletableFuture[]::new))
@@ -281,14 +296,21 @@ final class NodeView implements NodeState {
 
     @Override
     public CompletableFuture<KeyCounts> keyCounts() {
-        List<CompletableFuture<@Nullable KeyCounts>> parts = groups.stream().map(Replica::keyCounts).toList();
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(_ -> KeyCounts.sum(
-                parts.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList()));
+        List<CompletableFuture<@Nullable KeyCounts>> parts =
+                groups.stream().map(Replica::keyCounts).toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> KeyCounts.sum(parts.stream()
+                        .map(CompletableFuture::join)
+                        .filter(Objects::nonNull)
+                        .toList()));
     }
 
     @Override
     public KeyCounts lastKeyCounts() {
-        return KeyCounts.sum(groups.stream().map(Replica::lastKeyCounts).filter(Objects::nonNull).toList());
+        return KeyCounts.sum(groups.stream()
+                .map(Replica::lastKeyCounts)
+                .filter(Objects::nonNull)
+                .toList());
     }
 
     @Override

@@ -55,9 +55,11 @@ final class PeerProbe implements Controller {
     }
 
     List<AdminRow> table() {
-        return List.of(new AdminRow(InternalCommand.RECOVER, this::recover),
+        return List.of(
+                new AdminRow(InternalCommand.RECOVER, this::recover),
                 new AdminRow(InternalCommand.REJOIN, this::rejoin),
-                new AdminRow(InternalCommand.GENERATION,
+                new AdminRow(
+                        InternalCommand.GENERATION,
                         call -> call.reply().integer(identity.recovery().generation())));
     }
 
@@ -93,9 +95,11 @@ final class PeerProbe implements Controller {
         if (group.leader() != null && !metadataGroup.isLeader()) {
             return List.of();
         }
-        return identity.map().nodes().stream().filter(peer -> !peer.id().equals(identity.nodeId()))
+        return identity.map().nodes().stream()
+                .filter(peer -> !peer.id().equals(identity.nodeId()))
                 .filter(peer -> group.followers().stream()
-                        .noneMatch(follower -> follower.alive() && follower.peer().equals(peer.raftAddress())))
+                        .noneMatch(
+                                follower -> follower.alive() && follower.peer().equals(peer.raftAddress())))
                 .toList();
     }
 
@@ -130,7 +134,10 @@ final class PeerProbe implements Controller {
     }
 
     private MemberState own() throws IOException {
-        return new MemberState(identity.nodeId(), RecoveryFile.hasData(directory), identity.map().epoch(),
+        return new MemberState(
+                identity.nodeId(),
+                RecoveryFile.hasData(directory),
+                identity.map().epoch(),
                 identity.recovery());
     }
 
@@ -160,11 +167,13 @@ final class PeerProbe implements Controller {
         if (known.equals(recovery)) {
             return;
         }
-        if (recovery.generation() != known.generation() + 1 || !recovery.survivors().contains(identity.nodeId())) {
+        if (recovery.generation() != known.generation() + 1
+                || !recovery.survivors().contains(identity.nodeId())) {
             throw new IOException("another recovery has started meanwhile: repeat the command");
         }
         new RecoveryFile(recovery, RecoveryFile.Stage.REQUESTED).write(directory);
-        LOG.warn("restarting to recover from a lost quorum; the survivors are {}",
+        LOG.warn(
+                "restarting to recover from a lost quorum; the survivors are {}",
                 identity.map().names(recovery.survivors()));
         node.restart();
     }
@@ -177,7 +186,8 @@ final class PeerProbe implements Controller {
             if (!recovery.equals(identity.recovery())) {
                 ClusterMap map = identity.map();
                 Map<String, NodeReport> statuses = new HashMap<>(nodes.status(map.nodes()));
-                statuses.entrySet().removeIf(status -> !status.getValue().text("id").equals(status.getKey()));
+                statuses.entrySet()
+                        .removeIf(status -> !status.getValue().text("id").equals(status.getKey()));
                 RecoveryCheck.requireCurrent(recovery, map, statuses);
             }
             request(recovery);

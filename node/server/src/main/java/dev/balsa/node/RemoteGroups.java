@@ -29,6 +29,7 @@ final class RemoteGroups {
     private static final int HURRY_MILLIS = 50;
     /** The number of nodes polled per second, regardless of the cluster size. */
     private static final int ASKED_IN_TURN = 8;
+
     private static final long NOT_YET = Long.MAX_VALUE;
     private static final int ANSWER_SECONDS = 5;
 
@@ -39,6 +40,7 @@ final class RemoteGroups {
     private final Set<Integer> hurrying = ConcurrentHashMap.newKeySet();
     /** The IDs of the nodes with a pending query. */
     private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
+
     private volatile Map<Integer, List<String>> bootstrapping = Map.of();
     private int turn;
     /** The groups whose leader has reported that this node is not a member, with its last index at the next poll. */
@@ -47,12 +49,13 @@ final class RemoteGroups {
     private record Said(long term, long lastIndex) {}
 
     /** @param ask sends a command to a cluster address */
-    RemoteGroups(String self, LeaderTable leaders, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
-            EventLoop loop) {
+    RemoteGroups(
+            String self, LeaderTable leaders, BiFunction<String, Args, CompletableFuture<byte[]>> ask, EventLoop loop) {
         this.self = self;
         this.leaders = leaders;
         // Staggers the rotation, so that nodes do not all poll the same peers at the same time.
-        this.turn = leaders.map().nodes().stream().map(ClusterMap.Node::id).toList().indexOf(self);
+        this.turn =
+                leaders.map().nodes().stream().map(ClusterMap.Node::id).toList().indexOf(self);
         this.ask = ask;
         this.loop = loop;
     }
@@ -70,7 +73,9 @@ final class RemoteGroups {
 
     /** Returns whether a member leads in a later term than the one that the local replica has reported. */
     private boolean isSuccessor(int group, ClusterMap.Node node, long term) {
-        return leaders.term(group) > 0 && term > leaders.term(group) && members(group).contains(node.id());
+        return leaders.term(group) > 0
+                && term > leaders.term(group)
+                && members(group).contains(node.id());
     }
 
     /**
@@ -105,7 +110,8 @@ final class RemoteGroups {
         if (node != null && !id.equals(self) && unanswered.add(id)) {
             var _ = ask.apply(node.clusterAddress(), LeaderUpdates.question(leaders))
                     // An older release does not support this query.
-                    .thenCompose(answer -> answer[0] == '-' ? ask.apply(node.clusterAddress(), STATUS)
+                    .thenCompose(answer -> answer[0] == '-'
+                            ? ask.apply(node.clusterAddress(), STATUS)
                             : CompletableFuture.completedFuture(answer))
                     .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
                     .whenComplete((_, _) -> unanswered.remove(id))
@@ -128,7 +134,9 @@ final class RemoteGroups {
     void slotsDiffer(String address) {
         ClusterMap map = leaders.map();
         if (!map.hasAllGroups(self)) {
-            map.nodes().stream().filter(node -> node.clusterAddress().equals(address)).forEach(node -> ask(node.id()));
+            map.nodes().stream()
+                    .filter(node -> node.clusterAddress().equals(address))
+                    .forEach(node -> ask(node.id()));
         }
     }
 
@@ -143,10 +151,13 @@ final class RemoteGroups {
             leaders.onLeader(group, leaders.term(group), null);
         }
         if (!loop.isShuttingDown() && hurrying.add(group)) {
-            var _ = loop.schedule(() -> {
-                hurrying.remove(group);
-                members(group).forEach(this::ask);
-            }, HURRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(
+                    () -> {
+                        hurrying.remove(group);
+                        members(group).forEach(this::ask);
+                    },
+                    HURRY_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -160,9 +171,13 @@ final class RemoteGroups {
     synchronized boolean counts(int group) throws IOException, InterruptedException {
         NodeReport now = leaderStatus(group);
         ClusterMap.Node own = leaders.map().node(self);
-        List<String> members = now == null ? List.of() : List.of(now.text("members").split(",", -1));
-        if (now == null || own == null || members.size() < 2 && members.getFirst().isEmpty()
-                || members.contains(self) || members.contains(own.raftAddress())) {
+        List<String> members =
+                now == null ? List.of() : List.of(now.text("members").split(",", -1));
+        if (now == null
+                || own == null
+                || members.size() < 2 && members.getFirst().isEmpty()
+                || members.contains(self)
+                || members.contains(own.raftAddress())) {
             without.remove(group);
             return true;
         }
@@ -185,9 +200,13 @@ final class RemoteGroups {
         if (leader == null || leader.id().equals(self)) {
             return null;
         }
-        return NodeReport.of(ThreadScheduler.VIRTUAL.await(ask.apply(leader.clusterAddress(), STATUS),
-                TimeUnit.SECONDS.toMillis(ANSWER_SECONDS))).groups().stream()
-                .filter(status -> status.number("id") == group && status.text("role").equals("leader"))
-                .findFirst().orElse(null);
+        return NodeReport.of(ThreadScheduler.VIRTUAL.await(
+                        ask.apply(leader.clusterAddress(), STATUS), TimeUnit.SECONDS.toMillis(ANSWER_SECONDS)))
+                .groups()
+                .stream()
+                .filter(status ->
+                        status.number("id") == group && status.text("role").equals("leader"))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -30,8 +30,10 @@ final class RemovedPeers {
             return List.of();
         }
         nextMillis = nowMillis + INTERVAL_MILLIS;
-        return removed.stream().filter(node -> !informed.contains(node.id())
-                && nowMillis - sinceMillis.computeIfAbsent(node.id(), _ -> nowMillis) < KEPT_MILLIS).toList();
+        return removed.stream()
+                .filter(node -> !informed.contains(node.id())
+                        && nowMillis - sinceMillis.computeIfAbsent(node.id(), _ -> nowMillis) < KEPT_MILLIS)
+                .toList();
     }
 
     /** Records the status of a removed node. */

@@ -73,8 +73,8 @@ final class ScriptServices implements MessageSink {
         } else {
             // The script cannot wait, so a reply that comes after submit has returned is dropped.
             CompletableFuture<Response> answer = new CompletableFuture<>();
-            asked.admin().submit(
-                    new InternalRequest(entry.spec(), null, answer::complete).protocol(reply.protocol()), args);
+            asked.admin()
+                    .submit(new InternalRequest(entry.spec(), null, answer::complete).protocol(reply.protocol()), args);
             if (answer.isDone() && answer.resultNow() instanceof Response.Reply(byte[] bytes)) {
                 reply.raw(bytes, 0, bytes.length);
             } else {

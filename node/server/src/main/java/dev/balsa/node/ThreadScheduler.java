@@ -11,17 +11,20 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs each task of a controller on a thread of its own, in real time. */
 record ThreadScheduler(ThreadFactory threads) implements Scheduler {
-    static final Scheduler VIRTUAL = new ThreadScheduler(Thread.ofVirtual().name("balsa-controller").factory());
+    static final Scheduler VIRTUAL =
+            new ThreadScheduler(Thread.ofVirtual().name("balsa-controller").factory());
 
     @Override
     public CompletableFuture<?> start(Task task) {
-        return CompletableFuture.runAsync(() -> {
-            try {
-                task.run();
-            } catch (IOException | InterruptedException e) {
-                throw new CompletionException(e);
-            }
-        }, body -> threads.newThread(body).start());
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (IOException | InterruptedException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                body -> threads.newThread(body).start());
     }
 
     @Override
@@ -39,7 +42,8 @@ record ThreadScheduler(ThreadFactory threads) implements Scheduler {
         try {
             return future.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
+            throw new IOException(
+                    e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
             throw new IOException("timeout: no response within " + timeoutMillis + " ms", e);
         }

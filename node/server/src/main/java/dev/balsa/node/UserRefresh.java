@@ -33,6 +33,7 @@ final class UserRefresh implements AutoCloseable {
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
     /** The users from this node's configuration and data directory. */
     private final Definition own;
+
     private volatile boolean closed;
 
     /** @param ask sends a command to a cluster address */
@@ -51,17 +52,21 @@ final class UserRefresh implements AutoCloseable {
                 .toArray(CompletableFuture<?>[]::new);
         var _ = CompletableFuture.allOf(answers).whenComplete((_, _) -> admitProvisionally());
         // The leader answers while a snapshot is still on its way, and the local replica answers without a link.
-        confirmWith(() -> metadata.cluster().send(metadata.replica().id(), InternalCommand.GET_USERS.words())
+        confirmWith(() -> metadata.cluster()
+                .send(metadata.replica().id(), InternalCommand.GET_USERS.words())
                 .thenApply(reply -> Definition.of(((RespReply.Array) reply).items())));
-        confirmWith(() -> metadata.replica().newest(state -> definition(state.cluster().users())));
+        confirmWith(() ->
+                metadata.replica().newest(state -> definition(state.cluster().users())));
     }
 
     private CompletableFuture<?> fetch(String address, Args query, Consumer<Definition> then) {
-        return ask.apply(address, query).thenAccept(reply -> {
-            if (RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items) && items.size() > 1) {
-                then.accept(Definition.of(items));
-            }
-        }).orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return ask.apply(address, query)
+                .thenAccept(reply -> {
+                    if (RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items) && items.size() > 1) {
+                        then.accept(Definition.of(items));
+                    }
+                })
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void assume(Definition ofPeer) {
@@ -106,7 +111,8 @@ final class UserRefresh implements AutoCloseable {
 
     /** Asks the leader for changes that the local replica has not applied yet. */
     void poll() {
-        ClusterMap.Node leader = metadata.cluster().leaders().leader(metadata.replica().id());
+        ClusterMap.Node leader =
+                metadata.cluster().leaders().leader(metadata.replica().id());
         if (leader != null && leader.clusterPort() != 0 && !metadata.isLeader() && users.areConfirmed()) {
             var _ = fetch(leader.clusterAddress(), InternalCommand.USERS.args(users.version()), users::take);
         }

@@ -28,6 +28,7 @@ class ArchitectureTest {
     /** The results of these methods of Math may differ between platforms. StrictMath has reproducible ones. */
     private static final String INEXACT_MATH =
             "random|a?(sin|cos|tan)h?|atan2|exp|expm1|log|log10|log1p|pow|cbrt|hypot";
+
     private static final String HASH_ORDER_AND_THREADS =
             "java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|Random|SplittableRandom|UUID|Date)"
                     + "|java\\.util\\.concurrent\\..*|java\\.time\\..*|java\\.util\\.stream\\.Collectors"
@@ -38,9 +39,9 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("..node.engine..")
             .should()
-            .onlyDependOnClassesThat(
-                    resideInAnyPackage("java..", "org.jspecify.annotations", "dev.balsa.node.engine..")
-                            .or(equivalentTo(RedisDouble.class)).or(equivalentTo(Slots.class)))
+            .onlyDependOnClassesThat(resideInAnyPackage("java..", "org.jspecify.annotations", "dev.balsa.node.engine..")
+                    .or(equivalentTo(RedisDouble.class))
+                    .or(equivalentTo(Slots.class)))
             .because("it is useful without a network;"
                     + " how a double is written and which slot a key has must be the same everywhere");
 
@@ -49,8 +50,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("..node.lua..")
             .should()
-            .onlyDependOnClassesThat(
-                    resideInAnyPackage("java..", "org.jspecify.annotations", "dev.balsa.node.lua.."))
+            .onlyDependOnClassesThat(resideInAnyPackage("java..", "org.jspecify.annotations", "dev.balsa.node.lua.."))
             .because("it is useful alone, and a script must reach nothing of ours");
 
     @ArchTest
@@ -66,8 +66,14 @@ class ArchitectureTest {
             .resideInAPackage("..node.command..")
             .should()
             .dependOnClassesThat(resideInAPackage("dev.balsa..")
-                    .and(not(resideInAnyPackage("..node.command..", "..node.state..", "..node.engine..", "..node.lua..",
-                            "..node.type..", "..node.search..", "dev.balsa.proto.."))));
+                    .and(not(resideInAnyPackage(
+                            "..node.command..",
+                            "..node.state..",
+                            "..node.engine..",
+                            "..node.lua..",
+                            "..node.type..",
+                            "..node.search..",
+                            "dev.balsa.proto.."))));
 
     @ArchTest
     static final ArchRule commands_know_no_network_and_no_replication = classes()
@@ -80,9 +86,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule apply_has_no_clock_and_no_chance = noClasses()
             .that()
-            .resideInAnyPackage("..node.engine..", "..node.type..", "..node.state..", "..node.command..",
-                    "..node.lua..")
-            .and().doNotHaveSimpleName("Kernels") // It chooses between implementations with the same results.
+            .resideInAnyPackage(
+                    "..node.engine..", "..node.type..", "..node.state..", "..node.command..", "..node.lua..")
+            .and()
+            .doNotHaveSimpleName("Kernels") // It chooses between implementations with the same results.
             .should()
             .accessTargetWhere(target(owner(equivalentTo(System.class)))
                     .and(target(nameMatching("currentTimeMillis|nanoTime|identityHashCode|getenv|getProperty"))))
@@ -98,44 +105,64 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule apply_has_no_hash_order_and_no_threads = noClasses()
             .that()
-            .resideInAnyPackage("..node.engine..", "..node.type..", "..node.state..", "..node.command..",
-                    "..node.lua..")
+            .resideInAnyPackage(
+                    "..node.engine..", "..node.type..", "..node.state..", "..node.command..", "..node.lua..")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(HASH_ORDER_AND_THREADS);
 
     @ArchTest
     static final ArchRule module_types_know_the_engine_and_two_deterministic_libraries_only = classes()
-            .that().resideInAPackage("..node.type..")
-            .should().onlyDependOnClassesThat(resideInAnyPackage("java..", "org.jspecify.annotations", "..node.type..",
-                    "..node.engine..", "ch.randelshofer.fastdoubleparser", "com.google.re2j", "jdk.incubator.vector")
+            .that()
+            .resideInAPackage("..node.type..")
+            .should()
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            "java..",
+                            "org.jspecify.annotations",
+                            "..node.type..",
+                            "..node.engine..",
+                            "ch.randelshofer.fastdoubleparser",
+                            "com.google.re2j",
+                            "jdk.incubator.vector")
                     .and(not(resideInAPackage("java.util.regex"))))
             .because("the time and the stack of java.util.regex are unbounded");
 
     @ArchTest
     static final ArchRule search_has_no_clock_and_no_inexact_math = noClasses()
-            .that().resideInAPackage("..node.search..")
-            .should().accessTargetWhere(target(owner(equivalentTo(System.class)))
-                    .and(target(nameMatching("currentTimeMillis|nanoTime"))))
+            .that()
+            .resideInAPackage("..node.search..")
+            .should()
+            .accessTargetWhere(
+                    target(owner(equivalentTo(System.class))).and(target(nameMatching("currentTimeMillis|nanoTime"))))
             .orShould()
             .accessTargetWhere(target(owner(equivalentTo(Math.class))).and(target(nameMatching(INEXACT_MATH))))
             .because("a script can store the result of a search");
 
     @ArchTest
     static final ArchRule search_has_no_hash_order = noClasses()
-            .that().resideInAPackage("..node.search..")
-            .and().doNotHaveSimpleName("Matcher") // It only looks up conditions and distances.
-            .and().doNotHaveSimpleName("Plan") // It sorts the nearest documents by distance and key.
-            .and().doNotHaveSimpleName("LongSearches") // It times the slices of searches outside the log.
-            .should().dependOnClassesThat().haveNameMatching(HASH_ORDER_AND_THREADS)
+            .that()
+            .resideInAPackage("..node.search..")
+            .and()
+            .doNotHaveSimpleName("Matcher") // It only looks up conditions and distances.
+            .and()
+            .doNotHaveSimpleName("Plan") // It sorts the nearest documents by distance and key.
+            .and()
+            .doNotHaveSimpleName("LongSearches") // It times the slices of searches outside the log.
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(HASH_ORDER_AND_THREADS)
             .because("a script can store the result of a search");
 
     @ArchTest
     static final ArchRule search_has_no_randomly_ordered_collections = noClasses()
-            .that().resideInAPackage("..node.search..")
-            .and().doNotHaveSimpleName("FieldParser") // It only looks up units.
-            .and().doNotHaveSimpleName("Index") // Partial.Counts.sum sorts the figures of FT.INFO.
-            .should().accessTargetWhere(target(owner(equivalentTo(Set.class).or(equivalentTo(Map.class))))
+            .that()
+            .resideInAPackage("..node.search..")
+            .and()
+            .doNotHaveSimpleName("FieldParser") // It only looks up units.
+            .and()
+            .doNotHaveSimpleName("Index") // Partial.Counts.sum sorts the figures of FT.INFO.
+            .should()
+            .accessTargetWhere(target(owner(equivalentTo(Set.class).or(equivalentTo(Map.class))))
                     .and(target(nameMatching("of|copyOf|ofEntries"))))
             .because("the order of Set.of and Map.of differs between processes");
 
@@ -163,18 +190,26 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule the_cluster_module_has_no_thread_and_no_clock = noClasses()
-            .that().resideInAnyPackage("..node.cluster..", "..node.controller..", "..node.reshard..")
-            .should().dependOnClassesThat().haveNameMatching("java\\.lang\\.Thread\\$.*|.*Executors?|io\\.netty\\..*")
-            .orShould().accessTargetWhere(target(nameMatching("currentTimeMillis|nanoTime|orTimeout|.*Async")))
-            .orShould().accessTargetWhere(target(owner(equivalentTo(Thread.class)))
-                    .and(not(target(nameMatching("currentThread|interrupt")))))
+            .that()
+            .resideInAnyPackage("..node.cluster..", "..node.controller..", "..node.reshard..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("java\\.lang\\.Thread\\$.*|.*Executors?|io\\.netty\\..*")
+            .orShould()
+            .accessTargetWhere(target(nameMatching("currentTimeMillis|nanoTime|orTimeout|.*Async")))
+            .orShould()
+            .accessTargetWhere(
+                    target(owner(equivalentTo(Thread.class))).and(not(target(nameMatching("currentThread|interrupt")))))
             .because("controllers get both from a Scheduler, so that they run in the simulation");
 
     @ArchTest
     static final ArchRule the_command_line_computes_no_cluster_state = noClasses()
-            .that().resideInAPackage("..node.cli..")
-            .should().accessTargetWhere(target(owner(equivalentTo(ClusterSpec.class)))
+            .that()
+            .resideInAPackage("..node.cli..")
+            .should()
+            .accessTargetWhere(target(owner(equivalentTo(ClusterSpec.class)))
                     .and(target(nameMatching("<init>|with.*|bootstrap|bootstrapped|givenUp"))))
-            .orShould().accessTargetWhere(target(nameMatching("SET_SPEC|SET_MAP")))
+            .orShould()
+            .accessTargetWhere(target(nameMatching("SET_SPEC|SET_MAP")))
             .because("it requests a SpecChange or a MapChange");
 }

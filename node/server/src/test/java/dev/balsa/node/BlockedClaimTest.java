@@ -22,7 +22,8 @@ class BlockedClaimTest {
         try (RawClient client = RawClient.connect(node.port());
                 RawClient plain = RawClient.connect(node.port());
                 RawClient claiming = RawClient.connect(node.port())) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("DBSIZE").startsWith(":"));
             client.call("XGROUP CREATE s g 0 MKSTREAM");
             client.call("XADD s 1-1 f v");
             client.call("XREADGROUP GROUP g first STREAMS s >");

@@ -85,8 +85,8 @@ class ConflictingChangesTest {
     @Test
     void waiting_for_a_canceled_change_fails() throws Exception {
         for (String change : List.of("move 5061 --to 1", "groups 4")) {
-            CompletableFuture<String> waiting = CompletableFuture.supplyAsync(() -> cluster(change + " --wait 60"),
-                    Thread::startVirtualThread);
+            CompletableFuture<String> waiting =
+                    CompletableFuture.supplyAsync(() -> cluster(change + " --wait 60"), Thread::startVirtualThread);
             await().atMost(TIMEOUT).until(() -> cluster("cancel --dry-run").contains("would keep"));
             cluster("cancel");
             assertThat(waiting.get()).contains("was canceled").doesNotContain("done;");
@@ -97,11 +97,15 @@ class ConflictingChangesTest {
     @RepeatedTest(8)
     void of_three_racing_changes_one_is_accepted() {
         List<CompletableFuture<String>> racing = Stream.of("groups 4", "groups 2", "move 5061 --to 2")
-                .map(line -> CompletableFuture.supplyAsync(() -> cluster(line), Thread::startVirtualThread)).toList();
+                .map(line -> CompletableFuture.supplyAsync(() -> cluster(line), Thread::startVirtualThread))
+                .toList();
 
         List<String> said = racing.stream().map(CompletableFuture::join).toList();
 
-        assertThat(said).filteredOn(line -> line.contains("wait until that has finished")).as("%s", said).hasSize(2);
+        assertThat(said)
+                .filteredOn(line -> line.contains("wait until that has finished"))
+                .as("%s", said)
+                .hasSize(2);
         // A refused migration is withdrawn.
         assertThat(cluster("cancel --dry-run").contains("group 2: 5061\n"))
                 .isEqualTo(said.getLast().startsWith("1 slots are moving"));

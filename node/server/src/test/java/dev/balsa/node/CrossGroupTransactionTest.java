@@ -48,18 +48,20 @@ class CrossGroupTransactionTest {
     private RawClient frontend;
     /** A key of group 0, the participant, and a key of group 1, the coordinator. */
     private String lent;
+
     private String own;
 
     @BeforeEach
     void start() throws IOException {
         clusterPort = Ports.free();
-        node = LocalNode.start(directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort,
-                "--blocked-clients-max", "2");
+        node = LocalNode.start(
+                directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort, "--blocked-clients-max", "2");
         client = client(node.port());
         frontend = client(clusterPort);
         lent = key(0);
         own = key(1);
-        await().atMost(TIMEOUT).until(() -> client.call("MSET " + lent + " 1 " + own + " 2").equals("+OK"));
+        await().atMost(TIMEOUT)
+                .until(() -> client.call("MSET " + lent + " 1 " + own + " 2").equals("+OK"));
     }
 
     @AfterEach
@@ -77,7 +79,7 @@ class CrossGroupTransactionTest {
 
     /** Group 0 owns the first half of the slots. */
     private static String key(int group) {
-        for (int i = 0;; i++) {
+        for (int i = 0; ; i++) {
             byte[] name = ("k" + i).getBytes(StandardCharsets.US_ASCII);
             if (Slots.slot(name, 0, name.length) * GROUPS / Slots.COUNT == group) {
                 return "k" + i;
@@ -102,7 +104,8 @@ class CrossGroupTransactionTest {
             assertThat(other.call("GET " + own)).isEqualTo("$1 2");
             other.send("APPEND", lent, "x");
             // A DUMP payload cannot be sent as words, so the release deletes the key.
-            assertThat(frontend.call("BALSA GROUP 0 BALSA RETURN 1 0 " + lent + " 0 ")).isEqualTo(":1");
+            assertThat(frontend.call("BALSA GROUP 0 BALSA RETURN 1 0 " + lent + " 0 "))
+                    .isEqualTo(":1");
             assertThat(other.reply()).isEqualTo(":1");
         }
         assertThat(client.reply()).isIn("$-1", "$1 x");
@@ -141,7 +144,8 @@ class CrossGroupTransactionTest {
         assertThat(commit(1)).startsWith("*2 +OK");
         assertThat(frontend.call("BALSA GROUP 1 BALSA OUTCOME 1")).startsWith("*2 +OK");
         assertThat(value()).isEqualTo("$1 7");
-        await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA OUTCOME 1").equals("*2 +OK *0"));
+        await().atMost(TIMEOUT)
+                .until(() -> frontend.call("BALSA GROUP 1 BALSA OUTCOME 1").equals("*2 +OK *0"));
         assertThat(commit(1)).startsWith("-VOID");
         assertThat(frontend.call("BALSA GROUP 1 BALSA SETTLED 1")).startsWith(":");
         assertThat(frontend.call("BALSA GROUP 1 BALSA OUTCOME 1")).isEqualTo("*-1");
@@ -167,21 +171,28 @@ class CrossGroupTransactionTest {
     @Test
     void committed_branch_survives_frontend_crash() throws IOException {
         String branch = " VALUES 0 BALSA EXEC 0 0 2 INCR " + lent + " 7 2";
-        assertThat(frontend.call("BALSA GROUP 0 BALSA PREPARE 1 1 1000 100" + branch)).startsWith("*2");
+        assertThat(frontend.call("BALSA GROUP 0 BALSA PREPARE 1 1 1000 100" + branch))
+                .startsWith("*2");
         assertThat(value()).as("after the abort").isEqualTo("$1 1");
-        assertThat(frontend.call("BALSA GROUP 0 BALSA PREPARE 2 1 1000 60000" + branch)).startsWith("*2");
+        assertThat(frontend.call("BALSA GROUP 0 BALSA PREPARE 2 1 1000 60000" + branch))
+                .startsWith("*2");
         assertThat(frontend.call("BALSA GROUP 1 BALSA COMMIT 2 " + LATER + " 2 0 0 1000 - BALSA EXEC 0 0 2 INCR " + own
-                + " 0 " + LATER)).startsWith("*2 *1 :3");
+                        + " 0 " + LATER))
+                .startsWith("*2 *1 :3");
         assertThat(value()).isEqualTo("$1 2");
         assertThat(frontend.call("BALSA GROUP 0 BALSA RETURN 2")).isEqualTo("*1 :2");
     }
 
     @Test
     void transaction_copies_no_value_between_groups_or_into_the_change_feed() throws IOException {
-        assertThat(client.call("CONFIG SET cross-group-max-bytes 0 feed-max-bytes 1mb")).isEqualTo("+OK");
+        assertThat(client.call("CONFIG SET cross-group-max-bytes 0 feed-max-bytes 1mb"))
+                .isEqualTo("+OK");
         await().atMost(TIMEOUT).until(() -> client.call("BALSA FEEDS GROUPS").startsWith("*"));
-        List<String> positions = Pattern.compile("\\d+-\\d+").matcher(client.call("BALSA FEEDS GROUPS")).results()
-                .map(position -> position.group()).toList();
+        List<String> positions = Pattern.compile("\\d+-\\d+")
+                .matcher(client.call("BALSA FEEDS GROUPS"))
+                .results()
+                .map(position -> position.group())
+                .toList();
         assertThat(client.call("WATCH " + lent)).isEqualTo("+OK");
         assertThat(transaction("APPEND " + lent + " x", "APPEND " + own + " y", "MGET " + own + " " + lent))
                 .isEqualTo("*3 :2 :2 *2 $2 2y $2 1x");
@@ -193,8 +204,15 @@ class CrossGroupTransactionTest {
 
     @Test
     void a_transaction_sees_and_changes_whole_databases() throws IOException {
-        assertThat(transaction("SET {b}new 1", "DBSIZE", "KEYS *new", "SWAPDB 0 1", "DBSIZE", "SET {b}late 1",
-                "RANDOMKEY", "SCAN 0"))
+        assertThat(transaction(
+                        "SET {b}new 1",
+                        "DBSIZE",
+                        "KEYS *new",
+                        "SWAPDB 0 1",
+                        "DBSIZE",
+                        "SET {b}late 1",
+                        "RANDOMKEY",
+                        "SCAN 0"))
                 .isEqualTo("*8 +OK :3 *1 $6 {b}new +OK :0 +OK $7 {b}late *2 $1 0 *1 $7 {b}late");
         assertThat(client.call("KEYS *")).isEqualTo("*1 $7 {b}late");
         assertThat(client.call("SWAPDB 0 1")).isEqualTo("+OK");
@@ -208,9 +226,12 @@ class CrossGroupTransactionTest {
         throughProxy(_ -> {
             assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
             // The map does not change while a group has another incoming migration.
-            assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0")).isEqualTo(":8192");
-            assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
-            await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,8192"));
+            assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0"))
+                    .isEqualTo(":8192");
+            assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300"))
+                    .isEqualTo(":1");
+            await().atMost(TIMEOUT)
+                    .until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,8192"));
             assertThat(transaction("INCR b", "INCR c")).isEqualTo("*2 :2 :3");
             assertThat(transaction("DEL " + lent, "INCR c", "DBSIZE", "KEYS c")).isEqualTo("*4 :1 :4 :3 *1 $1 c");
         });
@@ -219,7 +240,8 @@ class CrossGroupTransactionTest {
     @Test
     void a_proxy_with_the_command_table_of_an_earlier_release_copies_values() throws Exception {
         throughProxy(proxy -> {
-            proxy.frontend().updateCommands(withoutBranches(proxy.frontend().commands().specs()));
+            proxy.frontend()
+                    .updateCommands(withoutBranches(proxy.frontend().commands().specs()));
 
             assertThat(transaction("INCR " + lent, "INCR " + own)).isEqualTo("*2 :2 :3");
         });
@@ -238,10 +260,20 @@ class CrossGroupTransactionTest {
     }
 
     private static List<CommandSpec> withoutBranches(List<CommandSpec> specs) {
-        return specs.stream().filter(spec -> !spec.name().matches("balsa\\|(prepare|commit)(free)?"))
-                .map(spec -> new CommandSpec(spec.name(), spec.arity(), spec.flagBits(), spec.firstKey(),
-                        spec.lastKey(), spec.keyStep(), spec.keySpecs(), spec.categories(),
-                        withoutBranches(spec.subcommands()), spec.doc(), spec.tips()))
+        return specs.stream()
+                .filter(spec -> !spec.name().matches("balsa\\|(prepare|commit)(free)?"))
+                .map(spec -> new CommandSpec(
+                        spec.name(),
+                        spec.arity(),
+                        spec.flagBits(),
+                        spec.firstKey(),
+                        spec.lastKey(),
+                        spec.keyStep(),
+                        spec.keySpecs(),
+                        spec.categories(),
+                        withoutBranches(spec.subcommands()),
+                        spec.doc(),
+                        spec.tips()))
                 .toList();
     }
 
@@ -249,20 +281,24 @@ class CrossGroupTransactionTest {
     void each_unknown_script_of_a_transaction_gets_its_error() throws IOException {
         String call = "EVALSHA " + "1".repeat(40) + " 1 ";
 
-        throughProxy(_ -> assertThat(transaction(call + lent, call + own, "INCR " + own))
-                .matches("\\*3 (-NOSCRIPT [^:]*){2}:3"));
+        throughProxy(_ ->
+                assertThat(transaction(call + lent, call + own, "INCR " + own)).matches("\\*3 (-NOSCRIPT [^:]*){2}:3"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"BLMOVE c b LEFT LEFT 0", "BRPOPLPUSH c b 0"})
     void a_blocked_move_reaches_a_destination_that_has_migrated(String move) throws IOException {
-        try (RawClient direct = client(node.port()); RawClient other = client(node.port())) {
+        try (RawClient direct = client(node.port());
+                RawClient other = client(node.port())) {
             throughProxy(_ -> {
                 direct.send(move.split(" ", -1));
                 client.send(move.split(" ", -1));
                 await().atMost(TIMEOUT).until(() -> other.call("INFO clients").contains("blocked_clients:2"));
-                assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
-                await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,"));
+                assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300"))
+                        .isEqualTo(":1");
+                await().atMost(TIMEOUT)
+                        .until(() ->
+                                frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,"));
 
                 assertThat(other.call("RPUSH c x y")).isEqualTo(":2");
 
@@ -273,7 +309,8 @@ class CrossGroupTransactionTest {
     }
 
     private void emptySecondGroup() throws IOException {
-        assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTS ORDER 8192-16383 0 8192-16383")).isEqualTo(":8192");
+        assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTS ORDER 8192-16383 0 8192-16383"))
+                .isEqualTo(":8192");
         await().atMost(TIMEOUT).until(() -> frontend.call("CLUSTER SLOTS").startsWith("*1 "));
     }
 
@@ -290,14 +327,18 @@ class CrossGroupTransactionTest {
         for (int i = 0; i < 200; i++) {
             assertThat(client.call("SETRANGE {b}" + i + " 99999 x")).isEqualTo(":100000");
         }
-        assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
-        await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 FUNCTION LIST").contains("old"));
+        assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300"))
+                .isEqualTo(":1");
+        await().atMost(TIMEOUT)
+                .until(() -> frontend.call("BALSA GROUP 1 FUNCTION LIST").contains("old"));
 
-        assertThat(client.call(load("new")) + client.call("FUNCTION DELETE old")).isEqualTo("$3 new+OK");
+        assertThat(client.call(load("new")) + client.call("FUNCTION DELETE old"))
+                .isEqualTo("$3 new+OK");
 
         assertThat(frontend.call("BALSA GROUP 1 BALSA HELD")).startsWith("*2 :0 ");
         assertThat(client.call("CONFIG SET move-bytes-per-second-max 1gb")).isEqualTo("+OK");
-        await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
+        await().atMost(TIMEOUT)
+                .until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
         assertThat(client.call("FCALL new 1 b") + client.call("FCALL old 1 b")).isEqualTo(":7-ERR Function not found");
     }
 
@@ -316,14 +357,20 @@ class CrossGroupTransactionTest {
         throughProxy(_ -> {
             assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
             // The map does not change while a group has another incoming migration.
-            assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0")).isEqualTo(":0");
-            assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
-            await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
+            assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0"))
+                    .isEqualTo(":0");
+            assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300"))
+                    .isEqualTo(":1");
+            await().atMost(TIMEOUT)
+                    .until(() -> frontend.call("BALSA GROUP 1 BALSA HELD").startsWith("*2 :1 "));
 
             switch (command) {
-                case "SWAPDB" -> assertThat(client.call("SWAPDB 0 1") + client.call("SELECT 1")
-                        + client.call("MGET b c")).isEqualTo("+OK+OK*2 $1 1 $1 2");
-                case "FUNCTION" -> assertThat(client.call(load("f")) + client.call("FCALL f 1 b")).isEqualTo("$1 f:7");
+                case "SWAPDB" ->
+                    assertThat(client.call("SWAPDB 0 1") + client.call("SELECT 1") + client.call("MGET b c"))
+                            .isEqualTo("+OK+OK*2 $1 1 $1 2");
+                case "FUNCTION" ->
+                    assertThat(client.call(load("f")) + client.call("FCALL f 1 b"))
+                            .isEqualTo("$1 f:7");
                 case "KEYS" -> assertThat(client.call("KEYS b")).isEqualTo("*1 $1 b");
                 default -> {
                     String page = client.call("SCAN 0 MATCH b");
@@ -392,12 +439,15 @@ class CrossGroupTransactionTest {
         assertThat(client.call("XGROUP CREATE b g 0 MKSTREAM")).isEqualTo("+OK");
         assertThat(client.call("XREADGROUP GROUP g c STREAMS a b > >")).contains("old");
         assertThat(client.call("XREAD BLOCK 20 STREAMS a b $ $")).isEqualTo("*-1");
-        try (RawClient consumer = client(node.port()); RawClient other = client(node.port())) {
+        try (RawClient consumer = client(node.port());
+                RawClient other = client(node.port())) {
             client.send("XREAD BLOCK 0 STREAMS a b $ 0".split(" ", -1));
             consumer.send("XREADGROUP GROUP g c BLOCK 0 STREAMS a b > >".split(" ", -1));
             await().atMost(TIMEOUT).until(() -> other.call("INFO clients").contains("blocked_clients:2"));
             assertThat(other.call("XADD b 2 f new")).isEqualTo("$3 2-0");
-            assertThat(client.reply()).isEqualTo("*1 *2 $1 b *1 *2 $3 2-0 *2 $1 f $3 new").isEqualTo(consumer.reply());
+            assertThat(client.reply())
+                    .isEqualTo("*1 *2 $1 b *1 *2 $3 2-0 *2 $1 f $3 new")
+                    .isEqualTo(consumer.reply());
         }
     }
 
@@ -413,7 +463,8 @@ class CrossGroupTransactionTest {
             assertThat(client.reply()).isEqualTo("*2 $" + key.length() + " " + key + " $1 a");
         }
         assertThat(client.call("BLPOP " + lent + " " + own + " 0.05")).isEqualTo("*-1");
-        try (RawClient first = client(node.port()); RawClient second = client(node.port())) {
+        try (RawClient first = client(node.port());
+                RawClient second = client(node.port())) {
             String other = "{" + lent + "}other";
             first.send("BLPOP", other, "0");
             second.send("BLPOP", other, "0");

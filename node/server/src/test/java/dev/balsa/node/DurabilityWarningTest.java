@@ -30,12 +30,14 @@ class DurabilityWarningTest {
             Settings settings = config.settings();
             Durability.logWarnings(config, settings);
             for (String value : List.of("always", "no")) {
-                assertThat(settings.set(List.of(new Settings.Change("appendfsync", value)))).isNull();
+                assertThat(settings.set(List.of(new Settings.Change("appendfsync", value))))
+                        .isNull();
             }
         } finally {
             logger.detachAppender(log);
         }
-        assertThat(log.list).map(event -> event.getFormattedMessage().replaceFirst(":.*", ""))
+        assertThat(log.list)
+                .map(event -> event.getFormattedMessage().replaceFirst(":.*", ""))
                 .containsExactly("appendfsync is everysec", "appendfsync is no");
     }
 

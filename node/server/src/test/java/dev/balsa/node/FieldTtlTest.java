@@ -33,8 +33,8 @@ class FieldTtlTest {
 
     @BeforeAll
     static void start() throws IOException {
-        node = LocalNode.start(directory, "--groups", "3", "--cluster-port", "" + CLUSTER_PORT,
-                "--notify-keyspace-events", "KA");
+        node = LocalNode.start(
+                directory, "--groups", "3", "--cluster-port", "" + CLUSTER_PORT, "--notify-keyspace-events", "KA");
         try (RawClient client = RawClient.connect(node.port())) {
             await().atMost(TIMEOUT).until(() -> client.call("DBSIZE").startsWith(":"));
         }
@@ -47,26 +47,32 @@ class FieldTtlTest {
 
     @Test
     void a_field_expires_without_being_read_and_notifies_subscribers() throws IOException {
-        try (RawClient client = RawClient.connect(node.port()); RawClient events = RawClient.connect(node.port())) {
+        try (RawClient client = RawClient.connect(node.port());
+                RawClient events = RawClient.connect(node.port())) {
             client.call("HSET notified f 1 g 2");
             events.call("SUBSCRIBE __keyspace@0__:notified");
             client.call("HPEXPIRE notified 20 FIELDS 1 f");
             assertThat(events.replies(2).getLast()).contains("hexpired");
             client.call("HPEXPIRE notified 20 FIELDS 1 g");
-            assertThat(events.replies(3)).satisfiesExactly(first -> assertThat(first).contains("hexpire"),
-                    second -> assertThat(second).contains("hexpired"), third -> assertThat(third).contains("del"));
+            assertThat(events.replies(3))
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("hexpire"),
+                            second -> assertThat(second).contains("hexpired"),
+                            third -> assertThat(third).contains("del"));
         }
     }
 
     @Test
     void an_expired_field_invalidates_client_side_caches() throws IOException {
-        try (RawClient client = RawClient.connect(node.port()); RawClient cache = RawClient.connect(node.port())) {
+        try (RawClient client = RawClient.connect(node.port());
+                RawClient cache = RawClient.connect(node.port())) {
             client.call("HSET cached f 1 g 2");
             cache.call("HELLO 3");
             cache.call("CLIENT TRACKING ON BCAST PREFIX cached");
             client.call("HPEXPIRE cached 300 FIELDS 1 f");
             // One message is for the command, and one for the expiration.
-            assertThat(cache.replies(2)).allSatisfy(message -> assertThat(message).contains("invalidate", "cached"));
+            assertThat(cache.replies(2))
+                    .allSatisfy(message -> assertThat(message).contains("invalidate", "cached"));
         }
     }
 
@@ -98,8 +104,18 @@ class FieldTtlTest {
             assertThat(client.call("RENAME {b}copy {c}renamed")).isEqualTo("+OK");
             assertExpiryTime(client, "{c}renamed");
             String slot = client.call("CLUSTER KEYSLOT {c}").substring(1);
-            assertThat(Balsa.commandLine().execute("cluster", "move", slot + "-" + slot, "--to", "0", "--wait", "60",
-                    "--addr", "127.0.0.1:" + CLUSTER_PORT)).isZero();
+            assertThat(Balsa.commandLine()
+                            .execute(
+                                    "cluster",
+                                    "move",
+                                    slot + "-" + slot,
+                                    "--to",
+                                    "0",
+                                    "--wait",
+                                    "60",
+                                    "--addr",
+                                    "127.0.0.1:" + CLUSTER_PORT))
+                    .isZero();
             assertExpiryTime(client, "{c}renamed");
         }
         stop();

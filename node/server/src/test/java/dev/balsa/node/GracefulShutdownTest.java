@@ -25,14 +25,17 @@ class GracefulShutdownTest {
     void the_cluster_port_stays_open_while_the_node_waits_for_a_client() throws Exception {
         int port = Ports.free();
         LocalNode.start(directory, "--cluster-port", Integer.toString(port));
-        try (RawClient slow = RawClient.connect(port); RawClient operator = RawClient.connect(port)) {
+        try (RawClient slow = RawClient.connect(port);
+                RawClient operator = RawClient.connect(port)) {
             await().until(() -> slow.call("SETRANGE large 30000000 x").startsWith(":"));
             slow.send("GET", "large");
             await().until(slow::hasMore);
 
             long began = System.nanoTime();
             operator.send("SHUTDOWN", "NOSAVE");
-            await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(500)).until(() -> refuses(port));
+            await().atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> refuses(port));
 
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
         }

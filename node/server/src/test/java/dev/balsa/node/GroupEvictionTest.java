@@ -18,10 +18,11 @@ class GroupEvictionTest {
 
     @Test
     void a_group_without_keys_to_evict_gets_its_space_from_the_others(@TempDir Path directory) throws Exception {
-        LocalNode node = LocalNode.start(directory, "--groups", "3", "--maxmemory", "4mb",
-                "--maxmemory-policy", "allkeys-lru");
+        LocalNode node =
+                LocalNode.start(directory, "--groups", "3", "--maxmemory", "4mb", "--maxmemory-policy", "allkeys-lru");
         try (RawClient client = RawClient.connect(node.port())) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("DBSIZE").startsWith(":"));
             // Each of these tags is in another group.
             for (String tag : new String[] {"{a}", "{b}", "{c}"}) {
                 for (int first = 0; first < 6_000; first += PIPELINE) {

@@ -24,9 +24,11 @@ class GroupLoopsTest {
             await().until(() -> client.call("DBSIZE").equals(":0"));
 
             ClusterReport report = ClusterReport.ask("127.0.0.1:" + node.port(), new ConnectOptions("", "", null));
-            assertThat(report.leads().stream().map(lead -> Objects.requireNonNull(lead.report()))
-                    .collect(Collectors.groupingBy(group -> group.text("loop"), Collectors.counting()))
-                    .values()).containsExactly(2L, 2L);
+            assertThat(report.leads().stream()
+                            .map(lead -> Objects.requireNonNull(lead.report()))
+                            .collect(Collectors.groupingBy(group -> group.text("loop"), Collectors.counting()))
+                            .values())
+                    .containsExactly(2L, 2L);
         } finally {
             node.stop();
         }

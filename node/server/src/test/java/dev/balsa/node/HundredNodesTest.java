@@ -102,8 +102,8 @@ class HundredNodesTest {
     }
 
     private static ClusterMap.Node node(int number) {
-        return new ClusterMap.Node(String.format(Locale.ROOT, "%040x", number), "db" + number + ".example.com",
-                6379, 6479, 16379);
+        return new ClusterMap.Node(
+                String.format(Locale.ROOT, "%040x", number), "db" + number + ".example.com", 6379, 6479, 16379);
     }
 
     private static Map<String, String> zones(ClusterMap map) {
@@ -117,7 +117,9 @@ class HundredNodesTest {
     }
 
     private List<Member> replicas(ClusterMap.Group group) {
-        return all.stream().filter(one -> group.members().contains(one.node.id())).toList();
+        return all.stream()
+                .filter(one -> group.members().contains(one.node.id()))
+                .toList();
     }
 
     private static long usedBytes() {
@@ -129,26 +131,38 @@ class HundredNodesTest {
     void all_know_all_in_seconds_and_a_node_asks_no_more_than_in_a_small_cluster() {
         network.freezeTime();
         long began = System.nanoTime();
-        ClusterMap map = placed(new ClusterMap(1, IntStream.range(0, NODES).mapToObj(HundredNodesTest::node).toList(),
-                IntStream.range(0, GROUPS).mapToObj(id -> new ClusterMap.Group(id, List.of(new SlotRange(
-                        id * Slots.COUNT / GROUPS, (id + 1) * Slots.COUNT / GROUPS - 1)), List.of())).toList()));
+        ClusterMap map = placed(new ClusterMap(
+                1,
+                IntStream.range(0, NODES).mapToObj(HundredNodesTest::node).toList(),
+                IntStream.range(0, GROUPS)
+                        .mapToObj(id -> new ClusterMap.Group(
+                                id,
+                                List.of(new SlotRange(id * Slots.COUNT / GROUPS, (id + 1) * Slots.COUNT / GROUPS - 1)),
+                                List.of()))
+                        .toList()));
         byte[] encoded = ClusterMapCodec.encode(map);
-        System.out.printf(Locale.ROOT,
-                "all replicas are placed in %d ms; the map has %d bytes%n", (System.nanoTime() - began) / 1_000_000,
+        System.out.printf(
+                Locale.ROOT,
+                "all replicas are placed in %d ms; the map has %d bytes%n",
+                (System.nanoTime() - began) / 1_000_000,
                 encoded.length);
         long before = usedBytes();
         map.nodes().forEach(node -> all.add(new Member(node, encoded)));
         all.forEach(one -> members.put(one.node.clusterAddress(), one));
         for (ClusterMap.Group group : map.groups()) {
-            String leader =
-                    Objects.requireNonNull(map.node(PreferredLeaders.of(map, group, PlacementPolicy.NONE)))
-                            .raftAddress();
+            String leader = Objects.requireNonNull(map.node(PreferredLeaders.of(map, group, PlacementPolicy.NONE)))
+                    .raftAddress();
             replicas(group).forEach(one -> one.leaders.onLeader(group.id(), 1, leader));
         }
-        long known = until(100, () -> all.stream()
-                .allMatch(one -> IntStream.range(0, GROUPS).allMatch(group -> one.leaders.leader(group) != null)));
-        System.out.printf(Locale.ROOT,
-                "every node knows every leader %d ms after the start, and keeps %d KB%n", known,
+        long known = until(
+                100,
+                () -> all.stream()
+                        .allMatch(one ->
+                                IntStream.range(0, GROUPS).allMatch(group -> one.leaders.leader(group) != null)));
+        System.out.printf(
+                Locale.ROOT,
+                "every node knows every leader %d ms after the start, and keeps %d KB%n",
+                known,
                 (usedBytes() - before) / NODES >> 10);
         assertThat(known).isLessThanOrEqualTo(1_100);
 
@@ -164,24 +178,34 @@ class HundredNodesTest {
         messages = 0;
         bytes = 0;
         long _ = until(100, () -> nowMillis >= from + 10_000);
-        System.out.printf(Locale.ROOT,
-                "idle, a node sends %d messages and %d bytes a second%n", messages / 10 / NODES, bytes / 10 / NODES);
+        System.out.printf(
+                Locale.ROOT,
+                "idle, a node sends %d messages and %d bytes a second%n",
+                messages / 10 / NODES,
+                bytes / 10 / NODES);
         assertThat(messages / 10 / NODES).isLessThanOrEqualTo(16);
     }
 
     private void failover(ClusterMap.Group group) {
         List<Member> replicas = replicas(group);
         ClusterMap.Node old = Objects.requireNonNull(replicas.getFirst().leaders.leader(group.id()));
-        ClusterMap.Node next = replicas.stream().map(one -> one.node).filter(node -> !node.equals(old))
-                .findFirst().orElseThrow();
+        ClusterMap.Node next = replicas.stream()
+                .map(one -> one.node)
+                .filter(node -> !node.equals(old))
+                .findFirst()
+                .orElseThrow();
         replicas.forEach(one -> one.leaders.onLeader(group.id(), 2, next.raftAddress()));
-        Member asking = all.stream().filter(one -> !replicas.contains(one)).findFirst().orElseThrow();
+        Member asking =
+                all.stream().filter(one -> !replicas.contains(one)).findFirst().orElseThrow();
         asking.elsewhere.wanted(group.id(), old.clusterAddress());
         long one = until(1, () -> next.equals(asking.leaders.leader(group.id())));
-        long others = one
-                + until(100, () -> all.stream().allMatch(each -> next.equals(each.leaders.leader(group.id()))));
-        System.out.printf(Locale.ROOT,
-                "a new leader is known after %d ms to a node that needs it, after %d ms to all%n", one, others);
+        long others =
+                one + until(100, () -> all.stream().allMatch(each -> next.equals(each.leaders.leader(group.id()))));
+        System.out.printf(
+                Locale.ROOT,
+                "a new leader is known after %d ms to a node that needs it, after %d ms to all%n",
+                one,
+                others);
         assertThat(one).isLessThan(100);
     }
 
@@ -193,14 +217,22 @@ class HundredNodesTest {
         Member sender = replicas(source).getFirst();
         sender.leaders.owners().moved(slots, target.id(), 1);
         replicas(target).forEach(one -> one.leaders.owners().moved(slots, target.id(), 1));
-        Member asking = all.stream().filter(one -> one.leaders.owners().stamp() == 0).findFirst().orElseThrow();
+        Member asking = all.stream()
+                .filter(one -> one.leaders.owners().stamp() == 0)
+                .findFirst()
+                .orElseThrow();
         asking.elsewhere.slotsDiffer(sender.node.clusterAddress());
         long one = until(1, () -> asking.leaders.owners().actual().groupOf(slot) == target.id());
-        long others = one + until(100,
-                () -> all.stream().allMatch(each -> each.leaders.owners().actual().groupOf(slot) == target.id()));
-        System.out.printf(Locale.ROOT,
+        long others = one
+                + until(
+                        100,
+                        () -> all.stream()
+                                .allMatch(each -> each.leaders.owners().actual().groupOf(slot) == target.id()));
+        System.out.printf(
+                Locale.ROOT,
                 "slots that have moved are found after %d ms by a node that needs them, after %d ms by all%n",
-                one, others);
+                one,
+                others);
         assertThat(one).isLessThan(10);
     }
 
@@ -215,19 +247,30 @@ class HundredNodesTest {
         long committed = (long) entry.length * (NODES / 2) / BYTES_PER_MILLI + 2;
         for (int i = 0; i < NODES; i++) {
             Member one = all.get(i);
-            later(Math.max(committed, (long) entry.length * i / BYTES_PER_MILLI) + 1,
+            later(
+                    Math.max(committed, (long) entry.length * i / BYTES_PER_MILLI) + 1,
                     () -> one.leaders.take(ClusterMapCodec.decode(entry)));
         }
         began = System.nanoTime();
-        long agreed = until(1, () -> all.stream().allMatch(one -> one.leaders.map().epoch() == next.epoch()));
-        long changed =
-                IntStream.range(1, GROUPS).filter(i -> !next.groups().get(i).equals(map.groups().get(i))).count();
-        System.out.printf(Locale.ROOT,
+        long agreed =
+                until(1, () -> all.stream().allMatch(one -> one.leaders.map().epoch() == next.epoch()));
+        long changed = IntStream.range(1, GROUPS)
+                .filter(i -> !next.groups().get(i).equals(map.groups().get(i)))
+                .count();
+        System.out.printf(
+                Locale.ROOT,
                 "a node more: %d groups change, worked out in %d ms; the leader sends %d KB, all have the map after"
-                + " %d ms, and each takes %d us to read it%n", changed, placing, entry.length * NODES >> 10, agreed,
+                        + " %d ms, and each takes %d us to read it%n",
+                changed,
+                placing,
+                entry.length * NODES >> 10,
+                agreed,
                 (System.nanoTime() - began) / 1_000 / NODES);
-        IntSummaryStatistics shares = next.nodes().stream().mapToInt(node -> (int) next.groups().stream()
-                .filter(group -> group.members().contains(node.id())).count()).summaryStatistics();
+        IntSummaryStatistics shares = next.nodes().stream()
+                .mapToInt(node -> (int) next.groups().stream()
+                        .filter(group -> group.members().contains(node.id()))
+                        .count())
+                .summaryStatistics();
         assertThat(shares.getMax() - shares.getMin()).isLessThanOrEqualTo(2);
         assertThat(changed).isLessThanOrEqualTo(shares.getMax());
     }

@@ -33,13 +33,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LevelTest {
     /** The only entry flag that the first release knows. */
     private static final int FIRST_FLAGS = 1;
+
     private static final int LEVEL_3_FLAG = 64;
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
-    private final String[] ports = {"--port", "" + Ports.free(), "--cluster-port", "" + Ports.free(), "--raft-port",
-        "" + Ports.free()};
+    private final String[] ports = {
+        "--port", "" + Ports.free(), "--cluster-port", "" + Ports.free(), "--raft-port", "" + Ports.free()
+    };
 
     @Test
     void nothing_new_is_written_until_the_level_is_raised() throws Exception {
@@ -61,7 +63,8 @@ class LevelTest {
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("all nodes are at cluster version 2");
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
         assertThat(Tool.at(node.port(), "cluster", "level", "1")).contains("cannot be lowered");
-        assertThat(Tool.at(node.port(), "cluster", "groups", "2", "--wait", "60")).contains("done");
+        assertThat(Tool.at(node.port(), "cluster", "groups", "2", "--wait", "60"))
+                .contains("done");
         node.stop();
         node = startAndWrite();
         assertThat(Tool.at(node.port(), "status"))
@@ -114,7 +117,8 @@ class LevelTest {
         for (int expected : new int[] {version, ClusterVersion.NEWEST.number()}) {
             LocalNode node = LocalNode.start(directory, "--enable-debug-command", "yes");
             try (RawClient client = RawClient.connect(node.port())) {
-                await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> client.call("DBSIZE").startsWith(":"));
                 assertThat(client.call("DEBUG DIGEST")).contains(digest);
                 assertThat(client.call("BALSA STATUS")).contains("level :" + expected);
                 assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("at cluster version 4");
@@ -128,9 +132,22 @@ class LevelTest {
     void joining_node_takes_the_version_of_an_upgrade_that_is_not_finalized(@TempDir Path joiner) throws Exception {
         Files.writeString(directory.resolve("level"), "3\n");
         LocalNode node = startAndWrite();
-        Joining.of(NodeConfig.load(null, List.of("--dir", joiner.toString(), "--bind", "127.0.0.1", "--port",
-                "" + Ports.free(), "--cluster-port", "" + Ports.free(), "--raft-port", "" + Ports.free(), "--join",
-                "127.0.0.1:" + ports[3]))).announce();
+        Joining.of(NodeConfig.load(
+                        null,
+                        List.of(
+                                "--dir",
+                                joiner.toString(),
+                                "--bind",
+                                "127.0.0.1",
+                                "--port",
+                                "" + Ports.free(),
+                                "--cluster-port",
+                                "" + Ports.free(),
+                                "--raft-port",
+                                "" + Ports.free(),
+                                "--join",
+                                "127.0.0.1:" + ports[3])))
+                .announce();
 
         assertThat(VersionFile.of(joiner).get()).isEqualTo(ClusterVersion.V3);
         node.stop();
@@ -157,7 +174,8 @@ class LevelTest {
         LocalNode node = LocalNode.start(directory, ports);
         try (RawClient client = RawClient.connect(node.port())) {
             client.socket().setSoTimeout(60_000);
-            await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("DBSIZE").startsWith(":"));
             client.send("SET", "long", "x".repeat(3 << 20));
             assertThat(client.reply()).isEqualTo("+OK");
             assertThat(client.call("EVAL redis.call('INCR',KEYS[1]) 1 starts")).isEqualTo("$-1");

@@ -39,7 +39,8 @@ class MigrationCommandsTest {
         client.socket().setSoTimeout(60_000);
         // The keys are in slots 15495 and 3300.
         await().atMost(TIMEOUT)
-                .until(() -> client.call("SET a 1").equals("+OK") && client.call("SET b 2").equals("+OK"));
+                .until(() -> client.call("SET a 1").equals("+OK")
+                        && client.call("SET b 2").equals("+OK"));
         self = client.call("CLUSTER MYID").substring("$40 ".length());
     }
 
@@ -51,15 +52,20 @@ class MigrationCommandsTest {
 
     @Test
     void slots_go_there_in_the_words_of_redis_and_back_in_those_of_valkey() throws IOException {
-        String id = client.call("CLUSTER MIGRATION IMPORT 15000 15499 15500 16383").substring("$40 ".length());
-        await().atMost(TIMEOUT).until(() -> client.call("CLUSTER MIGRATION STATUS ID " + id).contains("completed"));
+        String id =
+                client.call("CLUSTER MIGRATION IMPORT 15000 15499 15500 16383").substring("$40 ".length());
+        await().atMost(TIMEOUT)
+                .until(() -> client.call("CLUSTER MIGRATION STATUS ID " + id).contains("completed"));
         assertThat(client.call("CLUSTER SLOTS")).contains(":8192 :14999", ":15000 :16383");
         assertThat(client.call("BALSA GROUP 0 DBSIZE")).isEqualTo(":2");
-        assertThat(client.call("CLUSTER MIGRATION STATUS")).startsWith("*1 *20 $2 id $40 " + id)
+        assertThat(client.call("CLUSTER MIGRATION STATUS"))
+                .startsWith("*1 *20 $2 id $40 " + id)
                 .contains("slots $11 15000-16383", "dest $40 " + self, "operation $6 import");
 
-        assertThat(client.call("CLUSTER MIGRATESLOTS SLOTSRANGE 3300 3300 NODE " + self)).isEqualTo("+OK");
-        await().atMost(TIMEOUT).until(() -> !client.call("CLUSTER GETSLOTMIGRATIONS").contains("replicating"));
+        assertThat(client.call("CLUSTER MIGRATESLOTS SLOTSRANGE 3300 3300 NODE " + self))
+                .isEqualTo("+OK");
+        await().atMost(TIMEOUT)
+                .until(() -> !client.call("CLUSTER GETSLOTMIGRATIONS").contains("replicating"));
         assertThat(client.call("CLUSTER GETSLOTMIGRATIONS"))
                 .matches("\\*2 .*3300-3300.*success.*15000-16383.*success.*");
         assertThat(client.call("BALSA GROUP 1 DBSIZE")).isEqualTo(":1");

@@ -17,7 +17,11 @@ class ModuleDiagramTest {
     private static final Path ROOT = Path.of("../..");
 
     private static List<String> all(String regex, String text) {
-        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     @Test
@@ -27,17 +31,22 @@ class ModuleDiagramTest {
         for (String module : all("<module>(.*)</module>", Files.readString(ROOT.resolve("pom.xml")))) {
             String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
             poms.put(module, pom);
-            modulesByArtifact.put(all("<artifactId>(balsa-.*?)</artifactId>", pom).getFirst(), module);
+            modulesByArtifact.put(
+                    all("<artifactId>(balsa-.*?)</artifactId>", pom).getFirst(), module);
         }
         Map<String, Set<String>> declared = new HashMap<>();
-        poms.forEach((module, pom) -> declared.put(module, new TreeSet<>(
-                all("<artifactId>(balsa-[a-z-]*)</artifactId></dependency>", pom).stream()
-                        .map(artifact -> modulesByArtifact.getOrDefault(artifact, artifact)).toList())));
+        poms.forEach((module, pom) -> declared.put(
+                module,
+                new TreeSet<>(all("<artifactId>(balsa-[a-z-]*)</artifactId></dependency>", pom).stream()
+                        .map(artifact -> modulesByArtifact.getOrDefault(artifact, artifact))
+                        .toList())));
 
         String page = Files.readString(ROOT.resolve("docs/architecture.md"));
         Map<String, Set<String>> drawn = new HashMap<>();
-        for (String line : all("(?s)## Modules.*?```\n(.*?)```", page).getFirst().lines().toList()) {
-            drawn.put(all("^ (\\S+)", line).getFirst(),
+        for (String line :
+                all("(?s)## Modules.*?```\n(.*?)```", page).getFirst().lines().toList()) {
+            drawn.put(
+                    all("^ (\\S+)", line).getFirst(),
                     new TreeSet<>(all("\\G (\\S+)", line.replaceFirst(".*►|.*", ""))));
         }
         assertThat(drawn).isEqualTo(declared);

@@ -97,7 +97,9 @@ class OutdatedMapTest {
         for (int i = 0; i < CASES.size(); i++) {
             Case each = CASES.get(i);
             softly.assertThat(clients.get(i).reply()).as("%s", each).isEqualTo(each.reply);
-            softly.assertThat(clients.get(i).call("EXISTS a")).as("after %s", each).isEqualTo(":" + each.left);
+            softly.assertThat(clients.get(i).call("EXISTS a"))
+                    .as("after %s", each)
+                    .isEqualTo(":" + each.left);
         }
         softly.assertAll();
     }

@@ -30,8 +30,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Integration
 class RefusedStartTest {
     private static final int KEYS = 200;
-    private static final List<String> OPTIONS = List.of("--groups", "2", "--save", "", "--bind", "127.0.0.1",
-            "--port", "" + Ports.free(), "--raft-port", "" + Ports.free());
+    private static final List<String> OPTIONS = List.of(
+            "--groups",
+            "2",
+            "--save",
+            "",
+            "--bind",
+            "127.0.0.1",
+            "--port",
+            "" + Ports.free(),
+            "--raft-port",
+            "" + Ports.free());
 
     @TempDir
     static Path root;
@@ -41,11 +50,13 @@ class RefusedStartTest {
     static void crash() throws Exception {
         LocalNode node = LocalNode.start(root.resolve("running"), OPTIONS.toArray(String[]::new));
         try (RawClient client = RawClient.connect(node.port())) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("DBSIZE").startsWith(":"));
             assertThat(client.call("MSET a 1 b 2")).isEqualTo("+OK");
             assertThat(client.call("BGREWRITEAOF")).startsWith("+");
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(
-                    () -> Files.exists(find(root.resolve("running"), "g1/snapshots/snapshot_.*/manifest"))
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> Files.exists(find(root.resolve("running"), "g1/snapshots/snapshot_.*/manifest"))
                             && client.call("INFO persistence").contains("aof_rewrite_in_progress:0"));
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 for (int i = 0; i < KEYS; i++) {
@@ -55,7 +66,10 @@ class RefusedStartTest {
                 // Version 2 of the metadata marks a log that uses the journal.
                 return Files.readAllBytes(root.resolve("running/g1/log/meta"))[8] == 2;
             });
-            assertThat(new ProcessBuilder("cp", "-a", "running", "crashed").directory(root.toFile()).start().waitFor())
+            assertThat(new ProcessBuilder("cp", "-a", "running", "crashed")
+                            .directory(root.toFile())
+                            .start()
+                            .waitFor())
                     .isZero();
         }
         node.stop();
@@ -64,14 +78,28 @@ class RefusedStartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"remove journal", "flip journal/meta", "flip journal/0.*", "remove g1/identity",
-        "flip g1/identity", "remove g1/votes", "flip g1/votes/votes", "remove g1/log", "remove g1/log/meta",
-        "flip g1/log/meta", "flip g1/log/0.*", "flip g1/snapshots/snapshot_.*/dump.rdb",
-        "remove g1/snapshots/snapshot_.*/manifest"})
+    @ValueSource(
+            strings = {
+                "remove journal",
+                "flip journal/meta",
+                "flip journal/0.*",
+                "remove g1/identity",
+                "flip g1/identity",
+                "remove g1/votes",
+                "flip g1/votes/votes",
+                "remove g1/log",
+                "remove g1/log/meta",
+                "flip g1/log/meta",
+                "flip g1/log/0.*",
+                "flip g1/snapshots/snapshot_.*/dump.rdb",
+                "remove g1/snapshots/snapshot_.*/manifest"
+            })
     void changes_nothing(String damage, @TempDir Path scratch) throws Exception {
         Path directory = scratch.resolve("data");
-        assertThat(new ProcessBuilder("cp", "-a", root.resolve("crashed").toString(), directory.toString()).start()
-                .waitFor()).isZero();
+        assertThat(new ProcessBuilder("cp", "-a", root.resolve("crashed").toString(), directory.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
         Path victim = find(directory, damage.split(" ", -1)[1]);
         boolean removes = damage.startsWith("remove");
         toggle(victim, removes, scratch.resolve("away"));
@@ -84,7 +112,8 @@ class RefusedStartTest {
         toggle(victim, removes, scratch.resolve("away"));
         LocalNode node = LocalNode.start(directory, OPTIONS.toArray(String[]::new));
         try (RawClient client = RawClient.connect(node.port())) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").equals(":" + (KEYS + 2)));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.call("DBSIZE").equals(":" + (KEYS + 2)));
         }
         node.stop();
         Directories.remove(directory);
@@ -93,7 +122,8 @@ class RefusedStartTest {
     private static Throwable refusal(Path directory) {
         List<String> options = new ArrayList<>(OPTIONS);
         options.addAll(List.of("--dir", directory.toString()));
-        Throwable thrown = catchThrowable(() -> NodeBuilder.start(NodeConfig.load(null, options)).close());
+        Throwable thrown = catchThrowable(
+                () -> NodeBuilder.start(NodeConfig.load(null, options)).close());
         assertThat(thrown).isInstanceOf(RaftStartException.class);
         return thrown;
     }
@@ -114,7 +144,9 @@ class RefusedStartTest {
 
     private static Path find(Path directory, String pattern) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(file -> directory.relativize(file).toString().matches(pattern)).findFirst().orElseThrow();
+            return all.filter(file -> directory.relativize(file).toString().matches(pattern))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

@@ -15,8 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RemoteGroupsTest {
-    private static final ClusterMap MAP = new ClusterMap(1,
-            List.of(new ClusterMap.Node("a", "127.0.0.1", 1, 2, 3), new ClusterMap.Node("b", "127.0.0.1", 4, 5, 6),
+    private static final ClusterMap MAP = new ClusterMap(
+            1,
+            List.of(
+                    new ClusterMap.Node("a", "127.0.0.1", 1, 2, 3),
+                    new ClusterMap.Node("b", "127.0.0.1", 4, 5, 6),
                     new ClusterMap.Node("c", "127.0.0.1", 7, 8, 9)),
             List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16_383)), List.of("a", "b", "c"))));
 
@@ -28,11 +31,15 @@ class RemoteGroupsTest {
         LeaderTable ofOthers = new LeaderTable(MAP);
         ofOthers.onLeader(0, termOfC, "127.0.0.1:9");
         EmbeddedChannel clock = new EmbeddedChannel();
-        RemoteGroups groups = new RemoteGroups("b", known, (address, question) -> {
-            RespWriter reply = new RespWriter(64);
-            LeaderUpdates.answer(question, ofOthers, address.equals("127.0.0.1:8") ? "c" : "a", reply);
-            return CompletableFuture.completedFuture(reply.copy());
-        }, clock.eventLoop());
+        RemoteGroups groups = new RemoteGroups(
+                "b",
+                known,
+                (address, question) -> {
+                    RespWriter reply = new RespWriter(64);
+                    LeaderUpdates.answer(question, ofOthers, address.equals("127.0.0.1:8") ? "c" : "a", reply);
+                    return CompletableFuture.completedFuture(reply.copy());
+                },
+                clock.eventLoop());
 
         groups.wanted(0, "127.0.0.1:2");
         clock.advanceTimeBy(1, TimeUnit.SECONDS);

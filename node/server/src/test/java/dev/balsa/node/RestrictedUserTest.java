@@ -52,11 +52,24 @@ class RestrictedUserTest {
 
     @Test
     void no_reply_shows_a_secret_or_a_foreign_key() throws Exception {
-        LocalNode node = LocalNode.start(directory, "--cluster-port", "" + clusterPort, "--slow-request-millis", "1",
-                "--requirepass", "marker-password", "--cluster-secret", "marker-secret");
+        LocalNode node = LocalNode.start(
+                directory,
+                "--cluster-port",
+                "" + clusterPort,
+                "--slow-request-millis",
+                "1",
+                "--requirepass",
+                "marker-password",
+                "--cluster-secret",
+                "marker-secret");
         try (RawClient admin = connect(node.port(), "AUTH", "marker-password")) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> admin.call("DBSIZE").startsWith(":"));
-            admin.send("EVAL", "for i = 1, 3e6 do end return redis.call('set', KEYS[1], ARGV[1])", "1", "marker-key",
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> admin.call("DBSIZE").startsWith(":"));
+            admin.send(
+                    "EVAL",
+                    "for i = 1, 3e6 do end return redis.call('set', KEYS[1], ARGV[1])",
+                    "1",
+                    "marker-key",
                     "marker-value");
             assertThat(admin.reply()).isEqualTo("+OK");
             assertThat(admin.call("ACL SETUSER app on >pw ~app:* +@all -@dangerous +balsa +config|get"))
@@ -66,9 +79,20 @@ class RestrictedUserTest {
             for (int port : List.of(node.port(), clusterPort)) {
                 try (RawClient app = connect(port, "AUTH", "app", "pw")) {
                     assertThat(app.call("CONFIG GET maxclients requirepass")).contains("maxclients", "(redacted)");
-                    for (String line : List.of("CONFIG GET *", "BALSA AT * CONFIG GET *", "BALSA SLOW",
-                            "BALSA AT * BALSA SLOW", "BALSA KEYS", "BALSA STATUS", "BALSA EVENTS", "BALSA HISTORY",
-                            "BALSA BACKUPS", "BALSA MAP", "MULTI", "CONFIG GET *", "EXEC")) {
+                    for (String line : List.of(
+                            "CONFIG GET *",
+                            "BALSA AT * CONFIG GET *",
+                            "BALSA SLOW",
+                            "BALSA AT * BALSA SLOW",
+                            "BALSA KEYS",
+                            "BALSA STATUS",
+                            "BALSA EVENTS",
+                            "BALSA HISTORY",
+                            "BALSA BACKUPS",
+                            "BALSA MAP",
+                            "MULTI",
+                            "CONFIG GET *",
+                            "EXEC")) {
                         assertThat(app.call(line)).as(line).doesNotContain("marker");
                     }
                 }
@@ -79,18 +103,33 @@ class RestrictedUserTest {
 
     @Test
     void no_command_shows_a_secret_or_the_value_of_a_foreign_key() throws Exception {
-        LocalNode node = LocalNode.start(directory, "--cluster-port", "" + clusterPort,
-                "--requirepass", "marker-password", "--cluster-secret", "marker-secret");
+        LocalNode node = LocalNode.start(
+                directory,
+                "--cluster-port",
+                "" + clusterPort,
+                "--requirepass",
+                "marker-password",
+                "--cluster-secret",
+                "marker-secret");
         try (RawClient admin = connect(node.port(), "AUTH", "marker-password")) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> admin.call("DBSIZE").startsWith(":"));
-            for (String line : List.of("SET string marker", "RPUSH list marker", "HSET hash f marker",
-                    "SADD set marker", "ZADD zset 1 marker", "XADD stream 1 f marker", "RPUSH app:list string",
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> admin.call("DBSIZE").startsWith(":"));
+            for (String line : List.of(
+                    "SET string marker",
+                    "RPUSH list marker",
+                    "HSET hash f marker",
+                    "SADD set marker",
+                    "ZADD zset 1 marker",
+                    "XADD stream 1 f marker",
+                    "RPUSH app:list string",
                     "ACL SETUSER app on >pw ~app:* &* +@all -@dangerous +balsa +config|get +sort +sort_ro +info")) {
                 assertThat(admin.call(line)).doesNotStartWith("-");
             }
             admin.send("COMMAND", "LIST");
-            List<String> commands = ((RespReply.Array) admin.tree()).items().stream()
-                    .map(name -> ((RespReply.Bulk) name).text().replace('|', ' ')).toList();
+            List<String> commands = ((RespReply.Array) admin.tree())
+                    .items().stream()
+                            .map(name -> ((RespReply.Bulk) name).text().replace('|', ' '))
+                            .toList();
             assertThat(commands).contains("get", "balsa slow", "config get");
             for (String command : commands) {
                 for (int port : List.of(node.port(), clusterPort)) {
@@ -106,8 +145,19 @@ class RestrictedUserTest {
         try (RawClient app = connect(port, "AUTH", "app", "pw")) {
             ByteArrayOutputStream requests = new ByteArrayOutputStream();
             for (String key : List.of("string", "list", "hash", "set", "zset", "stream")) {
-                for (String form : List.of("", "*", "K", "K f", "K 0 -1", "K - +", "1 K", "app:list K", "2 app:none K",
-                        "STREAMS K 0", "app:list BY nosort GET *", "return{redis.call('get','K')} 0")) {
+                for (String form : List.of(
+                        "",
+                        "*",
+                        "K",
+                        "K f",
+                        "K 0 -1",
+                        "K - +",
+                        "1 K",
+                        "app:list K",
+                        "2 app:none K",
+                        "STREAMS K 0",
+                        "app:list BY nosort GET *",
+                        "return{redis.call('get','K')} 0")) {
                     String line = command + " " + form.replace("K", key);
                     requests.writeBytes(RawClient.frame(line.strip().split(" ", -1)));
                 }
@@ -126,7 +176,8 @@ class RestrictedUserTest {
         Logger logger = (Logger) LoggerFactory.getLogger(NodeUsers.class);
         logger.addAppender(log);
         try {
-            LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString()).stop();
+            LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString())
+                    .stop();
         } finally {
             logger.detachAppender(log);
         }
@@ -136,9 +187,11 @@ class RestrictedUserTest {
     @Test
     void without_a_secret_a_link_has_the_rights_of_an_anonymous_client_and_loses_them_with_it() throws Exception {
         LocalNode node = LocalNode.start(directory, "--cluster-port", "" + clusterPort);
-        try (RawClient admin = connect(node.port()); RawClient early = connect(clusterPort);
+        try (RawClient admin = connect(node.port());
+                RawClient early = connect(clusterPort);
                 RawClient late = connect(clusterPort)) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> admin.call("DBSIZE").startsWith(":"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> admin.call("DBSIZE").startsWith(":"));
             assertThat(logInAsLink(early, "")).isEqualTo("+OK");
             assertThat(admin.call("ACL SETUSER default >pw")).isEqualTo("+OK");
             assertThat(early.isClosedByServer()).isTrue();

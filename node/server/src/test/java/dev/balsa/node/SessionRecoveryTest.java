@@ -54,8 +54,19 @@ class SessionRecoveryTest {
     }
 
     private Proxy proxy() throws IOException {
-        return Proxy.start(ProxyConfig.read(List.of("--seeds", HOST + ":" + clusterPorts.getFirst(), "--bind", HOST,
-                "--port", "0", "--resume-writes-millis", "100000", "--route-timeout-millis", "100000")), loops,
+        return Proxy.start(
+                ProxyConfig.read(List.of(
+                        "--seeds",
+                        HOST + ":" + clusterPorts.getFirst(),
+                        "--bind",
+                        HOST,
+                        "--port",
+                        "0",
+                        "--resume-writes-millis",
+                        "100000",
+                        "--route-timeout-millis",
+                        "100000")),
+                loops,
                 () -> {});
     }
 
@@ -85,7 +96,8 @@ class SessionRecoveryTest {
     void a_lost_link_costs_no_write_and_no_connection() throws Exception {
         clusterPorts.add(Ports.free());
         LocalNode.start(directory, "--cluster-port", clusterPorts.getFirst().toString());
-        try (Proxy proxy = proxy(); RawClient client = client(proxy.port());
+        try (Proxy proxy = proxy();
+                RawClient client = client(proxy.port());
                 RawClient other = client(clusterPorts.getFirst())) {
             for (int cut = 0; cut < CUTS; cut++) {
                 write(client, other, "CLIENT", "KILL", "TYPE", "normal");
@@ -98,10 +110,13 @@ class SessionRecoveryTest {
     @Test
     void a_leader_that_hands_over_or_ends_is_a_pause() throws Exception {
         startThree();
-        try (Proxy proxy = proxy(); RawClient client = client(proxy.port()); RawClient waiting = client(proxy.port());
+        try (Proxy proxy = proxy();
+                RawClient client = client(proxy.port());
+                RawClient waiting = client(proxy.port());
                 RawClient reading = client(proxy.port())) {
             assertThat(client.call("SET a 1")).isEqualTo("+OK");
-            await().atMost(TIMEOUT).until(() -> leader("BALSA GROUP 0 BALSA SENDER OPEN 1 2").equals("+OK"));
+            await().atMost(TIMEOUT)
+                    .until(() -> leader("BALSA GROUP 0 BALSA SENDER OPEN 1 2").equals("+OK"));
             for (int i = 0; i < CHANGES; i++) {
                 waiting.send("BLPOP", "list", "0");
                 reading.send("XREAD", "BLOCK", "0", "STREAMS", "stream", "$");
@@ -130,7 +145,9 @@ class SessionRecoveryTest {
         startThree();
         int leads = leader();
         int port = nodes.get(leads).port();
-        try (RawClient client = client(port); RawClient popping = client(port); RawClient reading = client(port)) {
+        try (RawClient client = client(port);
+                RawClient popping = client(port);
+                RawClient reading = client(port)) {
             popping.send("BLPOP", "list", "0");
             reading.send("XREAD", "BLOCK", "0", "STREAMS", "stream", "$");
             await().atMost(TIMEOUT).until(() -> client.call("INFO clients").contains("blocked_clients:2"));
@@ -146,7 +163,8 @@ class SessionRecoveryTest {
     void a_follower_holds_nobody_back_for_keys_that_are_locked() throws Exception {
         startThree();
         await().atMost(TIMEOUT)
-                .until(() -> leader("BALSA GROUP 0 BALSA LEND 1 1 1000 600000 VALUES 0 a").startsWith("*"));
+                .until(() -> leader("BALSA GROUP 0 BALSA LEND 1 1 1000 600000 VALUES 0 a")
+                        .startsWith("*"));
         try (RawClient follower = client(clusterPorts.get((leader() + 1) % 3))) {
             // After this read the follower has applied the prepare.
             assertThat(follower.call("READONLY")).isEqualTo("+OK");
@@ -159,7 +177,8 @@ class SessionRecoveryTest {
     @Test
     void a_proxy_is_a_master_and_has_the_slow_commands_of_all_nodes() throws Exception {
         startThree();
-        try (Proxy proxy = proxy(); RawClient client = client(proxy.port())) {
+        try (Proxy proxy = proxy();
+                RawClient client = client(proxy.port())) {
             assertThat(client.call("SET a 1")).isEqualTo("+OK");
             await().atMost(TIMEOUT).until(() -> leader() != 0 || !handsOver(0));
             assertThat(client.call("CONFIG SET slowlog-log-slower-than 0")).isEqualTo("+OK");
@@ -186,9 +205,19 @@ class SessionRecoveryTest {
             clusterPorts.add(Integer.valueOf(ports.get(1)));
             members.addAll(List.of("--cluster-node", id, HOST));
             members.addAll(ports);
-            own.add(new ArrayList<>(List.of("--node-id", id, "--port", ports.get(0), "--cluster-port", ports.get(1),
-                    "--raft-port", ports.get(2), "--spread-leaders-after-millis", "0",
-                    "--election-timeout-millis", "3000")));
+            own.add(new ArrayList<>(List.of(
+                    "--node-id",
+                    id,
+                    "--port",
+                    ports.get(0),
+                    "--cluster-port",
+                    ports.get(1),
+                    "--raft-port",
+                    ports.get(2),
+                    "--spread-leaders-after-millis",
+                    "0",
+                    "--election-timeout-millis",
+                    "3000")));
         }
         for (int i = 0; i < 3; i++) {
             own.get(i).addAll(members);
@@ -207,14 +236,17 @@ class SessionRecoveryTest {
 
     /** Returns the node that accepts a write. */
     private int leader() {
-        return await().atMost(TIMEOUT).until(() -> {
-            for (int i = 0; i < clusterPorts.size(); i++) {
-                if (takesWrites(clusterPorts.get(i))) {
-                    return i;
-                }
-            }
-            return -1;
-        }, number -> number >= 0);
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            for (int i = 0; i < clusterPorts.size(); i++) {
+                                if (takesWrites(clusterPorts.get(i))) {
+                                    return i;
+                                }
+                            }
+                            return -1;
+                        },
+                        number -> number >= 0);
     }
 
     private static boolean takesWrites(int port) {

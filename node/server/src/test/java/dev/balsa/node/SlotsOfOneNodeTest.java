@@ -30,8 +30,16 @@ class SlotsOfOneNodeTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
-    private final String[] options = {"--groups", "2", "--port", "" + Ports.free(), "--cluster-port", "" + Ports.free(),
-        "--raft-port", "" + Ports.free()};
+    private final String[] options = {
+        "--groups",
+        "2",
+        "--port",
+        "" + Ports.free(),
+        "--cluster-port",
+        "" + Ports.free(),
+        "--raft-port",
+        "" + Ports.free()
+    };
     private LocalNode node;
     private RawClient client;
 
@@ -56,14 +64,17 @@ class SlotsOfOneNodeTest {
     @Test
     void a_log_is_applied_again_with_the_slots_that_its_group_had_then(
             @TempDir(cleanup = CleanupMode.NEVER) Path killed) throws Exception {
-        assertThat(client.call("EVAL redis.call('SET',KEYS[1],1);redis.call('SET',KEYS[2],2) 2 b c")).isEqualTo("$-1");
+        assertThat(client.call("EVAL redis.call('SET',KEYS[1],1);redis.call('SET',KEYS[2],2) 2 b c"))
+                .isEqualTo("$-1");
         // The script accesses an undeclared key of the other group, and fails there.
         assertThat(client.call("EVAL redis.call('SET','a',1);redis.call('SET',KEYS[1],3) 1 {c}not"))
                 .contains("non local");
         assertThat(tool("cluster", "move", "3300", "--to", "1", "--wait", "60")).contains("1 slots are moving");
-        assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60")).contains("1 slots are moving");
+        assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60"))
+                .contains("1 slots are moving");
         // Copy the files to simulate a kill, because a clean shutdown writes snapshots.
-        await().atMost(TIMEOUT).until(() -> Files.readString(directory.resolve("map")).contains("15495"));
+        await().atMost(TIMEOUT)
+                .until(() -> Files.readString(directory.resolve("map")).contains("15495"));
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
                 Files.copy(file, killed.resolve("data").resolve(directory.relativize(file)));
@@ -104,8 +115,8 @@ class SlotsOfOneNodeTest {
         assertThat(client.call("EXPIREAT b 4000000000")).isEqualTo(":1");
         assertThat(client.call("CONFIG SET move-bytes-per-second-max 1mb")).isEqualTo("+OK");
 
-        CompletableFuture<String> move = CompletableFuture.supplyAsync(
-                () -> tool("cluster", "move", "3300", "--to", "1", "--wait", "60"));
+        CompletableFuture<String> move =
+                CompletableFuture.supplyAsync(() -> tool("cluster", "move", "3300", "--to", "1", "--wait", "60"));
         int changes = 0;
         for (; !move.isDone(); changes++) {
             assertThat(client.call("JSON.ARRAPPEND b . " + changes)).isEqualTo(":" + (60_002 + changes));
@@ -131,7 +142,8 @@ class SlotsOfOneNodeTest {
         long until = System.nanoTime() + TIMEOUT.toNanos();
         while (client.call("BALSA STATUS").contains("on their way") && System.nanoTime() < until) {
             assertThat(client.call("SPOP b")).startsWith("$");
-            assertThat(client.call("SADD b new:" + changes + " also:" + changes++)).isEqualTo(":2");
+            assertThat(client.call("SADD b new:" + changes + " also:" + changes++))
+                    .isEqualTo(":2");
         }
         assertThat(changes).isPositive();
         // The balancer learns of the end at its next round.
@@ -144,8 +156,8 @@ class SlotsOfOneNodeTest {
     @Test
     void a_busy_group_gives_slots_away_and_a_hot_key_is_named() throws IOException {
         assertThat(client.call("CONFIG SET balance-after-seconds 2")).isEqualTo("+OK");
-        workUntil(List.of("b"),
-                "slot 3300 accounts for 100 % of that, for example the key b: moving it would not help");
+        workUntil(
+                List.of("b"), "slot 3300 accounts for 100 % of that, for example the key b: moving it would not help");
         workUntil(List.of("b", "c", "f", "g", "j", "k"), "slots are moving", "of its slots to group 1");
     }
 

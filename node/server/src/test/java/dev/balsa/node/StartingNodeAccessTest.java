@@ -28,7 +28,8 @@ class StartingNodeAccessTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int NODES = 3;
 
-    private final List<Member> members = IntStream.range(0, NODES).mapToObj(Member::new).toList();
+    private final List<Member> members =
+            IntStream.range(0, NODES).mapToObj(Member::new).toList();
 
     @TempDir
     private Path directory;
@@ -39,16 +40,25 @@ class StartingNodeAccessTest {
         final int raftPort = Ports.free();
         final String id;
         int disk;
-        @Nullable Node node;
+
+        @Nullable
+        Node node;
 
         Member(int number) {
             id = Integer.toString(number + 1).repeat(40);
         }
 
         RawClient start(String requirepass) throws IOException {
-            List<String> lines = new ArrayList<>(List.of("dir " + directory.resolve(id + disk), "node-id " + id,
-                    "port " + port, "cluster-port " + clusterPort, "raft-port " + raftPort, "bind 127.0.0.1",
-                    "cluster-secret marker", "requirepass \"" + requirepass + "\"", "bootstrap-delay-millis 0",
+            List<String> lines = new ArrayList<>(List.of(
+                    "dir " + directory.resolve(id + disk),
+                    "node-id " + id,
+                    "port " + port,
+                    "cluster-port " + clusterPort,
+                    "raft-port " + raftPort,
+                    "bind 127.0.0.1",
+                    "cluster-secret marker",
+                    "requirepass \"" + requirepass + "\"",
+                    "bootstrap-delay-millis 0",
                     "shutdown-timeout 0"));
             members.forEach(one -> lines.add(
                     "cluster-node " + one.id + " 127.0.0.1 " + one.port + " " + one.clusterPort + " " + one.raftPort));
@@ -71,7 +81,8 @@ class StartingNodeAccessTest {
 
     /** Repeats a request while the cluster has no leader. */
     private static String served(RawClient client, String request) {
-        return await().atMost(LIMIT).pollDelay(Duration.ZERO)
+        return await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
                 .until(() -> client.call(request), reply -> !reply.matches("-(CLUSTERDOWN|TRYAGAIN) .*"));
     }
 
@@ -90,17 +101,27 @@ class StartingNodeAccessTest {
         }
         stop();
 
-        try (RawClient old = late.start("leaked"); RawClient link = new RawClient(late.clusterPort)) {
+        try (RawClient old = late.start("leaked");
+                RawClient link = new RawClient(late.clusterPort)) {
             assertThat(old.call("AUTH leaked")).isEqualTo("+OK");
             assertThat(old.call("BALSA STATUS")).contains(late.id);
             assertThat(old.call("CONFIG GET cluster-secret")).contains("(redacted)");
-            for (String request : List.of("SUBSCRIBE news", "MONITOR", "PSYNC ? -1", "ACL LIST", "BALSA USERS",
-                    "BALSA AT * BALSA USERS", "CONFIG SET maxclients 9", "GET key")) {
+            for (String request : List.of(
+                    "SUBSCRIBE news",
+                    "MONITOR",
+                    "PSYNC ? -1",
+                    "ACL LIST",
+                    "BALSA USERS",
+                    "BALSA AT * BALSA USERS",
+                    "CONFIG SET maxclients 9",
+                    "GET key")) {
                 assertThat(old.call(request)).as(request).startsWith("-CLUSTERDOWN");
             }
             link.send("AUTH", LinkSecret.USER, new String(LinkSecret.proof("marker"), StandardCharsets.US_ASCII));
             assertThat(link.reply()).isEqualTo("+OK");
-            assertThat(link.call("BALSA USERS 0")).as("the question of a starting proxy").startsWith("-");
+            assertThat(link.call("BALSA USERS 0"))
+                    .as("the question of a starting proxy")
+                    .startsWith("-");
 
             members.get(0).start("leaked").close();
             members.get(1).start("leaked").close();

@@ -23,16 +23,12 @@ import org.junit.jupiter.api.Test;
  * the rule and its reason.
  */
 class TidyTest {
-    private static final int LINE_COLUMNS_MAX = 120;
     private static final Set<String> SKIPPED = Set.of("target", ".git", ".idea", ".vscode", ".balsa", "node_modules");
     private static final Set<String> TEXTS = Set.of("java", "xml", "md", "proto", "flags", "conf", "properties", "yml",
             "yaml", "sh");
     private static final Pattern WEAK_NAME = Pattern.compile(".*(Impl|Utils?|Helper|Manager)\\.java");
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
     private static final Pattern POM_VERSION = Pattern.compile("<version>(?!\\$\\{)[^<]*</version>");
-
-    /** The number of over-wide Java lines in the repository; may only decrease. */
-    private static final int WIDE_LINES_MAX = 227;
 
     private final Path root = root();
     private final List<String> complaints = new ArrayList<>();
@@ -56,20 +52,6 @@ class TidyTest {
             complain(file, number, "puts something off",
                     "what is not done is no part of the code: do it, or leave it out");
         }
-    }
-
-    @Test
-    void lines_are_not_wide_and_those_that_are_become_fewer() throws IOException {
-        int wide = 0;
-        for (Path file : files()) {
-            for (String line : isJava(file) ? lines(file) : List.<String>of()) {
-                wide += line.length() > LINE_COLUMNS_MAX ? 1 : 0;
-            }
-        }
-        assertThat(wide)
-                .as("lines of Java wider than " + LINE_COLUMNS_MAX
-                + " columns (two files must fit side by side); break them, and lower WIDE_LINES_MAX")
-                .isLessThanOrEqualTo(WIDE_LINES_MAX);
     }
 
     /** Matches {@code directory/Class} in Markdown, with an ellipsis for intermediate directories. */

@@ -11,7 +11,8 @@ public final class Tool {
 
     /** Runs a command against the server on a local port and returns its output. */
     public static String at(int port, String... words) {
-        return run(Stream.concat(Stream.of(words), Stream.of("--addr", "127.0.0.1:" + port)).toArray(String[]::new));
+        return run(Stream.concat(Stream.of(words), Stream.of("--addr", "127.0.0.1:" + port))
+                .toArray(String[]::new));
     }
 
     public static String run(String... words) {

@@ -45,8 +45,8 @@ class UndeclaredKeysTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ADD = "local id = redis.call('INCR', KEYS[1]) redis.call('SET', 'job:' .. id, ARGV[1])"
             + " redis.call('LPUSH', KEYS[2], id) return id";
-    private static final String TAKE = "local id = redis.call('RPOP', KEYS[1])"
-            + " return id and redis.call('GETDEL', 'job:' .. id)";
+    private static final String TAKE =
+            "local id = redis.call('RPOP', KEYS[1])" + " return id and redis.call('GETDEL', 'job:' .. id)";
     private static final String COUNT_THEN = "redis.call('INCR', KEYS[1]) ";
     private static final String NON_LOCAL = "-ERR " + ScriptKeys.NON_LOCAL + ": ";
 
@@ -61,8 +61,16 @@ class UndeclaredKeysTest {
     @BeforeAll
     static void start() {
         clusterPort = Ports.free();
-        node = LocalNode.start(directory, "--groups", "3", "--cluster-port", "" + clusterPort, "--appendfsync",
-                "everysec", "--cross-group-max-bytes", "2mb");
+        node = LocalNode.start(
+                directory,
+                "--groups",
+                "3",
+                "--cluster-port",
+                "" + clusterPort,
+                "--appendfsync",
+                "everysec",
+                "--cross-group-max-bytes",
+                "2mb");
     }
 
     @AfterAll
@@ -92,16 +100,19 @@ class UndeclaredKeysTest {
 
     @Test
     void concurrent_clients_add_and_take_each_job_once() throws Exception {
-        List<Callable<List<String>>> clients = IntStream.range(0, 4).<Callable<List<String>>>mapToObj(name -> () -> {
-            List<String> taken = new ArrayList<>();
-            try (RawClient own = RawClient.connect(node.port())) {
-                for (int i = 0; i < 15; i++) {
-                    assertThat(call(own, "EVAL", ADD, "2", "c", "b", name + "-" + i)).startsWith(":");
-                    taken.add(call(own, "EVAL", TAKE, "1", "b"));
-                }
-            }
-            return taken;
-        }).toList();
+        List<Callable<List<String>>> clients = IntStream.range(0, 4)
+                .<Callable<List<String>>>mapToObj(name -> () -> {
+                    List<String> taken = new ArrayList<>();
+                    try (RawClient own = RawClient.connect(node.port())) {
+                        for (int i = 0; i < 15; i++) {
+                            assertThat(call(own, "EVAL", ADD, "2", "c", "b", name + "-" + i))
+                                    .startsWith(":");
+                            taken.add(call(own, "EVAL", TAKE, "1", "b"));
+                        }
+                    }
+                    return taken;
+                })
+                .toList();
 
         List<String> taken = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -121,8 +132,8 @@ class UndeclaredKeysTest {
         assertThat(call(client, "EVAL", script, "1", "b", "b")).isEqualTo(":2");
         String evalSha = "EVALSHA " + sha(script) + " 1 b ";
 
-        for (String line : List.of(evalSha + "c", "GET c", "MULTI", "SET b 7", evalSha + "a", "GET b", "EXEC",
-                "GET a")) {
+        for (String line :
+                List.of(evalSha + "c", "GET c", "MULTI", "SET b 7", evalSha + "a", "GET b", "EXEC", "GET a")) {
             client.send(line.split(" ", -1));
         }
 
@@ -132,13 +143,18 @@ class UndeclaredKeysTest {
 
     @Test
     void functions_and_read_only_scripts_of_a_restricted_user_reach_other_groups() throws IOException {
-        call(client, "FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('add', function(keys, args)"
-                + " redis.call('INCR', keys[1]) return redis.call('INCR', args[1]) end)");
+        call(
+                client,
+                "FUNCTION",
+                "LOAD",
+                "#!lua name=jobs\nredis.register_function('add', function(keys, args)"
+                        + " redis.call('INCR', keys[1]) return redis.call('INCR', args[1]) end)");
         client.call("ACL SETUSER worker on nopass +@all ~a ~b");
         assertThat(client.call("AUTH worker any")).isEqualTo("+OK");
 
         assertThat(client.call("FCALL add 1 b a")).isEqualTo(":1");
-        assertThat(call(client, "EVAL_RO", "return redis.call('MGET', 'a', 'b')", "0")).isEqualTo("*2 $1 1 $1 1");
+        assertThat(call(client, "EVAL_RO", "return redis.call('MGET', 'a', 'b')", "0"))
+                .isEqualTo("*2 $1 1 $1 1");
         assertThat(client.call("FCALL add 1 b c")).startsWith("-ERR ACL failure in script");
         assertThat(client.call("ACL LOG")).startsWith("*1 ").contains("count :1 ");
     }
@@ -151,7 +167,8 @@ class UndeclaredKeysTest {
             call(client, "EVAL", "redis.call('PUBLISH', 'news', 'once') redis.call('MSET', 'a', 1, 'b', 1)", "0");
             client.call("PUBLISH news last");
 
-            assertThat(subscriber.replies(2)).map(message -> message.substring(message.length() - 4))
+            assertThat(subscriber.replies(2))
+                    .map(message -> message.substring(message.length() - 4))
                     .containsExactlyInAnyOrder("once", "last");
         }
     }
@@ -194,7 +211,8 @@ class UndeclaredKeysTest {
 
     @Test
     void a_script_whose_keys_share_a_hash_tag_stays_in_its_group() throws IOException {
-        assertThat(call(client, "EVAL", "return redis.call('GET', 'a')", "1", "{b}")).startsWith(NON_LOCAL + "'a'");
+        assertThat(call(client, "EVAL", "return redis.call('GET', 'a')", "1", "{b}"))
+                .startsWith(NON_LOCAL + "'a'");
     }
 
     @Test
@@ -206,7 +224,8 @@ class UndeclaredKeysTest {
             try (RawClient own = RawClient.connect(old.port())) {
                 await().atMost(TIMEOUT).until(() -> own.call("MSET a 1 b 1").equals("+OK"));
 
-                assertThat(call(own, "EVAL", "return redis.call('INCR', ARGV[1])", "1", "b", "b")).isEqualTo(":2");
+                assertThat(call(own, "EVAL", "return redis.call('INCR', ARGV[1])", "1", "b", "b"))
+                        .isEqualTo(":2");
                 assertThat(call(own, "EVAL", "return redis.call('INCR', ARGV[1])", "1", "b", "a"))
                         .startsWith(NON_LOCAL + "'a'");
                 assertThat(call(own, "EVAL", "return redis.pcall('INCR', ARGV[1]).err", "1", "b", "a"))
@@ -228,7 +247,9 @@ class UndeclaredKeysTest {
             assertThat(groups(port, "--dry-run")).doesNotContain("declare");
 
             call(own, "EVAL", ADD, "2", "id", "queue", "job");
-            assertThat(groups(port)).contains(sha(ADD), "'job:1'", "hash tag", "--force").doesNotContain("has started");
+            assertThat(groups(port))
+                    .contains(sha(ADD), "'job:1'", "hash tag", "--force")
+                    .doesNotContain("has started");
 
             own.call("SCRIPT FLUSH");
             assertThat(groups(port, "--dry-run")).doesNotContain("declare");
@@ -243,9 +264,12 @@ class UndeclaredKeysTest {
     private static String groups(int port, String... options) {
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
-        int _ = Balsa.commandLine().setOut(out).setErr(out).execute(Stream.concat(
-                Stream.of("cluster", "groups", "2", "--addr", "127.0.0.1:" + port), Stream.of(options))
-                .toArray(String[]::new));
+        int _ = Balsa.commandLine()
+                .setOut(out)
+                .setErr(out)
+                .execute(Stream.concat(
+                                Stream.of("cluster", "groups", "2", "--addr", "127.0.0.1:" + port), Stream.of(options))
+                        .toArray(String[]::new));
         return said.toString();
     }
 }

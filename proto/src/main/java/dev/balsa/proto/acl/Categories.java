@@ -5,10 +5,35 @@ import java.util.List;
 /** The ACL command categories, in the order of ACL CAT. */
 public final class Categories {
     public static final List<String> ALL = List.of(
-            "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo",
-            "stream", "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction",
+            "keyspace",
+            "read",
+            "write",
+            "set",
+            "sortedset",
+            "list",
+            "hash",
+            "string",
+            "bitmap",
+            "hyperloglog",
+            "geo",
+            "stream",
+            "pubsub",
+            "admin",
+            "fast",
+            "slow",
+            "blocking",
+            "dangerous",
+            "connection",
+            "transaction",
             "scripting",
-            "json", "bloom", "cuckoo", "cms", "topk", "tdigest", "search", "vectorset");
+            "json",
+            "bloom",
+            "cuckoo",
+            "cms",
+            "topk",
+            "tdigest",
+            "search",
+            "vectorset");
 
     private Categories() {}
 }

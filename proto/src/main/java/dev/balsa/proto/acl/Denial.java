@@ -41,8 +41,8 @@ public record Denial(Reason reason, int at) {
     public String fullMessage(String user, String command, String argument) {
         return switch (reason) {
             case COMMAND -> message(user, command);
-            case KEY, CHANNEL -> "User " + user + " has no permissions to access the '" + argument + "' "
-                    + reason.shown();
+            case KEY, CHANNEL ->
+                "User " + user + " has no permissions to access the '" + argument + "' " + reason.shown();
             case AUTH -> "";
         };
     }
@@ -50,7 +50,8 @@ public record Denial(Reason reason, int at) {
     /** The error that EXEC returns for a command that was allowed when it was queued. */
     public String atExec() {
         return "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. "
-                + "This command is no longer allowed for the following reason: " + switch (reason) {
+                + "This command is no longer allowed for the following reason: "
+                + switch (reason) {
                     case COMMAND -> "no permission to execute the command or subcommand";
                     case KEY -> "no permission to touch the specified keys";
                     case CHANNEL -> "no permission to access one of the channels used as arguments to the command";

@@ -19,7 +19,10 @@ public final class IndexAccess {
     public static boolean allows(User user, CommandEntry entry, Args args, List<String> prefixes) {
         boolean deletes = entry.name().equals("ft.dropindex") && args.count() > 2 && args.is(2, "DD");
         int access = deletes ? Pattern.BOTH : Pattern.READ;
-        return user.unrestricted() || prefixes.stream().allMatch(prefix -> user.selectors().stream().anyMatch(
-                one -> one.allowsPrefix(prefix, access) && one.check(entry, args, new KeysUsed(true)) == null));
+        return user.unrestricted()
+                || prefixes.stream()
+                        .allMatch(prefix -> user.selectors().stream()
+                                .anyMatch(one -> one.allowsPrefix(prefix, access)
+                                        && one.check(entry, args, new KeysUsed(true)) == null));
     }
 }

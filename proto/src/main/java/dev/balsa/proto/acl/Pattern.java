@@ -46,8 +46,10 @@ final class Pattern {
     /** Returns whether every name with the prefix matches: the prefix does, and a final star takes the rest. */
     boolean covers(String prefix) {
         String shown = shownText();
-        return shown.equals("*") || shown.endsWith("*") && matches(prefix.getBytes(StandardCharsets.ISO_8859_1))
-                && shown.substring(0, shown.length() - 1).matches(COMPLETE);
+        return shown.equals("*")
+                || shown.endsWith("*")
+                        && matches(prefix.getBytes(StandardCharsets.ISO_8859_1))
+                        && shown.substring(0, shown.length() - 1).matches(COMPLETE);
     }
 
     /** Returns whether the name equals this pattern literally. */

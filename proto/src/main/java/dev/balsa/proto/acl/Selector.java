@@ -45,7 +45,8 @@ record Selector(
     }
 
     /** Returns the denial, or null if the request is allowed. */
-    @Nullable Denial check(CommandEntry entry, Args args, KeysUsed used) {
+    @Nullable
+    Denial check(CommandEntry entry, Args args, KeysUsed used) {
         if (!everyCommand && !entry.spec().has(CommandFlag.NO_AUTH) && !allows(entry, args)) {
             return COMMAND_DENIED;
         }
@@ -111,8 +112,10 @@ record Selector(
 
     /** Returns whether every key may be read. SORT's BY and GET need this, as their keys are unknown in advance. */
     boolean readsEveryKey() {
-        return allKeys || keys.stream().anyMatch(
-                key -> (key.access() & Pattern.READ) != 0 && key.shownText().equals("*"));
+        return allKeys
+                || keys.stream()
+                        .anyMatch(key -> (key.access() & Pattern.READ) != 0
+                                && key.shownText().equals("*"));
     }
 
     boolean allowsPrefix(String prefix, int access) {
@@ -130,8 +133,13 @@ record Selector(
     }
 
     String shownChannels() {
-        return allChannels ? "&*"
-                : String.join(" ", channels.stream().map(channel -> "&" + channel.shownText()).toList());
+        return allChannels
+                ? "&*"
+                : String.join(
+                        " ",
+                        channels.stream()
+                                .map(channel -> "&" + channel.shownText())
+                                .toList());
     }
 
     /** All rules, as in ACL LIST. Applying them to a new selector reproduces this one. */

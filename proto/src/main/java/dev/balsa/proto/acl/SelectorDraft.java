@@ -23,6 +23,7 @@ final class SelectorDraft {
     private final Map<String, String> commandRules = new LinkedHashMap<>();
     /** The same names, sorted, so that the subcommands of a command are a range. */
     private final SortedSet<String> ruleNames = new TreeSet<>();
+
     private final Map<String, Pattern> keys = new LinkedHashMap<>();
     private final Map<String, Pattern> channels = new LinkedHashMap<>();
     private boolean startsWithAll;
@@ -52,13 +53,21 @@ final class SelectorDraft {
     Selector toSelector() {
         Map<Integer, List<String>> arguments = new TreeMap<>();
         firstArguments.forEach((at, words) -> arguments.put(at, List.copyOf(words.values())));
-        return new Selector((BitSet) commands.clone(), arguments, startsWithAll, everyCommand,
-                List.copyOf(commandRules.values()), allKeys, List.copyOf(keys.values()), allChannels,
+        return new Selector(
+                (BitSet) commands.clone(),
+                arguments,
+                startsWithAll,
+                everyCommand,
+                List.copyOf(commandRules.values()),
+                allKeys,
+                List.copyOf(keys.values()),
+                allChannels,
                 List.copyOf(channels.values()));
     }
 
     /** Applies a rule. Returns null on success; otherwise returns the error and changes nothing. */
-    @Nullable RuleError apply(String rule) {
+    @Nullable
+    RuleError apply(String rule) {
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "allkeys", "~*" -> keys(true);
             case "resetkeys" -> keys(false);

@@ -83,8 +83,9 @@ public record User(
 
     /** Returns whether any selector has a pattern for the key, so that the user may learn of its changes. */
     public boolean seesKey(byte[] key) {
-        return selectors.stream().anyMatch(
-                selector -> selector.allKeys() || selector.keys().stream().anyMatch(pattern -> pattern.matches(key)));
+        return selectors.stream()
+                .anyMatch(selector ->
+                        selector.allKeys() || selector.keys().stream().anyMatch(pattern -> pattern.matches(key)));
     }
 
     /** Returns whether the user may subscribe to the channel, or to the pattern, which is compared literally. */

@@ -54,7 +54,13 @@ public final class UserDraft {
 
     public User toUser() {
         List<Selector> done = selectors.stream().map(SelectorDraft::toSelector).toList();
-        return new User(name, enabled, noPassword, sanitize, List.copyOf(passwords), done,
+        return new User(
+                name,
+                enabled,
+                noPassword,
+                sanitize,
+                List.copyOf(passwords),
+                done,
                 done.stream().anyMatch(Selector::allowsEverything));
     }
 
@@ -155,7 +161,9 @@ public final class UserDraft {
 
     /** The first word that opens a parenthesis and is never closed. */
     public static String unclosed(List<String> words) {
-        return words.reversed().stream().takeWhile(word -> !word.endsWith(")")).filter(word -> word.startsWith("("))
+        return words.reversed().stream()
+                .takeWhile(word -> !word.endsWith(")"))
+                .filter(word -> word.startsWith("("))
                 .reduce("", (_, earlier) -> earlier);
     }
 }

@@ -125,22 +125,42 @@ public final class ClusterMap {
     /** Returns a copy in which this node replaces the one with its id, or is added as a member of every group. */
     public ClusterMap with(Node node) {
         if (node(node.id()) != null) {
-            return new ClusterMap(epoch, nodes.stream().map(each -> each.id().equals(node.id()) ? node : each).toList(),
-                    groups, stableNumbers);
+            return new ClusterMap(
+                    epoch,
+                    nodes.stream()
+                            .map(each -> each.id().equals(node.id()) ? node : each)
+                            .toList(),
+                    groups,
+                    stableNumbers);
         }
-        return new ClusterMap(epoch, Stream.concat(nodes.stream(), Stream.of(node)).toList(), groups.stream()
-                .map(group -> new Group(group.id(), group.slots(),
-                        Stream.concat(group.members().stream(), Stream.of(node.id())).toList()))
-                .toList(), stableNumbers);
+        return new ClusterMap(
+                epoch,
+                Stream.concat(nodes.stream(), Stream.of(node)).toList(),
+                groups.stream()
+                        .map(group -> new Group(
+                                group.id(),
+                                group.slots(),
+                                Stream.concat(group.members().stream(), Stream.of(node.id()))
+                                        .toList()))
+                        .toList(),
+                stableNumbers);
     }
 
     /** Returns a copy with the node of that id removed from the node list and from every group. */
     public ClusterMap without(String id) {
         int position = nodes.stream().map(Node::id).toList().indexOf(id);
-        return new ClusterMap(epoch, nodes.stream().filter(node -> !node.id().equals(id)).toList(), groups.stream()
-                .map(group -> new Group(group.id(), group.slots(),
-                        group.members().stream().filter(member -> !member.equals(id)).toList()))
-                .toList(), position < 0 ? stableNumbers : Math.min(stableNumbers, position));
+        return new ClusterMap(
+                epoch,
+                nodes.stream().filter(node -> !node.id().equals(id)).toList(),
+                groups.stream()
+                        .map(group -> new Group(
+                                group.id(),
+                                group.slots(),
+                                group.members().stream()
+                                        .filter(member -> !member.equals(id))
+                                        .toList()))
+                        .toList(),
+                position < 0 ? stableNumbers : Math.min(stableNumbers, position));
     }
 
     /** Returns a copy with other groups. */

@@ -25,9 +25,11 @@ public final class ClusterMapCodec {
                     .setRaftPort(node.raftPort()));
         }
         for (ClusterMap.Group group : map.groups()) {
-            GroupMessage.Builder one = GroupMessage.newBuilder().setId(group.id()).addAllMembers(group.members());
+            GroupMessage.Builder one =
+                    GroupMessage.newBuilder().setId(group.id()).addAllMembers(group.members());
             for (SlotRange range : group.slots()) {
-                one.addSlots(SlotRangeMessage.newBuilder().setFirst(range.first()).setLast(range.last()));
+                one.addSlots(
+                        SlotRangeMessage.newBuilder().setFirst(range.first()).setLast(range.last()));
             }
             message.addGroups(one);
         }
@@ -60,7 +62,8 @@ public final class ClusterMapCodec {
             }
             groups.add(new ClusterMap.Group(group.getId(), slots, group.getMembersList()));
         }
-        return message.getEpoch() > 1 ? new ClusterMap(message.getEpoch(), nodes, groups, message.getStableNumbers())
+        return message.getEpoch() > 1
+                ? new ClusterMap(message.getEpoch(), nodes, groups, message.getStableNumbers())
                 : new ClusterMap(message.getEpoch(), nodes, groups);
     }
 }

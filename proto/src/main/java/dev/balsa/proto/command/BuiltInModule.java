@@ -15,6 +15,7 @@ public enum BuiltInModule {
     public static final int VERSION = 80_800;
 
     private final String shown;
+
     @SuppressWarnings("ImmutableEnumChecker") // List.of
     private final List<String> groups;
 
@@ -34,8 +35,12 @@ public enum BuiltInModule {
 
     /** Returns the lines of INFO modules. */
     public static String info() {
-        return String.join("\n", Arrays.stream(values()).map(module -> "module:name=" + module.shown + ",ver=" + VERSION
-                + ",api=1,filters=0,usedby=[],using=[],options=[]").toList());
+        return String.join(
+                "\n",
+                Arrays.stream(values())
+                        .map(module -> "module:name=" + module.shown + ",ver=" + VERSION
+                                + ",api=1,filters=0,usedby=[],using=[],options=[]")
+                        .toList());
     }
 
     /** Returns the name of the module that has a command, or an empty string. */

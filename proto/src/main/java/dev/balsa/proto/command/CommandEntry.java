@@ -63,17 +63,22 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
 
     /** Of the commands that scripts may not call, only script and function calls have a key count argument. */
     public static boolean runsScript(CommandSpec spec) {
-        return spec.has(CommandFlag.NOSCRIPT) && spec.has(CommandFlag.MOVABLEKEYS)
+        return spec.has(CommandFlag.NOSCRIPT)
+                && spec.has(CommandFlag.MOVABLEKEYS)
                 && !InternalCommand.isInternal(spec.name());
     }
 
     private static int singleKeyAt(CommandSpec spec) {
-        if (spec.firstKey() <= 0 || spec.firstKey() != spec.lastKey() || spec.keySpecs().size() > 1) {
+        if (spec.firstKey() <= 0
+                || spec.firstKey() != spec.lastKey()
+                || spec.keySpecs().size() > 1) {
             return 0;
         }
         for (KeySpec keys : spec.keySpecs()) {
-            boolean same = keys.keyword() == null && keys.begin() == spec.firstKey()
-                    && keys.find() instanceof KeySpec.Range range && range.last() == 0;
+            boolean same = keys.keyword() == null
+                    && keys.begin() == spec.firstKey()
+                    && keys.find() instanceof KeySpec.Range range
+                    && range.last() == 0;
             if (!same) {
                 return 0;
             }
@@ -91,9 +96,17 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
     /** All groups have the functions and loaded scripts; only some have a script that EVAL cached or that runs. */
     private static Kind kindOfScripts(String name) {
         return switch (name) {
-            case "script|exists", "script|flush", "script|kill", "script|load", "script|show", "function|delete",
-                    "function|flush", "function|kill", "function|load", "function|restore", "function|stats" ->
-                Kind.ALL_GROUPS;
+            case "script|exists",
+                    "script|flush",
+                    "script|kill",
+                    "script|load",
+                    "script|show",
+                    "function|delete",
+                    "function|flush",
+                    "function|kill",
+                    "function|load",
+                    "function|restore",
+                    "function|stats" -> Kind.ALL_GROUPS;
             case "script|help", "function|dump", "function|help", "function|list" -> Kind.ANY_GROUP;
             default -> Kind.ADMIN;
         };
@@ -112,14 +125,29 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         }
         int bar = name.indexOf('|');
         return switch (bar < 0 ? name : name.substring(0, bar)) {
-            case "ping", "echo", "hello", "auth", "select", "reset", "quit", "monitor", "readonly", "readwrite",
-                    "asking", "client" ->
-                Kind.SESSION;
+            case "ping",
+                    "echo",
+                    "hello",
+                    "auth",
+                    "select",
+                    "reset",
+                    "quit",
+                    "monitor",
+                    "readonly",
+                    "readwrite",
+                    "asking",
+                    "client" -> Kind.SESSION;
             case "acl" -> changesUsers(name) ? Kind.USERS : Kind.SESSION;
             case "multi", "exec", "discard", "watch", "unwatch" -> Kind.TRANSACTION;
-            case "subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ssubscribe", "sunsubscribe", "publish",
-                    "spublish", "pubsub" ->
-                Kind.PUBSUB;
+            case "subscribe",
+                    "unsubscribe",
+                    "psubscribe",
+                    "punsubscribe",
+                    "ssubscribe",
+                    "sunsubscribe",
+                    "publish",
+                    "spublish",
+                    "pubsub" -> Kind.PUBSUB;
             case "script", "function" -> kindOfScripts(name);
             case "swapdb" -> Kind.ONLY_GROUP;
             // Refused, whatever their keys are.
@@ -136,7 +164,8 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
 
     /** Among keyspace commands without keys, a request policy marks those that must go to every group. */
     private static Kind kindOfKeyless(CommandSpec spec) {
-        boolean all = spec.categories().contains("keyspace") && !spec.tip("request_policy").isEmpty();
+        boolean all = spec.categories().contains("keyspace")
+                && !spec.tip("request_policy").isEmpty();
         return all ? Kind.ALL_GROUPS : Kind.ADMIN;
     }
 }

@@ -14,6 +14,7 @@ public final class CommandIndex {
     private final List<CommandEntry> entries = new ArrayList<>();
     /** By position in the table. */
     private final Row[] rows;
+
     private final Map<String, CommandEntry> byName = new TreeMap<>();
 
     private record Row(CommandEntry command, List<CommandEntry> subcommands) {}

@@ -118,8 +118,13 @@ public record CommandSpec(
      * names, and depends neither on the leader's clock nor on its access statistics.
      */
     public boolean isLeasable() {
-        return isReadOnly() && !keySpecs.isEmpty() && !has(CommandFlag.BLOCKING) && !has(CommandFlag.NOSCRIPT)
-                && !has(CommandFlag.PUBSUB) && !tips.contains("nondeterministic_output") && !name.equals("touch");
+        return isReadOnly()
+                && !keySpecs.isEmpty()
+                && !has(CommandFlag.BLOCKING)
+                && !has(CommandFlag.NOSCRIPT)
+                && !has(CommandFlag.PUBSUB)
+                && !tips.contains("nondeterministic_output")
+                && !name.equals("touch");
     }
 
     /** Returns whether this is SCRIPT KILL or FUNCTION KILL, which must never queue behind a script. */

@@ -77,8 +77,12 @@ final class LuaTokens {
                 end++;
             }
         } else if (first > ' ') {
-            end = at + LONG_SYMBOLS.stream().filter(symbol -> source.startsWith(symbol, at))
-                    .mapToInt(String::length).findFirst().orElse(1);
+            end = at
+                    + LONG_SYMBOLS.stream()
+                            .filter(symbol -> source.startsWith(symbol, at))
+                            .mapToInt(String::length)
+                            .findFirst()
+                            .orElse(1);
         }
         if (first > ' ') {
             tokens.add(source.substring(at, end));

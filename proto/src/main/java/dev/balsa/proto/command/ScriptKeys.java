@@ -32,6 +32,7 @@ public final class ScriptKeys {
     private static final int KEY_SHOWN_BYTES = 128;
     /** The number of arguments that stand for an expression with any number of values. */
     private static final int EXPANDED = 4;
+
     private static final List<String> REFLECTIVE = List.of("_G", "load", "loadstring");
 
     private final LuaTokens tokens;
@@ -95,7 +96,8 @@ public final class ScriptKeys {
     /** Returns the start of a key as one line of text. */
     public static String shown(byte[] key) {
         return new String(key, 0, Math.min(key.length, KEY_SHOWN_BYTES), StandardCharsets.ISO_8859_1)
-                .replace('\r', ' ').replace('\n', ' ');
+                .replace('\r', ' ')
+                .replace('\n', ' ');
     }
 
     private boolean usesOnlyDeclared() {
@@ -178,8 +180,11 @@ public final class ScriptKeys {
     private boolean isSafeUse(int at) {
         String name = tokens.get(at);
         if (isKeyTable(at)) {
-            return tokens.are(at + 1, "[") || tokens.are(at - 1, "#") || isCallOnKeys(at - 2, "unpack")
-                    || isCallOnKeys(at - 2, "ipairs") || isCallOnKeys(at - 2, "pairs");
+            return tokens.are(at + 1, "[")
+                    || tokens.are(at - 1, "#")
+                    || isCallOnKeys(at - 2, "unpack")
+                    || isCallOnKeys(at - 2, "ipairs")
+                    || isCallOnKeys(at - 2, "pairs");
         }
         if (isRedis(at)) {
             return isRedisCall(at) ? passesOnlyDeclared(at + 3) : tokens.are(at + 1, ".");
@@ -201,7 +206,8 @@ public final class ScriptKeys {
         arguments.addAll(Collections.nCopies(expands ? EXPANDED : 0, last));
         Args args = Args.of(arguments.stream().map(this::literal).toArray(String[]::new));
         CommandSpec spec = specs.apply(args);
-        if (spec == null || !spec.subcommands().isEmpty()
+        if (spec == null
+                || !spec.subcommands().isEmpty()
                 || expands && spec.has(CommandFlag.MOVABLEKEYS) && !isDeclared(last)) {
             return false;
         }
@@ -227,7 +233,8 @@ public final class ScriptKeys {
     }
 
     private boolean isCallOnKeys(int at, String function) {
-        return tokens.are(at, function, "(") && isKeyTable(at + 2)
+        return tokens.are(at, function, "(")
+                && isKeyTable(at + 2)
                 && (tokens.are(at + 3, ")") || tokens.are(at + 3, ","));
     }
 

@@ -58,8 +58,10 @@ public final class SpecReply {
      */
     public static List<CommandSpec> read(byte[] bytes) {
         try {
-            return items(RespReply.parse(bytes)).stream().filter(item -> !(item instanceof RespReply.Null))
-                    .map(SpecReply::spec).toList();
+            return items(RespReply.parse(bytes)).stream()
+                    .filter(item -> !(item instanceof RespReply.Null))
+                    .map(SpecReply::spec)
+                    .toList();
         } catch (IndexOutOfBoundsException | ArithmeticException e) {
             throw new IllegalArgumentException("no reply to COMMAND: " + e.getMessage(), e);
         }
@@ -128,9 +130,13 @@ public final class SpecReply {
 
     private static CommandSpec spec(RespReply reply) {
         List<RespReply> items = items(reply);
-        List<String> categories = texts(items.get(6)).stream().map(category -> category.substring(1)).toList();
-        List<KeySpec> keySpecs = items(items.get(8)).stream().map(SpecReply::keySpec).toList();
-        List<CommandSpec> subcommands = items(items.get(9)).stream().map(SpecReply::spec).toList();
+        List<String> categories = texts(items.get(6)).stream()
+                .map(category -> category.substring(1))
+                .toList();
+        List<KeySpec> keySpecs =
+                items(items.get(8)).stream().map(SpecReply::keySpec).toList();
+        List<CommandSpec> subcommands =
+                items(items.get(9)).stream().map(SpecReply::spec).toList();
         return new CommandSpec(
                 text(items.get(0)),
                 number(items.get(1)),
@@ -180,10 +186,13 @@ public final class SpecReply {
 
     private static Find find(String type, RespReply spec) {
         return switch (type) {
-            case "range" -> new Range(
-                    number(field(spec, "lastkey")), number(field(spec, "keystep")), number(field(spec, "limit")));
-            case "keynum" -> new Count(
-                    number(field(spec, "keynumidx")), number(field(spec, "firstkey")), number(field(spec, "keystep")));
+            case "range" ->
+                new Range(number(field(spec, "lastkey")), number(field(spec, "keystep")), number(field(spec, "limit")));
+            case "keynum" ->
+                new Count(
+                        number(field(spec, "keynumidx")),
+                        number(field(spec, "firstkey")),
+                        number(field(spec, "keystep")));
             default -> new Unknown();
         };
     }

@@ -37,8 +37,10 @@ public final class CommitRequest {
 
     /** Returns whether the command with this name is a commit message. */
     public static boolean isOne(String name) {
-        return InternalCommand.TXN_COMMIT.is(name) || InternalCommand.TXN_COMMIT_FREE.is(name)
-                || InternalCommand.BRANCH_COMMIT.is(name) || InternalCommand.BRANCH_COMMIT_FREE.is(name);
+        return InternalCommand.TXN_COMMIT.is(name)
+                || InternalCommand.TXN_COMMIT_FREE.is(name)
+                || InternalCommand.BRANCH_COMMIT.is(name)
+                || InternalCommand.BRANCH_COMMIT_FREE.is(name);
     }
 
     private static boolean hasBranches(Args args) {
@@ -67,9 +69,18 @@ public final class CommitRequest {
                 wholeGroups.set(participant, whole);
                 own.forEach(key -> names.addAll(RequestBytes.words(participant, key)));
             });
-            return (needsMemory ? InternalCommand.TXN_COMMIT : InternalCommand.TXN_COMMIT_FREE).words(id, beganMillis,
-                    protocol, names.size() / KEY_WORDS, values.size() / VALUE_WORDS, maxBytes,
-                    wholeGroups.isEmpty() ? "-" : Slots.text(wholeGroups), names, values, command);
+            return (needsMemory ? InternalCommand.TXN_COMMIT : InternalCommand.TXN_COMMIT_FREE)
+                    .words(
+                            id,
+                            beganMillis,
+                            protocol,
+                            names.size() / KEY_WORDS,
+                            values.size() / VALUE_WORDS,
+                            maxBytes,
+                            wholeGroups.isEmpty() ? "-" : Slots.text(wholeGroups),
+                            names,
+                            values,
+                            command);
         }
 
         /** Extends an encoded message for participants that have prepared branches. */

@@ -12,46 +12,101 @@ import org.jspecify.annotations.Nullable;
 /** The subcommands of BALSA. A constant with an argument has a released name that differs from its standard term. */
 public enum InternalCommand {
     // For operators.
-    AT, BACKUP, BACKUPS, CONFIG, DIGEST, EVENTS, FEEDS, HEALTH, HELP, HISTORY, KEYS, LEVEL, MAP, SLOW, STATUS,
+    AT,
+    BACKUP,
+    BACKUPS,
+    CONFIG,
+    DIGEST,
+    EVENTS,
+    FEEDS,
+    HEALTH,
+    HELP,
+    HISTORY,
+    KEYS,
+    LEVEL,
+    MAP,
+    SLOW,
+    STATUS,
 
     // Envelopes around a client's command.
-    GROUP, FROM, AS_USER("AS"), AS_USER_READ("ASREAD"), WITHOUT_MEMORY("FULL"),
+    GROUP,
+    FROM,
+    AS_USER("AS"),
+    AS_USER_READ("ASREAD"),
+    WITHOUT_MEMORY("FULL"),
 
     // The term of a follower that forwards reads.
     WITNESS,
     // MULTI, WATCH, scripts, tracking and blocking.
-    EXEC, EXEC_FREE("EXECFREE"), EXEC_READ("EXECREAD"), WATCH, UNWATCH, GET_SCRIPT("SCRIPT"), PUT_SCRIPT("KEEP"), TRACK,
-    AWAIT, STREAM_IDS("XFROM"),
+    EXEC,
+    EXEC_FREE("EXECFREE"),
+    EXEC_READ("EXECREAD"),
+    WATCH,
+    UNWATCH,
+    GET_SCRIPT("SCRIPT"),
+    PUT_SCRIPT("KEEP"),
+    TRACK,
+    AWAIT,
+    STREAM_IDS("XFROM"),
 
     // Pub/Sub and queries between processes.
     PEER,
     // Two-phase commit; see TransactionMessages.
-    TXN_PREPARE("LEND"), TXN_READ("PEEK"), TXN_COMMIT("SETTLE"), TXN_COMMIT_FREE("SETTLEFREE"), TXN_RELEASE("RETURN"),
-    TXN_OUTCOME("OUTCOME"), TXN_FORGET("SETTLED"),
-    BRANCH_PREPARE("PREPARE"), BRANCH_PREPARE_FREE("PREPAREFREE"), BRANCH_COMMIT("COMMIT"),
+    TXN_PREPARE("LEND"),
+    TXN_READ("PEEK"),
+    TXN_COMMIT("SETTLE"),
+    TXN_COMMIT_FREE("SETTLEFREE"),
+    TXN_RELEASE("RETURN"),
+    TXN_OUTCOME("OUTCOME"),
+    TXN_FORGET("SETTLED"),
+    BRANCH_PREPARE("PREPARE"),
+    BRANCH_PREPARE_FREE("PREPAREFREE"),
+    BRANCH_COMMIT("COMMIT"),
     BRANCH_COMMIT_FREE("COMMITFREE"),
 
     // Client sessions; see SessionMessages.
     SESSION("SENDER"),
 
     // Cluster metadata.
-    SET_MAP("SETMAP"), SET_SPEC("SETGROUPS"), USERS, GET_USERS("GETUSERS"), SET_USERS("SETUSERS"),
-    SET_CONFIG("SETCONFIG"), RESTART_LEASE("LEASE"), LEADERS("LEADS"), HEAT,
+    SET_MAP("SETMAP"),
+    SET_SPEC("SETGROUPS"),
+    USERS,
+    GET_USERS("GETUSERS"),
+    SET_USERS("SETUSERS"),
+    SET_CONFIG("SETCONFIG"),
+    RESTART_LEASE("LEASE"),
+    LEADERS("LEADS"),
+    HEAT,
 
     // Recovery from a lost quorum or a lost disk.
-    RECOVER, REJOIN, GENERATION,
+    RECOVER,
+    REJOIN,
+    GENERATION,
     // Slot migration.
-    SLOTS, SLOT_IMPORT("SLOTIN"), SLOT_RUN("SLOTRUN"), OWNED_SLOTS("HELD"),
+    SLOTS,
+    SLOT_IMPORT("SLOTIN"),
+    SLOT_RUN("SLOTRUN"),
+    OWNED_SLOTS("HELD"),
 
     // Search; see Partial and Catalog.
-    SEARCH, GET_INDEXES("GETINDEXES"), SET_INDEXES("SETINDEXES"),
-    AS_INDEX_USER("ASINDEX"), AS_INDEX_USER_READ("ASINDEXREAD"),
+    SEARCH,
+    GET_INDEXES("GETINDEXES"),
+    SET_INDEXES("SETINDEXES"),
+    AS_INDEX_USER("ASINDEX"),
+    AS_INDEX_USER_READ("ASINDEXREAD"),
 
     // Replication from and to Redis.
-    FOLLOW, APPLY, PAUSE_WRITES("HOLD"),
+    FOLLOW,
+    APPLY,
+    PAUSE_WRITES("HOLD"),
 
     // Records that a leader writes to its own log.
-    EVICT, UNBLOCK, RECHECK, VERDICT, PART, RUN_PARTS("RUN");
+    EVICT,
+    UNBLOCK,
+    RECHECK,
+    VERDICT,
+    PART,
+    RUN_PARTS("RUN");
 
     /** The first word of every message. */
     public static final String CONTAINER = "BALSA";

@@ -67,7 +67,8 @@ public record NodeReport(Map<String, Object> fields) {
                 }
                 yield fields;
             }
-            case RespReply.Array(List<RespReply> items) -> items.stream().map(NodeReport::plain).toList();
+            case RespReply.Array(List<RespReply> items) ->
+                items.stream().map(NodeReport::plain).toList();
             case RespReply.Int(long value) -> value;
             case RespReply.Bulk bulk -> bulk.text();
             case RespReply.Simple(String text) -> text;

@@ -11,6 +11,7 @@ public final class ScriptRequests {
     public static final int CACHED = 1;
     /** Every replica has the source. */
     public static final int REPLICATED = 2;
+
     public static final int READ_ONLY = 4;
     /** The script may access keys that it does not declare. */
     public static final int BUILDS_KEYS = 8;

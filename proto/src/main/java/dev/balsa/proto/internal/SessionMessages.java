@@ -61,15 +61,19 @@ public final class SessionMessages {
 
         /** Returns null if the group does not know the session. */
         public static @Nullable Recovered decode(byte[] reply) {
-            if (!(RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items)) || items.isEmpty()
+            if (!(RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items))
+                    || items.isEmpty()
                     || !(items.getFirst() instanceof RespReply.Int(long forgotten))) {
                 return null;
             }
             SequencedMap<Long, Optional<byte[]>> replies = new LinkedHashMap<>();
             for (int i = 1; i + 1 < items.size(); i += 2) {
                 if (items.get(i) instanceof RespReply.Int(long number)) {
-                    replies.put(number, items.get(i + 1) instanceof RespReply.Bulk(byte[] bytes) ? Optional.of(bytes)
-                            : Optional.empty());
+                    replies.put(
+                            number,
+                            items.get(i + 1) instanceof RespReply.Bulk(byte[] bytes)
+                                    ? Optional.of(bytes)
+                                    : Optional.empty());
                 }
             }
             return new Recovered(forgotten, replies);

@@ -60,8 +60,10 @@ public final class TransactionMessages {
 
         /** Returns whether the command with this name locks slots. */
         public static boolean isOne(String name) {
-            return InternalCommand.isInternal(name) && (InternalCommand.TXN_PREPARE.is(name)
-                    || InternalCommand.BRANCH_PREPARE.is(name) || InternalCommand.BRANCH_PREPARE_FREE.is(name));
+            return InternalCommand.isInternal(name)
+                    && (InternalCommand.TXN_PREPARE.is(name)
+                            || InternalCommand.BRANCH_PREPARE.is(name)
+                            || InternalCommand.BRANCH_PREPARE_FREE.is(name));
         }
 
         /** @param marks the number of watched keys, then the database, name and mark of each */
@@ -94,8 +96,8 @@ public final class TransactionMessages {
      * @param commands a transaction without watched keys
      */
     public record BranchPrepare(Args prepare, Args commands, int protocol) {
-        public static List<byte[]> encode(List<byte[]> prepare, List<byte[]> commands, int protocol,
-                boolean needsMemory) {
+        public static List<byte[]> encode(
+                List<byte[]> prepare, List<byte[]> commands, int protocol, boolean needsMemory) {
             return (needsMemory ? InternalCommand.BRANCH_PREPARE : InternalCommand.BRANCH_PREPARE_FREE)
                     .words(prepare.subList(2, prepare.size()), commands, commands.size(), protocol);
         }
@@ -110,7 +112,8 @@ public final class TransactionMessages {
             }
             Args prepare = RequestBytes.slice(args, 0, end - (int) words);
             Args commands = RequestBytes.slice(args, prepare.count(), end);
-            return Prepare.firstKey(prepare) == 0 || !InternalCommand.EXEC.is(commands) ? null
+            return Prepare.firstKey(prepare) == 0 || !InternalCommand.EXEC.is(commands)
+                    ? null
                     : new BranchPrepare(prepare, commands, (int) protocol);
         }
     }
@@ -135,8 +138,12 @@ public final class TransactionMessages {
         public static List<Change> decode(List<byte[]> words) {
             List<Change> changes = new ArrayList<>();
             for (int i = 0; i < words.size(); i += VALUE_WORDS + 1) {
-                changes.add(new Change((int) number(words.get(i)), (int) number(words.get(i + 1)), words.get(i + 2),
-                        number(words.get(i + 3)), words.get(i + 4)));
+                changes.add(new Change(
+                        (int) number(words.get(i)),
+                        (int) number(words.get(i + 1)),
+                        words.get(i + 2),
+                        number(words.get(i + 3)),
+                        words.get(i + 4)));
             }
             return changes;
         }
@@ -174,8 +181,10 @@ public final class TransactionMessages {
     /** Encodes the release of one participant, with those of the changes that concern it. */
     public static List<byte[]> release(long id, int participant, List<Change> changes) {
         List<byte[]> words = InternalCommand.TXN_RELEASE.words(id);
-        changes.stream().filter(change -> change.participant == participant).forEach(change ->
-                words.addAll(RequestBytes.words(change.database, change.key, change.expireAtMillis, change.value)));
+        changes.stream()
+                .filter(change -> change.participant == participant)
+                .forEach(change -> words.addAll(
+                        RequestBytes.words(change.database, change.key, change.expireAtMillis, change.value)));
         return words;
     }
 

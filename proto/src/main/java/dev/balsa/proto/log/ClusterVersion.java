@@ -10,7 +10,10 @@ import java.util.List;
  * its entries, and the first such entry raises the version of the group's replicated state.
  */
 public enum ClusterVersion {
-    V1(1), V2(8), V3(9), V4(10);
+    V1(1),
+    V2(8),
+    V3(9),
+    V4(10);
 
     public static final ClusterVersion NEWEST = V4;
 
@@ -33,7 +36,10 @@ public enum ClusterVersion {
 
     /** Returns the highest version that a member allows, given the number that it has {@link #advertised}. */
     public static ClusterVersion ofAdvertised(int number) {
-        return ALL.reversed().stream().filter(version -> version.advertised <= number).findFirst().orElse(V1);
+        return ALL.reversed().stream()
+                .filter(version -> version.advertised <= number)
+                .findFirst()
+                .orElse(V1);
     }
 
     public int number() {

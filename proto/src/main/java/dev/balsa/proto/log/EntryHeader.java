@@ -31,6 +31,7 @@ package dev.balsa.proto.log;
 public final class EntryHeader {
     /** The first byte of an entry whose flags give its cluster version. */
     public static final int VERSION_IN_FLAGS = 1;
+
     public static final int BYTES = 32;
     public static final int FLAGS_AT = 1;
     /** The flag of entries whose blocking commands block. */

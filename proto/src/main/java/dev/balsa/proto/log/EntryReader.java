@@ -21,6 +21,7 @@ public final class EntryReader {
     private int database;
     /** True if the entry has runs. The next fields are the position of the next run and the rest of the current one. */
     private boolean numbered;
+
     private int runAt;
     private int runLeft;
     private long sessionId;
@@ -104,9 +105,11 @@ public final class EntryReader {
     }
 
     public MemoryBudget budget() {
-        return !hasBudget() ? MemoryBudget.UNLIMITED : new MemoryBudget(
-                (int) EntryWriter.INT.get(array, end) * MemoryBudget.UNIT_BYTES,
-                (int) EntryWriter.INT.get(array, end + Integer.BYTES) * MemoryBudget.UNIT_BYTES);
+        return !hasBudget()
+                ? MemoryBudget.UNLIMITED
+                : new MemoryBudget(
+                        (int) EntryWriter.INT.get(array, end) * MemoryBudget.UNIT_BYTES,
+                        (int) EntryWriter.INT.get(array, end + Integer.BYTES) * MemoryBudget.UNIT_BYTES);
     }
 
     private boolean hasBudget() {
@@ -129,7 +132,8 @@ public final class EntryReader {
             return ClusterVersion.of(array[start]);
         }
         int flags = array[start + EntryHeader.FLAGS_AT];
-        return (flags & EntryHeader.VERSION_3) != 0 ? ClusterVersion.V3
+        return (flags & EntryHeader.VERSION_3) != 0
+                ? ClusterVersion.V3
                 : (flags & EntryHeader.VERSION_2) != 0 ? ClusterVersion.V2 : ClusterVersion.V1;
     }
 
@@ -147,7 +151,8 @@ public final class EntryReader {
 
     /** Like {@link #count()}, for an unparsed entry, which is not validated. */
     public static int count(ByteBuffer entry) {
-        return entry.remaining() < EntryHeader.BYTES ? 0
+        return entry.remaining() < EntryHeader.BYTES
+                ? 0
                 : entry.duplicate().order(ByteOrder.LITTLE_ENDIAN).getInt(entry.position() + EntryHeader.COUNT_AT);
     }
 

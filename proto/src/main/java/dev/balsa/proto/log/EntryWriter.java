@@ -16,12 +16,14 @@ import java.util.zip.CRC32C;
 public final class EntryWriter {
     /** A buffer larger than this is not kept for the next entry. */
     private static final int KEPT_BYTES = 1 << 20;
+
     private static final int FIRST_BYTES = 4096;
     private static final int RUNS_MAX = 0xffff;
     private static final int BYTES_MAX = Integer.MAX_VALUE - 64;
 
     /** The number of low bits in a run's second long that hold its length. */
     static final int RUN_BITS = 16;
+
     static final int RUN_MAX = (1 << RUN_BITS) - 1;
 
     static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -102,7 +104,8 @@ public final class EntryWriter {
             run(0, 0, count - 1 - sequence);
         }
         int last = 2 * runCount - 1;
-        boolean follows = last > 0 && runs[last - 1] == sender
+        boolean follows = last > 0
+                && runs[last - 1] == sender
                 && (runs[last] >> RUN_BITS) + (runs[last] & RUN_MAX) == number
                 && (runs[last] & RUN_MAX) < RUN_MAX;
         if (follows) {
@@ -165,7 +168,9 @@ public final class EntryWriter {
 
     /** The current size of the entry in bytes, including the header. */
     public int bytes() {
-        return EntryHeader.BYTES + runCount * EntryHeader.RUN_BYTES + length
+        return EntryHeader.BYTES
+                + runCount * EntryHeader.RUN_BYTES
+                + length
                 + (hasBudget() ? EntryHeader.BUDGET_BYTES : 0);
     }
 
@@ -183,11 +188,12 @@ public final class EntryWriter {
     public ByteBuffer finish(long leaderMillis, long seed) {
         byte[] entry = new byte[bytes()];
         entry[0] = (byte) (version.isBelow(ClusterVersion.V4) ? EntryHeader.VERSION_IN_FLAGS : version.number());
-        entry[EntryHeader.FLAGS_AT] = (byte) switch (version) {
-            case V2 -> flags | EntryHeader.VERSION_2;
-            case V3 -> flags | EntryHeader.VERSION_2 | EntryHeader.VERSION_3;
-            default -> flags;
-        };
+        entry[EntryHeader.FLAGS_AT] = (byte)
+                switch (version) {
+                    case V2 -> flags | EntryHeader.VERSION_2;
+                    case V3 -> flags | EntryHeader.VERSION_2 | EntryHeader.VERSION_3;
+                    default -> flags;
+                };
         SHORT.set(entry, EntryHeader.RUNS_AT, (short) runCount);
         LONG.set(entry, EntryHeader.TIME_AT, leaderMillis);
         LONG.set(entry, EntryHeader.SEED_AT, seed);

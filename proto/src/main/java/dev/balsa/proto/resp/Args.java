@@ -12,6 +12,7 @@ import java.util.Arrays;
 public final class Args {
     /** The number of digits that always fits in a long. */
     private static final int SHORT_DIGITS = 18;
+
     private static final int FIRST = 16;
     /** The most that the encoding adds to an argument. */
     public static final int FRAMING_MAX_BYTES = 16;
@@ -102,8 +103,11 @@ public final class Args {
     }
 
     private static long parse(String text) {
-        boolean plain = !text.isEmpty() && text.length() <= 20 && text.charAt(0) != '+'
-                && (text.charAt(0) != '0' || text.length() == 1) && !text.startsWith("-0");
+        boolean plain = !text.isEmpty()
+                && text.length() <= 20
+                && text.charAt(0) != '+'
+                && (text.charAt(0) != '0' || text.length() == 1)
+                && !text.startsWith("-0");
         if (!plain) {
             return Long.MIN_VALUE;
         }
@@ -135,8 +139,7 @@ public final class Args {
 
     /** Returns whether arguments {@code i} and {@code j} have the same bytes. */
     public boolean same(int i, int j) {
-        return Arrays.equals(
-                array, offsets[i], offsets[i] + lengths[i], array, offsets[j], offsets[j] + lengths[j]);
+        return Arrays.equals(array, offsets[i], offsets[i] + lengths[i], array, offsets[j], offsets[j] + lengths[j]);
     }
 
     /** Starts a new request in {@code array}. */

@@ -16,10 +16,7 @@ public final class RedisDouble {
 
     /** Returns whether {@code value} is written as the integer {@code (long) value}. */
     static boolean isInteger(double value) {
-        return value >= -INTEGER_MAX
-                && value <= INTEGER_MAX
-                && value == (long) value
-                && (value != 0 || 1 / value > 0);
+        return value >= -INTEGER_MAX && value <= INTEGER_MAX && value == (long) value && (value != 0 || 1 / value > 0);
     }
 
     /** The text of {@code value}; ASCII. */

@@ -81,7 +81,8 @@ public final class ReplyBytes {
     }
 
     public static byte[] integer(long value) {
-        return value >= 0 && value <= 9 ? new byte[] {':', (byte) ('0' + value), '\r', '\n'}
+        return value >= 0 && value <= 9
+                ? new byte[] {':', (byte) ('0' + value), '\r', '\n'}
                 : (":" + value + "\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 }

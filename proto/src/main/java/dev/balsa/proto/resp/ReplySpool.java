@@ -10,6 +10,7 @@ import java.util.List;
 public final class ReplySpool implements AutoCloseable {
     /** Positions in a reply are ints. */
     private static final long MAX_BYTES = 2_000L << 20;
+
     private static final int BLOCK_BYTES = 1 << 20;
 
     private final Arena arena = Arena.ofConfined();
@@ -43,8 +44,8 @@ public final class ReplySpool implements AutoCloseable {
         reserved += length;
         size += (int) length;
         for (long at = 0; at < length; at += BLOCK_BYTES) {
-            blocks.add(arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes, ValueLayout.JAVA_BYTE, at,
-                    Math.min(BLOCK_BYTES, length - at)));
+            blocks.add(arena.allocateFrom(
+                    ValueLayout.JAVA_BYTE, bytes, ValueLayout.JAVA_BYTE, at, Math.min(BLOCK_BYTES, length - at)));
         }
         return true;
     }

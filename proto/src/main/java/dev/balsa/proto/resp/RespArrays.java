@@ -69,9 +69,8 @@ public final class RespArrays {
         while (at < end) {
             digit = array[at] - '0';
             if (digit < 0 || digit > 9) {
-                boolean canonical = array[at] == '\r'
-                        && array[at + 1] == '\n'
-                        && (array[from] != '0' || at == from + 1);
+                boolean canonical =
+                        array[at] == '\r' && array[at + 1] == '\n' && (array[from] != '0' || at == from + 1);
                 return canonical ? (long) (at + 2) << 32 | number : 0;
             }
             number = number * 10 + digit;

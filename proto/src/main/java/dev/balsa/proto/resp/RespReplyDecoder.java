@@ -26,6 +26,7 @@ public final class RespReplyDecoder {
     private long bulkEnd;
     /** True if the beginning of that bulk string has been forwarded. */
     private boolean withinBulk;
+
     private int needed = 1;
     private String error = "";
 

@@ -25,6 +25,7 @@ public final class Aggregation {
     private final Set<String> inputs = new LinkedHashSet<>();
     /** The fields that the steps so far have produced. */
     private final Set<String> produced = new LinkedHashSet<>();
+
     private boolean grouped;
 
     private sealed interface Step {}
@@ -94,8 +95,8 @@ public final class Aggregation {
 
     private void reads(String field) {
         if (!produced.contains(field)) {
-            SearchException.require(!grouped,
-                    "Property `" + SearchException.shown(field) + "` not loaded nor in pipeline");
+            SearchException.require(
+                    !grouped, "Property `" + SearchException.shown(field) + "` not loaded nor in pipeline");
             inputs.add(field);
         }
     }
@@ -104,8 +105,10 @@ public final class Aggregation {
         List<String> keys = words.counted("GROUPBY");
         for (String key : keys) {
             if (!key.startsWith("@")) {
-                throw Words.bad("GROUPBY", "Unknown property `" + SearchException.shown(key) + "`. Did you mean `@"
-                        + SearchException.shown(key) + "`?");
+                throw Words.bad(
+                        "GROUPBY",
+                        "Unknown property `" + SearchException.shown(key) + "`. Did you mean `@"
+                                + SearchException.shown(key) + "`?");
             }
             reads(fieldName(key));
         }
@@ -129,7 +132,8 @@ public final class Aggregation {
         for (int count = 1; keys.hasNext(); count++) {
             SearchException.require(count <= KEYS_MAX, "ERR SORTBY can have " + KEYS_MAX + " fields");
             String given = keys.next("SORTBY");
-            SearchException.require(given.startsWith("@"),
+            SearchException.require(
+                    given.startsWith("@"),
                     "Missing ASC or DESC after sort field (" + SearchException.shown(given) + ")");
             String field = fieldName(given);
             boolean descending = !keys.take("ASC") && keys.take("DESC");
@@ -164,7 +168,8 @@ public final class Aggregation {
         if (step instanceof Apply(Expression expression, String alias)) {
             row.fields().put(alias, expression.term().of(row::get));
         }
-        return !(step instanceof Filter(Expression expression)) || expression.term().of(row::get).isTrue();
+        return !(step instanceof Filter(Expression expression))
+                || expression.term().of(row::get).isTrue();
     }
 
     /** Runs a group's part of the steps over its documents. Used once. */
@@ -222,7 +227,9 @@ public final class Aggregation {
             total = step instanceof Apply ? total : rows.size();
             switch (step) {
                 case Apply _, Filter _ -> {
-                    rows = rows.stream().filter(row -> passes(step, row)).peek(row -> budget.spend(row.heapBytes()))
+                    rows = rows.stream()
+                            .filter(row -> passes(step, row))
+                            .peek(row -> budget.spend(row.heapBytes()))
                             .toList();
                     total = step instanceof Apply ? total : rows.size();
                 }
@@ -232,9 +239,13 @@ public final class Aggregation {
                     rows = grouping.results();
                     total = rows.size();
                 }
-                case Arrange arrange -> rows =
-                        (arrange.order == null ? rows.stream() : rows.stream().sorted(arrange.order))
-                        .limit(arrange.end()).skip(arrange.offset).toList();
+                case Arrange arrange ->
+                    rows = (arrange.order == null
+                                    ? rows.stream()
+                                    : rows.stream().sorted(arrange.order))
+                            .limit(arrange.end())
+                            .skip(arrange.offset)
+                            .toList();
             }
         }
         return new Result(rows, total);

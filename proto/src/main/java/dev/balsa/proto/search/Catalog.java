@@ -36,8 +36,8 @@ public final class Catalog {
             command.forEach(word -> out.bulk(Letters.bytes(word)));
         }
         bytes = out.copy();
-        SearchException.require(bytes.length <= MAX_BYTES,
-                "ERR the definitions of all indexes can have " + (MAX_BYTES >> 20) + " MB");
+        SearchException.require(
+                bytes.length <= MAX_BYTES, "ERR the definitions of all indexes can have " + (MAX_BYTES >> 20) + " MB");
         checksum = UUID.nameUUIDFromBytes(bytes).toString();
     }
 
@@ -72,8 +72,9 @@ public final class Catalog {
     /** Returns the commands that create the catalog. */
     public List<List<String>> commands() {
         List<List<String>> commands = new ArrayList<>();
-        indexes.values().forEach(
-                index -> commands.add(Stream.concat(Stream.of("FT.CREATE"), index.words().stream()).toList()));
+        indexes.values()
+                .forEach(index -> commands.add(Stream.concat(Stream.of("FT.CREATE"), index.words().stream())
+                        .toList()));
         aliases.forEach((alias, index) -> commands.add(List.of("FT.ALIASADD", alias, index)));
         return commands;
     }
@@ -102,8 +103,11 @@ public final class Catalog {
         }
         // An alias command concerns both the index that has the alias and the one that gets it.
         int names = command.is(0, "FT.ALIASADD") || command.is(0, "FT.ALIASUPDATE") ? 2 : 1;
-        return Words.of(command, 1).stream().limit(names).filter(this::has)
-                .flatMap(name -> index(name).prefixes().stream()).toList();
+        return Words.of(command, 1).stream()
+                .limit(names)
+                .filter(this::has)
+                .flatMap(name -> index(name).prefixes().stream())
+                .toList();
     }
 
     public Catalog create(IndexDefinition index) {

@@ -12,8 +12,14 @@ final class ExpressionParser {
     private static final int DEPTH_MAX = 128;
     private static final int OPERANDS_MAX = 10_000;
     /** The binary operators, from the lowest precedence to the highest. */
-    private static final List<List<String>> OPERATORS = List.of(List.of("||"), List.of("&&"), List.of("==", "!="),
-            List.of("<=", ">=", "<", ">"), List.of("+", "-"), List.of("*", "/", "%"), List.of("^"));
+    private static final List<List<String>> OPERATORS = List.of(
+            List.of("||"),
+            List.of("&&"),
+            List.of("==", "!="),
+            List.of("<=", ">=", "<", ">"),
+            List.of("+", "-"),
+            List.of("*", "/", "%"),
+            List.of("^"));
 
     private final String text;
     private final Set<String> fields = new LinkedHashSet<>();
@@ -34,9 +40,8 @@ final class ExpressionParser {
     private void require(boolean condition) {
         if (!condition) {
             int offset = Math.min(at, text.length());
-            throw new SearchException(
-                    "Syntax error at offset " + offset + " near '" + SearchException.shown(text.substring(offset))
-                    + "'");
+            throw new SearchException("Syntax error at offset " + offset + " near '"
+                    + SearchException.shown(text.substring(offset)) + "'");
         }
     }
 
@@ -63,17 +68,25 @@ final class ExpressionParser {
         for (String operator = operator(level); operator != null; operator = operator(level)) {
             rest.add(Map.entry(operator, binary(level + 1)));
         }
-        return rest.isEmpty() ? first : row -> {
-            Value value = first.of(row);
-            for (Map.Entry<String, Expression.Term> step : rest) {
-                value = switch (step.getKey()) {
-                    case "||" -> Value.of(value.isTrue() || step.getValue().of(row).isTrue());
-                    case "&&" -> Value.of(value.isTrue() && step.getValue().of(row).isTrue());
-                    default -> Operators.apply(step.getKey(), value, step.getValue().of(row));
+        return rest.isEmpty()
+                ? first
+                : row -> {
+                    Value value = first.of(row);
+                    for (Map.Entry<String, Expression.Term> step : rest) {
+                        value = switch (step.getKey()) {
+                            case "||" ->
+                                Value.of(value.isTrue()
+                                        || step.getValue().of(row).isTrue());
+                            case "&&" ->
+                                Value.of(value.isTrue()
+                                        && step.getValue().of(row).isTrue());
+                            default ->
+                                Operators.apply(
+                                        step.getKey(), value, step.getValue().of(row));
+                        };
+                    }
+                    return value;
                 };
-            }
-            return value;
-        };
     }
 
     private @Nullable String operator(int level) {
@@ -125,7 +138,8 @@ final class ExpressionParser {
             }
             return Functions.call(name, arguments);
         }
-        SearchException.require(name.equalsIgnoreCase("inf") || name.equals("NULL"),
+        SearchException.require(
+                name.equalsIgnoreCase("inf") || name.equals("NULL"),
                 "Unknown symbol '" + SearchException.shown(name) + "'");
         return constant(name.equals("NULL") ? Value.NIL : Value.of(Double.POSITIVE_INFINITY));
     }
@@ -160,8 +174,9 @@ final class ExpressionParser {
 
     private double number() {
         int end = at + 1;
-        while (end < text.length() && ("0123456789.eE".indexOf(text.charAt(end)) >= 0
-                || "+-".indexOf(text.charAt(end)) >= 0 && "eE".indexOf(text.charAt(end - 1)) >= 0)) {
+        while (end < text.length()
+                && ("0123456789.eE".indexOf(text.charAt(end)) >= 0
+                        || "+-".indexOf(text.charAt(end)) >= 0 && "eE".indexOf(text.charAt(end - 1)) >= 0)) {
             end++;
         }
         double number = Numbers.parse(text.substring(at, end));

@@ -12,22 +12,54 @@ import org.jspecify.annotations.Nullable;
  * @param name the name in queries
  * @param separator divides the value of a tag field; empty for none
  */
-public record Field(String identifier, String name, Type type, Set<Flag> flags, double weight, String separator,
-        Vectors vectors) {
+public record Field(
+        String identifier, String name, Type type, Set<Flag> flags, double weight, String separator, Vectors vectors) {
     /** The types of fields. */
-    public enum Type { TEXT, TAG, NUMERIC, GEO, VECTOR }
+    public enum Type {
+        TEXT,
+        TAG,
+        NUMERIC,
+        GEO,
+        VECTOR
+    }
 
     /** The options without a value, in the order of FT.INFO. */
-    public enum Flag { CASESENSITIVE, SORTABLE, UNF, NOSTEM, NOINDEX, WITHSUFFIXTRIE, INDEXEMPTY, INDEXMISSING }
+    public enum Flag {
+        CASESENSITIVE,
+        SORTABLE,
+        UNF,
+        NOSTEM,
+        NOINDEX,
+        WITHSUFFIXTRIE,
+        INDEXEMPTY,
+        INDEXMISSING
+    }
 
     /** The types of the elements of a vector. */
-    public enum Element { FLOAT32, FLOAT64, FLOAT16, BFLOAT16, INT8, UINT8 }
+    public enum Element {
+        FLOAT32,
+        FLOAT64,
+        FLOAT16,
+        BFLOAT16,
+        INT8,
+        UINT8
+    }
 
     /** The distances of vectors. */
-    public enum Distance { L2, IP, COSINE }
+    public enum Distance {
+        L2,
+        IP,
+        COSINE
+    }
 
     /** The settings of a vector field. */
-    public record Vectors(boolean hnsw, Element element, int dimensions, Distance distance, int m, int efConstruction,
+    public record Vectors(
+            boolean hnsw,
+            Element element,
+            int dimensions,
+            Distance distance,
+            int m,
+            int efConstruction,
             int efRuntime) {
         static final Vectors NONE = new Vectors(false, Element.FLOAT32, 0, Distance.L2, 0, 0, 0);
         public static final int EF_MAX = 1_000_000;
@@ -39,7 +71,8 @@ public record Field(String identifier, String name, Type type, Set<Flag> flags, 
             if (algorithm.equals("SVS-VAMANA")) {
                 throw SearchException.unsupported("the algorithm SVS-VAMANA");
             }
-            SearchException.require(algorithm.equals("HNSW") || algorithm.equals("FLAT"),
+            SearchException.require(
+                    algorithm.equals("HNSW") || algorithm.equals("FLAT"),
                     "Bad arguments for vector similarity algorithm: use FLAT or HNSW");
             Words options = new Words(words.counted("vector similarity number of parameters"), 0);
             Element element = null;
@@ -65,8 +98,8 @@ public record Field(String identifier, String name, Type type, Set<Flag> flags, 
             }
             if (element == null || distance == null || dimensions == 0) {
                 throw new SearchException("Missing mandatory parameter: cannot create " + algorithm
-                        + " index without specifying " + (element == null ? "TYPE" : dimensions == 0 ? "DIM"
-                                : "DISTANCE_METRIC") + " argument");
+                        + " index without specifying "
+                        + (element == null ? "TYPE" : dimensions == 0 ? "DIM" : "DISTANCE_METRIC") + " argument");
             }
             return new Vectors(algorithm.equals("HNSW"), element, dimensions, distance, m, efConstruction, efRuntime);
         }
@@ -110,7 +143,10 @@ public record Field(String identifier, String name, Type type, Set<Flag> flags, 
     }
 
     private static <T extends Enum<T>> @Nullable T find(T[] constants, String name) {
-        return Arrays.stream(constants).filter(constant -> constant.name().equals(name)).findAny().orElse(null);
+        return Arrays.stream(constants)
+                .filter(constant -> constant.name().equals(name))
+                .findAny()
+                .orElse(null);
     }
 
     private static <T extends Enum<T>> T constant(T[] constants, String name, String option) {

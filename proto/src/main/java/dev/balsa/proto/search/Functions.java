@@ -57,16 +57,19 @@ final class Functions {
     static Expression.Term call(String name, List<Expression.Term> arguments) {
         Definition function = TABLE.get(name.toLowerCase(Locale.ROOT));
         if (function == null) {
-            throw name.equalsIgnoreCase("matched_terms") ? SearchException.unsupported("matched_terms")
+            throw name.equalsIgnoreCase("matched_terms")
+                    ? SearchException.unsupported("matched_terms")
                     : new SearchException("Unknown function name '" + SearchException.shown(name) + "'");
         }
-        SearchException.require(arguments.size() >= function.least && arguments.size() <= function.most,
+        SearchException.require(
+                arguments.size() >= function.least && arguments.size() <= function.most,
                 "Invalid number of arguments for function '" + name + "'");
-        return row -> function.body.apply(arguments.stream().map(argument -> argument.of(row)).toList());
+        return row -> function.body.apply(
+                arguments.stream().map(argument -> argument.of(row)).toList());
     }
 
-    private static Map.Entry<String,
-            Definition> row(String name, int least, int most, Function<List<Value>, Value> body) {
+    private static Map.Entry<String, Definition> row(
+            String name, int least, int most, Function<List<Value>, Value> body) {
         return Map.entry(name, new Definition(least, most, body));
     }
 
@@ -75,8 +78,11 @@ final class Functions {
     }
 
     private static Map.Entry<String, Definition> text(String name, UnaryOperator<String> body) {
-        return row(name, 1, 1, all -> all.getFirst() instanceof Value.Text(String text) ? Value.of(body.apply(text))
-                : Value.NIL);
+        return row(
+                name,
+                1,
+                1,
+                all -> all.getFirst() instanceof Value.Text(String text) ? Value.of(body.apply(text)) : Value.NIL);
     }
 
     private static Map.Entry<String, Definition> time(String name, ToDoubleFunction<LocalDateTime> body) {
@@ -92,7 +98,8 @@ final class Functions {
 
     /** A missing field counts as the empty string, so that one such document does not fail the whole query. */
     private static String string(List<Value> arguments, int i) {
-        SearchException.require(arguments.get(i) instanceof Value.Text || arguments.get(i).isNil(),
+        SearchException.require(
+                arguments.get(i) instanceof Value.Text || arguments.get(i).isNil(),
                 "Invalid type for argument " + i + " of a function: a string is expected");
         return arguments.get(i).text();
     }
@@ -107,14 +114,17 @@ final class Functions {
 
     private static Value substring(List<Value> arguments) {
         String text = string(arguments, 0);
-        SearchException.require(arguments.get(1) instanceof Value.Real && arguments.get(2) instanceof Value.Real,
+        SearchException.require(
+                arguments.get(1) instanceof Value.Real && arguments.get(2) instanceof Value.Real,
                 "Invalid type for an argument of substr: a number is expected");
         long offset = (int) arguments.get(1).number();
         long length = (int) arguments.get(2).number();
-        int start = (int) (offset < -text.length() ? text.length()
-                : Math.min(text.length(), offset < 0 ? text.length() + offset : offset));
-        return Value.of(text.substring(start,
-                Math.clamp(length < 0 ? text.length() + length : start + length, start, text.length())));
+        int start = (int)
+                (offset < -text.length()
+                        ? text.length()
+                        : Math.min(text.length(), offset < 0 ? text.length() + offset : offset));
+        return Value.of(text.substring(
+                start, Math.clamp(length < 0 ? text.length() + length : start + length, start, text.length())));
     }
 
     private static Value format(List<Value> arguments) {
@@ -126,12 +136,12 @@ final class Functions {
                 SearchException.require(next < arguments.size(), "Not enough arguments for format");
                 Value value = arguments.get(next++);
                 out.append(value.isNil() ? "(null)" : value.text());
-                SearchException.require(out.length() <= TEXT_MAX,
-                        "ERR the result of format can have " + TEXT_MAX + " bytes");
+                SearchException.require(
+                        out.length() <= TEXT_MAX, "ERR the result of format can have " + TEXT_MAX + " bytes");
                 i++;
             } else {
-                SearchException.require(format.charAt(i) != '%' || format.startsWith("%%", i++),
-                        "Unknown format specifier");
+                SearchException.require(
+                        format.charAt(i) != '%' || format.startsWith("%%", i++), "Unknown format specifier");
                 out.append(format.charAt(i));
             }
         }

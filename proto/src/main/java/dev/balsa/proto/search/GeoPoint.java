@@ -9,15 +9,19 @@ public record GeoPoint(double longitude, double latitude) {
 
     /** Returns null unless both coordinates are in range. */
     public static @Nullable GeoPoint of(double longitude, double latitude) {
-        return Math.abs(longitude) <= 180 && Math.abs(latitude) <= LATITUDE_MAX ? new GeoPoint(longitude, latitude)
+        return Math.abs(longitude) <= 180 && Math.abs(latitude) <= LATITUDE_MAX
+                ? new GeoPoint(longitude, latitude)
                 : null;
     }
 
     /** Reads a longitude and a latitude that a comma or a space separates; null for any other text. */
     public static @Nullable GeoPoint parse(String text) {
         int at = text.contains(",") ? text.indexOf(',') : text.indexOf(' ');
-        return at < 0 ? null
-                : of(Numbers.parse(text.substring(0, at).trim()), Numbers.parse(text.substring(at + 1).trim()));
+        return at < 0
+                ? null
+                : of(
+                        Numbers.parse(text.substring(0, at).trim()),
+                        Numbers.parse(text.substring(at + 1).trim()));
     }
 
     /** Returns the distance by the haversine formula. */

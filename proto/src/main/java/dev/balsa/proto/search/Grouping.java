@@ -45,15 +45,22 @@ final class Grouping {
     private List<Reducer.Accumulator> group(List<Value> key) {
         return groups.computeIfAbsent(new Value.Items(List.copyOf(key)), created -> {
             budget.spend(created.heapBytes() + GROUP_BYTES * (1L + reducers.size()));
-            return reducers.stream().map(reducer -> reducer.start().apply(budget)).toList();
+            return reducers.stream()
+                    .map(reducer -> reducer.start().apply(budget))
+                    .toList();
         });
     }
 
     /** Returns a row for each group, whose sort key holds its key and the states of its accumulators. */
     List<ResultRow> states() {
         List<ResultRow> rows = new ArrayList<>();
-        groups.forEach((key, accumulators) -> rows.add(new ResultRow("", 0, 0, new Value.Items(Stream.concat(
-                Stream.of(key), accumulators.stream().map(Reducer.Accumulator::state)).toList()),
+        groups.forEach((key, accumulators) -> rows.add(new ResultRow(
+                "",
+                0,
+                0,
+                new Value.Items(
+                        Stream.concat(Stream.of(key), accumulators.stream().map(Reducer.Accumulator::state))
+                                .toList()),
                 Collections.emptyMap())));
         return rows;
     }

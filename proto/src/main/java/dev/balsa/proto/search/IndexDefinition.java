@@ -14,13 +14,39 @@ import org.jspecify.annotations.Nullable;
 public final class IndexDefinition {
     public static final int FIELDS_MAX = 1_024;
     /** The languages, which are named like their Snowball stemmers. */
-    public static final List<String> LANGUAGES = List.of("english", "arabic", "armenian", "basque", "catalan", "danish",
-            "dutch", "finnish", "french", "german", "greek", "hindi", "hungarian", "indonesian", "irish", "italian",
-            "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian", "serbian", "spanish", "swedish",
-            "tamil", "turkish", "yiddish");
+    public static final List<String> LANGUAGES = List.of(
+            "english",
+            "arabic",
+            "armenian",
+            "basque",
+            "catalan",
+            "danish",
+            "dutch",
+            "finnish",
+            "french",
+            "german",
+            "greek",
+            "hindi",
+            "hungarian",
+            "indonesian",
+            "irish",
+            "italian",
+            "lithuanian",
+            "nepali",
+            "norwegian",
+            "portuguese",
+            "romanian",
+            "russian",
+            "serbian",
+            "spanish",
+            "swedish",
+            "tamil",
+            "turkish",
+            "yiddish");
 
     private static final List<String> STOP_WORDS = List.of(("a is the an and are as at be but by for if in into it no"
-            + " not of on or such that their then there these they this to was will with").split(" ", -1));
+                    + " not of on or such that their then there these they this to was will with")
+            .split(" ", -1));
 
     private final List<String> words;
     private final List<Field> fields = new ArrayList<>();
@@ -48,7 +74,8 @@ public final class IndexDefinition {
         SearchException.require(in.hasNext(), "Fields arguments are missing");
         while (in.hasNext()) {
             Field field = Field.parse(in, ofJson);
-            SearchException.require(numbers.put(field.name(), fields.size()) == null,
+            SearchException.require(
+                    numbers.put(field.name(), fields.size()) == null,
                     "Duplicate field in schema - " + SearchException.shown(field.name()));
             SearchException.require(fields.size() < FIELDS_MAX, "Schema is limited to " + FIELDS_MAX + " fields");
             fields.add(field);
@@ -78,14 +105,15 @@ public final class IndexDefinition {
             }
             case "SCORE_FIELD" -> scoreField = in.next(option);
             case "STOPWORDS" -> {
-                stopWords = in.counted(option).stream().map(Letters::lower)
+                stopWords = in.counted(option).stream()
+                        .map(Letters::lower)
                         .collect(Collectors.toCollection(LinkedHashSet::new));
                 hasOwnStopWords = true;
             }
             // These options save memory in Redis, and have no effect here.
             case "NOFREQS", "NOFIELDS", "NOOFFSETS", "NOHL", "MAXTEXTFIELDS" -> options.add(option);
-            case "SKIPINITIALSCAN", "TEMPORARY", "PAYLOAD_FIELD",
-                    "INDEXALL" -> throw SearchException.unsupported(option);
+            case "SKIPINITIALSCAN", "TEMPORARY", "PAYLOAD_FIELD", "INDEXALL" ->
+                throw SearchException.unsupported(option);
             default -> throw in.unknown();
         }
     }

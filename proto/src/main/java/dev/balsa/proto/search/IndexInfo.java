@@ -30,17 +30,29 @@ public final class IndexInfo {
         info.put("index_name", index.name());
         info.put("index_options", index.options());
         info.put("index_definition", definition(index));
-        info.put("attributes", index.fields().stream().map(field -> attribute(field, out.protocol())).toList());
+        info.put(
+                "attributes",
+                index.fields().stream()
+                        .map(field -> attribute(field, out.protocol()))
+                        .toList());
         info.put("num_docs", (long) counts.get(DOCUMENTS));
         info.put("max_doc_id", (long) counts.get(DOCUMENTS));
         // Clients expect these figures of Redis' layout, which have no counterpart here.
-        List.of("num_terms", "num_records", "offset_vectors_sz_mb", "key_table_size_mb", "records_per_doc_avg",
-                "bytes_per_record_avg", "offsets_per_term_avg", "offset_bits_per_record_avg")
+        List.of(
+                        "num_terms",
+                        "num_records",
+                        "offset_vectors_sz_mb",
+                        "key_table_size_mb",
+                        "records_per_doc_avg",
+                        "bytes_per_record_avg",
+                        "offsets_per_term_avg",
+                        "offset_bits_per_record_avg")
                 .forEach(name -> info.put(name, 0L));
         info.put("inverted_sz_mb", counts.get(TERM_BYTES) / MEGABYTE);
         info.put("vector_index_sz_mb", counts.get(VECTOR_BYTES) / MEGABYTE);
         info.put("doc_table_size_mb", counts.get(DOCUMENT_BYTES) / MEGABYTE);
-        info.put("total_index_memory_sz_mb",
+        info.put(
+                "total_index_memory_sz_mb",
                 (counts.get(TERM_BYTES) + counts.get(VECTOR_BYTES) + counts.get(DOCUMENT_BYTES)) / MEGABYTE);
         info.put("hash_indexing_failures", (long) counts.get(FAILURES));
         info.put("indexing", counts.get(UNSCANNED_SLOTS) > 0 ? 1L : 0L);
@@ -107,7 +119,11 @@ public final class IndexInfo {
 
     /** Writes the reply of FT.TAGVALS. */
     public static void replyTags(List<Partial.Counts> parts, RespWriter out) {
-        List<String> tags = parts.stream().flatMap(part -> part.words().stream()).sorted().distinct().toList();
+        List<String> tags = parts.stream()
+                .flatMap(part -> part.words().stream())
+                .sorted()
+                .distinct()
+                .toList();
         out.set(tags.size());
         tags.forEach(tag -> out.bulk(Letters.bytes(tag)));
     }

@@ -11,8 +11,9 @@ public final class Letters {
      * The ranges whose case is mapped: Latin, Greek, Cyrillic and Armenian. Unicode has assigned them completely, so
      * the mapping is the same in every JDK.
      */
-    private static final int[][] CASED = {{0, 0x24f}, {0x386, 0x52f}, {0x531, 0x556}, {0x561, 0x586}, {0x1e00, 0x1eff},
-        {0xff21, 0xff5a}};
+    private static final int[][] CASED = {
+        {0, 0x24f}, {0x386, 0x52f}, {0x531, 0x556}, {0x561, 0x586}, {0x1e00, 0x1eff}, {0xff21, 0xff5a}
+    };
 
     private Letters() {}
 
@@ -56,8 +57,8 @@ public final class Letters {
         StringBuilder mapped = new StringBuilder();
         (valid ? unicode : text).chars().forEach(letter -> {
             int other = mapping.applyAsInt(letter);
-            mapped.append((char) ((valid ? isCased(letter) && isCased(other) : letter <= Byte.MAX_VALUE) ? other
-                    : letter));
+            mapped.append(
+                    (char) ((valid ? isCased(letter) && isCased(other) : letter <= Byte.MAX_VALUE) ? other : letter));
         });
         return valid ? encode(mapped.toString()) : mapped.toString();
     }

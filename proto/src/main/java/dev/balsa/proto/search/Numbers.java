@@ -44,7 +44,9 @@ public final class Numbers {
         if (exponent >= PLAIN_EXPONENT_MIN && exponent < SHOWN.getPrecision()) {
             return rounded.toPlainString();
         }
-        return rounded.movePointLeft(exponent).stripTrailingZeros().toPlainString() + (exponent < 0 ? "e-" : "e+")
-                + (Math.abs(exponent) < 10 ? "0" : "") + Math.abs(exponent);
+        return rounded.movePointLeft(exponent).stripTrailingZeros().toPlainString()
+                + (exponent < 0 ? "e-" : "e+")
+                + (Math.abs(exponent) < 10 ? "0" : "")
+                + Math.abs(exponent);
     }
 }

@@ -18,8 +18,8 @@ final class Operators {
 
     private static double operand(Value value) {
         double number = numberOf(value);
-        SearchException.require(value instanceof Value.Real || !Double.isNaN(number),
-                "Could not convert value to a number");
+        SearchException.require(
+                value instanceof Value.Real || !Double.isNaN(number), "Could not convert value to a number");
         return number;
     }
 
@@ -42,7 +42,8 @@ final class Operators {
         } else if (a instanceof Value.Real || b instanceof Value.Real) {
             boolean numeric = (a instanceof Value.Real || !Double.isNaN(a.number()))
                     && (b instanceof Value.Real || !Double.isNaN(b.number()));
-            order = !numeric ? a.text().compareTo(b.text())
+            order = !numeric
+                    ? a.text().compareTo(b.text())
                     : a.number() < b.number() ? -1 : a.number() > b.number() ? 1 : 0;
         } else {
             order = Value.compare(a, b);

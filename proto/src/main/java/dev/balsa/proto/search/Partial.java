@@ -60,12 +60,17 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
 
     /** Estimates the size on the heap, which is usually more than that of {@link #toBytes} or of a reply. */
     public long heapBytes() {
-        return 256 + (outcome instanceof Rows rows ? rows.rows.stream().mapToLong(ResultRow::heapBytes).sum() : 0);
+        return 256
+                + (outcome instanceof Rows rows
+                        ? rows.rows.stream().mapToLong(ResultRow::heapBytes).sum()
+                        : 0);
     }
 
     public byte[] toBytes() {
-        List<Value> items = new ArrayList<>(List.of(Value.of(catalog),
-                slots == null ? Value.NIL : Value.of(Letters.of(slots.toByteArray())), texts(prefixes)));
+        List<Value> items = new ArrayList<>(List.of(
+                Value.of(catalog),
+                slots == null ? Value.NIL : Value.of(Letters.of(slots.toByteArray())),
+                texts(prefixes)));
         switch (outcome) {
             case Refused(String line) -> items.addAll(List.of(Value.of("refused"), Value.of(line)));
             case Building _ -> items.add(Value.of("building"));
@@ -95,8 +100,11 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
             case "refused" -> new Refused(rest.getFirst().text());
             case "building" -> new Building();
             case "running" -> new Running();
-            case "rows" -> new Rows((long) rest.get(0).number(), (int) rest.get(1).number(),
-                    rest.stream().skip(2).map(ResultRow::of).toList());
+            case "rows" ->
+                new Rows(
+                        (long) rest.get(0).number(),
+                        (int) rest.get(1).number(),
+                        rest.stream().skip(2).map(ResultRow::of).toList());
             default -> {
                 Map<String, Double> counts = new TreeMap<>();
                 for (int i = 1; i < rest.size(); i += 2) {
@@ -105,7 +113,9 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
                 yield new Counts(counts, texts(rest.getFirst()));
             }
         };
-        BitSet slots = items.get(1).isNil() ? null : BitSet.valueOf(Letters.bytes(items.get(1).text()));
+        BitSet slots = items.get(1).isNil()
+                ? null
+                : BitSet.valueOf(Letters.bytes(items.get(1).text()));
         return new Partial(items.getFirst().text(), slots, texts(items.get(2)), outcome);
     }
 

@@ -33,11 +33,18 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
     static Reducer parse(Words words) {
         String name = words.keyword("REDUCE");
         List<String> given = words.counted(SearchException.shown(name));
-        String alias = words.take("AS") ? words.next("AS") : ("__generated_alias" + name
-                + String.join(",", given.stream().map(Aggregation::fieldName).toList())).toLowerCase(Locale.ROOT);
+        String alias = words.take("AS")
+                ? words.next("AS")
+                : ("__generated_alias" + name
+                                + String.join(
+                                        ",",
+                                        given.stream()
+                                                .map(Aggregation::fieldName)
+                                                .toList()))
+                        .toLowerCase(Locale.ROOT);
         Words in = new Words(given, 0);
-        List<String> fields = new ArrayList<>(name.equals("COUNT") ? List.of()
-                : List.of(Aggregation.fieldName(in.next(name))));
+        List<String> fields =
+                new ArrayList<>(name.equals("COUNT") ? List.of() : List.of(Aggregation.fieldName(in.next(name))));
         Function<HeapBudget, Accumulator> start = start(name, in, fields);
         if (in.hasNext()) {
             throw Words.bad(name, "Too many arguments");
@@ -53,8 +60,8 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
             case "AVG" -> _ -> new Moments(field, all -> all.sum / all.count);
             case "MIN" -> _ -> new Moments(field, all -> all.least);
             case "MAX" -> _ -> new Moments(field, all -> all.most);
-            case "STDDEV" -> _ -> new Moments(field, all -> all.count < 2 ? 0
-                    : Math.sqrt(all.squares / (all.count - 1)));
+            case "STDDEV" ->
+                _ -> new Moments(field, all -> all.count < 2 ? 0 : Math.sqrt(all.squares / (all.count - 1)));
             case "COUNT_DISTINCT", "COUNT_DISTINCTISH" ->
                 budget -> new Values(field, new LinkedHashSet<>(), budget, all -> Value.of(all.size()));
             case "TOLIST" -> budget -> new Values(field, new LinkedHashSet<>(), budget, Value.Items::new);
@@ -81,16 +88,21 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
     }
 
     private static Value quantile(List<Value> values, double share) {
-        double[] sorted = values.stream().mapToDouble(Value::number).filter(x -> !Double.isNaN(x)).sorted().toArray();
-        return Value.of(sorted.length == 0 ? Double.NaN
-                : sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)]);
+        double[] sorted = values.stream()
+                .mapToDouble(Value::number)
+                .filter(x -> !Double.isNaN(x))
+                .sorted()
+                .toArray();
+        return Value.of(
+                sorted.length == 0 ? Double.NaN : sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)]);
     }
 
     /** Picks evenly spaced values (systematic sampling), because a script must get the same on every replica. */
     private static Value sample(List<Value> values, int size) {
         int picks = Math.min(size, values.size());
-        return new Value.Items(
-                IntStream.range(0, picks).mapToObj(i -> values.get((int) ((long) i * values.size() / picks))).toList());
+        return new Value.Items(IntStream.range(0, picks)
+                .mapToObj(i -> values.get((int) ((long) i * values.size() / picks)))
+                .toList());
     }
 
     /** Counts and sums numbers. Their squared deviations are merged by the formula of Chan, Golub and LeVeque. */
@@ -131,7 +143,9 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
 
         @Override
         public Value state() {
-            return new Value.Items(Stream.of(rows, count, sum, squares, least, most).map(Value::of).toList());
+            return new Value.Items(Stream.of(rows, count, sum, squares, least, most)
+                    .map(Value::of)
+                    .toList());
         }
 
         @Override
@@ -148,8 +162,8 @@ record Reducer(String alias, List<String> fields, Function<HeapBudget, Accumulat
     }
 
     /** Collects all values, or the distinct ones. */
-    private record Values(String field, Collection<Value> values, HeapBudget budget, Function<List<Value>,
-            Value> finish)
+    private record Values(
+            String field, Collection<Value> values, HeapBudget budget, Function<List<Value>, Value> finish)
             implements Accumulator {
         @Override
         public void add(ResultRow row) {

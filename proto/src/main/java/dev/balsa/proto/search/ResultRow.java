@@ -48,6 +48,7 @@ public record ResultRow(String key, double score, double distance, Value sortKey
         for (int i = 4; i < items.size(); i += 2) {
             fields.put(items.get(i).text(), items.get(i + 1));
         }
-        return new ResultRow(items.get(0).text(), items.get(1).number(), items.get(2).number(), items.get(3), fields);
+        return new ResultRow(
+                items.get(0).text(), items.get(1).number(), items.get(2).number(), items.get(3), fields);
     }
 }

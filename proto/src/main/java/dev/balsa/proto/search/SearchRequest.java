@@ -24,6 +24,7 @@ public final class SearchRequest {
     private final Map<String, String> parameters = new LinkedHashMap<>();
     /** The query syntax of the conditions that FILTER and GEOFILTER add. */
     private final List<String> conditions = new ArrayList<>();
+
     private final List<Load> loads = new ArrayList<>();
     private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
     private boolean loadsAll;
@@ -42,10 +43,27 @@ public final class SearchRequest {
     private long cursorIdleMillis = CURSOR_IDLE_MAX_MILLIS;
 
     /** The options without a value. */
-    public enum Flag { NOCONTENT, VERBATIM, NOSTOPWORDS, WITHSCORES, WITHSORTKEYS, INORDER, ADDSCORES, WITHCURSOR }
+    public enum Flag {
+        NOCONTENT,
+        VERBATIM,
+        NOSTOPWORDS,
+        WITHSCORES,
+        WITHSORTKEYS,
+        INORDER,
+        ADDSCORES,
+        WITHCURSOR
+    }
 
     /** The scoring functions. */
-    public enum Scorer { BM25STD, BM25STD_TANH, BM25, TFIDF, TFIDF_DOCNORM, DISMAX, DOCSCORE }
+    public enum Scorer {
+        BM25STD,
+        BM25STD_TANH,
+        BM25,
+        TFIDF,
+        TFIDF_DOCNORM,
+        DISMAX,
+        DOCSCORE
+    }
 
     /** @param identifier a field of the index, a field of a hash, or a JSON path */
     public record Load(String identifier, String alias) {}
@@ -80,7 +98,8 @@ public final class SearchRequest {
                 while (pairs.hasNext()) {
                     String name = pairs.next(option);
                     SearchException.require(pairs.hasNext(), "Parameters must be specified in PARAM VALUE pairs");
-                    SearchException.require(parameters.put(name, pairs.next(option)) == null,
+                    SearchException.require(
+                            parameters.put(name, pairs.next(option)) == null,
                             "Duplicate parameter `" + SearchException.shown(name) + "`");
                 }
             }
@@ -97,7 +116,9 @@ public final class SearchRequest {
         if (name.equals("HAMMING") || name.equals("BM25STD.NORM")) {
             throw SearchException.unsupported("the scorer " + name);
         }
-        return Arrays.stream(Scorer.values()).filter(scorer -> scorer.name().replace('_', '.').equals(name)).findAny()
+        return Arrays.stream(Scorer.values())
+                .filter(scorer -> scorer.name().replace('_', '.').equals(name))
+                .findAny()
                 .orElseThrow(() -> new SearchException("No such scorer " + SearchException.shown(name)));
     }
 
@@ -173,15 +194,22 @@ public final class SearchRequest {
 
     /** Returns the order of the documents of FT.SEARCH: by SORTBY, or else by distance and score; and then by key. */
     public Comparator<ResultRow> order() {
-        Comparator<ResultRow> first = sortBy != null ? (a, b) -> Value.compare(a.sortKey(), b.sortKey(), descending)
+        Comparator<ResultRow> first = sortBy != null
+                ? (a, b) -> Value.compare(a.sortKey(), b.sortKey(), descending)
                 : Comparator.comparingDouble(ResultRow::distance).thenComparingDouble(row -> -row.score());
         return first.thenComparing(ResultRow::key);
     }
 
     /** Returns whether the {@link #order} of a KNN query, whose distance has this name, is that of the distances. */
     public boolean ordersByDistance(String name) {
-        return aggregation == null && (sortBy == null ? !has(Flag.WITHSCORES) : sortBy.equals(name) && !descending
-                && loads().stream().noneMatch(load -> load.alias().equals(name) && !load.identifier().equals(name)));
+        return aggregation == null
+                && (sortBy == null
+                        ? !has(Flag.WITHSCORES)
+                        : sortBy.equals(name)
+                                && !descending
+                                && loads().stream()
+                                        .noneMatch(load -> load.alias().equals(name)
+                                                && !load.identifier().equals(name)));
     }
 
     /** Returns whether the reply depends on the scores of the documents. */

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /** The merged result of FT.SEARCH or FT.AGGREGATE, and its reply. Immutable. */
 public record SearchResult(SearchRequest request, long total, List<ResultRow> rows) {
     public static SearchResult merge(SearchRequest request, List<Partial.Rows> parts, HeapBudget limit) {
-        List<ResultRow> rows = parts.stream().flatMap(part -> part.rows().stream()).toList();
+        List<ResultRow> rows =
+                parts.stream().flatMap(part -> part.rows().stream()).toList();
         long total = parts.stream().mapToLong(Partial.Rows::total).sum();
         int nearest = parts.getFirst().nearest();
         if (nearest != Partial.Rows.ALL) {
@@ -18,11 +19,17 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
         }
         Aggregation aggregation = request.aggregation();
         if (aggregation == null) {
-            return new SearchResult(request, total,
-                    rows.stream().sorted(request.order()).skip(request.offset()).limit(request.count()).toList());
+            return new SearchResult(
+                    request,
+                    total,
+                    rows.stream()
+                            .sorted(request.order())
+                            .skip(request.offset())
+                            .limit(request.count())
+                            .toList());
         }
-        Aggregation.Result result = nearest == Partial.Rows.ALL ? aggregation.finish(rows, total, limit)
-                : aggregation.run(rows, 0, limit);
+        Aggregation.Result result =
+                nearest == Partial.Rows.ALL ? aggregation.finish(rows, total, limit) : aggregation.run(rows, 0, limit);
         return new SearchResult(request, result.total(), result.rows());
     }
 
@@ -37,8 +44,13 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
             return;
         }
         boolean documents = request.aggregation() == null;
-        long parts = Stream.of(documents, request.has(SearchRequest.Flag.WITHSCORES),
-                request.has(SearchRequest.Flag.WITHSORTKEYS), hasContent()).filter(Boolean::booleanValue).count();
+        long parts = Stream.of(
+                        documents,
+                        request.has(SearchRequest.Flag.WITHSCORES),
+                        request.has(SearchRequest.Flag.WITHSORTKEYS),
+                        hasContent())
+                .filter(Boolean::booleanValue)
+                .count();
         out.array(1 + rows.size() * parts);
         out.integer(total);
         for (ResultRow row : rows) {

@@ -16,33 +16,52 @@ import org.jspecify.annotations.Nullable;
 /** Converts between Unix time in seconds and text in UTC, with the common conversions of C's strftime. Stateless. */
 final class TimeFormat {
     private static final double SECONDS_MAX = 253_402_300_799.0;
-    private static final Map<Character, String> PATTERNS = Map.ofEntries(Map.entry('Y', "uuuu"), Map.entry('y', "uu"),
-            Map.entry('m', "MM"), Map.entry('d', "dd"), Map.entry('e', "ppd"), Map.entry('j', "DDD"),
-            Map.entry('H', "HH"), Map.entry('I', "hh"), Map.entry('M', "mm"), Map.entry('S', "ss"), Map.entry('p', "a"),
-            Map.entry('a', "EEE"), Map.entry('A', "EEEE"), Map.entry('b', "MMM"), Map.entry('B', "MMMM"),
-            Map.entry('F', "uuuu-MM-dd"), Map.entry('T', "HH:mm:ss"), Map.entry('R', "HH:mm"),
+    private static final Map<Character, String> PATTERNS = Map.ofEntries(
+            Map.entry('Y', "uuuu"),
+            Map.entry('y', "uu"),
+            Map.entry('m', "MM"),
+            Map.entry('d', "dd"),
+            Map.entry('e', "ppd"),
+            Map.entry('j', "DDD"),
+            Map.entry('H', "HH"),
+            Map.entry('I', "hh"),
+            Map.entry('M', "mm"),
+            Map.entry('S', "ss"),
+            Map.entry('p', "a"),
+            Map.entry('a', "EEE"),
+            Map.entry('A', "EEEE"),
+            Map.entry('b', "MMM"),
+            Map.entry('B', "MMMM"),
+            Map.entry('F', "uuuu-MM-dd"),
+            Map.entry('T', "HH:mm:ss"),
+            Map.entry('R', "HH:mm"),
             Map.entry('D', "MM/dd/uu"),
-            Map.entry('z', "'+0000'"), Map.entry('Z', "'GMT'"), Map.entry('%', "'%'"));
+            Map.entry('z', "'+0000'"),
+            Map.entry('Z', "'GMT'"),
+            Map.entry('%', "'%'"));
 
     private TimeFormat() {}
 
     /** Returns null unless the value is a time up to the year 9999. */
     static @Nullable LocalDateTime timeOf(Value seconds) {
         return Math.abs(seconds.number()) <= SECONDS_MAX
-                ? LocalDateTime.ofEpochSecond((long) seconds.number(), 0, ZoneOffset.UTC) : null;
+                ? LocalDateTime.ofEpochSecond((long) seconds.number(), 0, ZoneOffset.UTC)
+                : null;
     }
 
     static Value format(Value seconds, String format) {
         LocalDateTime time = timeOf(seconds);
-        return time == null || format.isEmpty() ? Value.NIL : Value.of(formatter(format).format(time));
+        return time == null || format.isEmpty()
+                ? Value.NIL
+                : Value.of(formatter(format).format(time));
     }
 
     static Value parse(String text, String format) {
         try {
             TemporalAccessor parsed = formatter(format).parse(text);
             LocalTime time = parsed.query(TemporalQueries.localTime());
-            return Value.of((double) LocalDate.from(parsed)
-                    .toEpochSecond(time == null ? LocalTime.MIDNIGHT : time, ZoneOffset.UTC));
+            return Value.of((double)
+                    LocalDate.from(parsed).toEpochSecond(time == null ? LocalTime.MIDNIGHT : time, ZoneOffset.UTC));
         } catch (DateTimeException _) {
             return Value.NIL;
         }

@@ -62,11 +62,13 @@ public sealed interface Value {
 
     /** Estimates the size on the heap. */
     default long heapBytes() {
-        return 32 + switch (this) {
-            case Nil _, Real _ -> 0;
-            case Text(String text) -> 32L + text.length();
-            case Items(List<Value> items) -> items.stream().mapToLong(Value::heapBytes).sum();
-        };
+        return 32
+                + switch (this) {
+                    case Nil _, Real _ -> 0;
+                    case Text(String text) -> 32L + text.length();
+                    case Items(List<Value> items) ->
+                        items.stream().mapToLong(Value::heapBytes).sum();
+                };
     }
 
     /** A total order for sorting: numbers, texts, lists, and nil. */

@@ -28,14 +28,16 @@ final class ClusterMapTest {
         ClusterMap read = ClusterMapCodec.decode(ClusterMapCodec.encode(MAP));
 
         assertThat(read).isEqualTo(MAP).hasSameHashCodeAs(MAP).hasToString(MAP.toString());
-        assertThat(ClusterMapCodec.decode(ClusterMapCodec.encode(ClusterMap.EMPTY))).isEqualTo(ClusterMap.EMPTY);
+        assertThat(ClusterMapCodec.decode(ClusterMapCodec.encode(ClusterMap.EMPTY)))
+                .isEqualTo(ClusterMap.EMPTY);
     }
 
     @Test
     void a_group_that_claims_slots_leaves_none_without_a_group() {
         // The group has given up 0-99, and the other group has not claimed them yet.
         ClusterMap claimed = MAP.withSlots(3, Slots.parse("150-200"));
-        assertThat(claimed.groups()).extracting(group -> Slots.text(group.slotSet()))
+        assertThat(claimed.groups())
+                .extracting(group -> Slots.text(group.slotSet()))
                 .containsExactly("0-99,150-200", "100-149");
     }
 

@@ -45,7 +45,9 @@ final class SpecTest {
                 chars[random.nextInt(chars.length)] = (char) random.nextInt(256);
                 other = new String(chars);
                 if (!table.all().stream().map(CommandSpec::name).toList().contains(other.toLowerCase(Locale.ROOT))) {
-                    assertThat(table.find(Args.of(other))).as("seed %d %s", seed, other).isNull();
+                    assertThat(table.find(Args.of(other)))
+                            .as("seed %d %s", seed, other)
+                            .isNull();
                 }
             }
             assertThat(table.find(Args.of(name + "~"))).isNull();
@@ -58,8 +60,8 @@ final class SpecTest {
     @Test
     void only_letters_have_two_cases() {
         CommandSpec get = find("get");
-        SpecTable odd = new SpecTable(List.of(new CommandSpec(
-                "az[]@", -1, 0, 0, 0, 0, List.of(), List.of(), List.of(), get.doc())));
+        SpecTable odd = new SpecTable(
+                List.of(new CommandSpec("az[]@", -1, 0, 0, 0, 0, List.of(), List.of(), List.of(), get.doc())));
 
         assertThat(odd.find(Args.of("AZ[]@"))).isNotNull();
         assertThat(odd.find(Args.of("AZ{]@"))).isNull();

@@ -28,16 +28,31 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The bytes of each internal message, as commit 76dff068 sends them. A difference breaks rolling upgrades. */
 class InternalMessagesTest {
     private static final byte[] KEY = {'k'};
-    private static final Set<InternalCommand> ADDED_LATER =
-            Set.of(InternalCommand.CONFIG, InternalCommand.PEER, InternalCommand.SET_CONFIG, InternalCommand.WITNESS,
-                    InternalCommand.HEALTH, InternalCommand.RECOVER, InternalCommand.REJOIN, InternalCommand.SEARCH,
-                    InternalCommand.GENERATION, InternalCommand.GET_INDEXES, InternalCommand.SET_INDEXES,
-                    InternalCommand.AS_INDEX_USER, InternalCommand.AS_INDEX_USER_READ, InternalCommand.BRANCH_PREPARE,
-                    InternalCommand.BRANCH_PREPARE_FREE, InternalCommand.BRANCH_COMMIT,
-                    InternalCommand.BRANCH_COMMIT_FREE);
+    private static final Set<InternalCommand> ADDED_LATER = Set.of(
+            InternalCommand.CONFIG,
+            InternalCommand.PEER,
+            InternalCommand.SET_CONFIG,
+            InternalCommand.WITNESS,
+            InternalCommand.HEALTH,
+            InternalCommand.RECOVER,
+            InternalCommand.REJOIN,
+            InternalCommand.SEARCH,
+            InternalCommand.GENERATION,
+            InternalCommand.GET_INDEXES,
+            InternalCommand.SET_INDEXES,
+            InternalCommand.AS_INDEX_USER,
+            InternalCommand.AS_INDEX_USER_READ,
+            InternalCommand.BRANCH_PREPARE,
+            InternalCommand.BRANCH_PREPARE_FREE,
+            InternalCommand.BRANCH_COMMIT,
+            InternalCommand.BRANCH_COMMIT_FREE);
 
     private static String text(List<byte[]> words) {
-        return String.join(" ", words.stream().map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
+        return String.join(
+                " ",
+                words.stream()
+                        .map(word -> new String(word, StandardCharsets.ISO_8859_1))
+                        .toList());
     }
 
     private static String text(RespWriter reply) {
@@ -46,10 +61,14 @@ class InternalMessagesTest {
 
     @Test
     void every_subcommand_has_its_released_name() {
-        assertThat(String.join(" ", Arrays.stream(InternalCommand.values())
-                .filter(command -> !ADDED_LATER.contains(command))
-                .map(command -> command.name().equals(command.word()) ? command.word()
-                        : command.name() + "=" + command.word()).toList()))
+        assertThat(String.join(
+                        " ",
+                        Arrays.stream(InternalCommand.values())
+                                .filter(command -> !ADDED_LATER.contains(command))
+                                .map(command -> command.name().equals(command.word())
+                                        ? command.word()
+                                        : command.name() + "=" + command.word())
+                                .toList()))
                 .isEqualTo("AT BACKUP BACKUPS DIGEST EVENTS FEEDS HELP HISTORY KEYS LEVEL MAP SLOW STATUS GROUP FROM"
                         + " AS_USER=AS AS_USER_READ=ASREAD WITHOUT_MEMORY=FULL EXEC EXEC_FREE=EXECFREE"
                         + " EXEC_READ=EXECREAD WATCH UNWATCH GET_SCRIPT=SCRIPT PUT_SCRIPT=KEEP TRACK AWAIT"
@@ -65,8 +84,12 @@ class InternalMessagesTest {
     @EnumSource(InternalCommand.class)
     void a_message_is_its_name_and_its_arguments(InternalCommand command) {
         Args message = command.args(7, "é", List.of(KEY, -1L));
-        assertThat(new String(message.array(), message.start(), message.end() - message.start(),
-                StandardCharsets.ISO_8859_1).replace("\r\n", " "))
+        assertThat(new String(
+                                message.array(),
+                                message.start(),
+                                message.end() - message.start(),
+                                StandardCharsets.ISO_8859_1)
+                        .replace("\r\n", " "))
                 .isEqualTo("*6 $5 BALSA $" + command.word().length() + " " + command.word() + " $1 7 $1 é $1 k $2 -1 ");
         assertThat(command.is(message)).isTrue();
         assertThat(InternalCommand.named(command.fullName())).isEqualTo(command);
@@ -90,7 +113,8 @@ class InternalMessagesTest {
                 .isEqualTo("BALSA SETTLEFREE 9 500 3 1 1 64 1 1 k 0 k 77 dump DEL k");
         List<byte[]> words = new CommitRequest.Header(9, 500, 2, 64, true, false).encode(keys, values, command);
         assertThat(text(words)).isEqualTo("BALSA SETTLE 9 500 2 1 1 64 - 1 k 0 k 77 dump DEL k");
-        assertThat(text(RequestBytes.words(CommitRequest.of(RequestBytes.request(words), 16).command())))
+        assertThat(text(RequestBytes.words(
+                        CommitRequest.of(RequestBytes.request(words), 16).command())))
                 .isEqualTo("DEL k");
     }
 
@@ -107,9 +131,12 @@ class InternalMessagesTest {
 
     @Test
     void sessions() {
-        assertThat(Arrays.stream(Verb.values()).map(verb -> text(verb.encode(5, 2)))).containsExactly(
-                "BALSA SENDER OPEN 5 2", "BALSA SENDER OPENONE 5 2", "BALSA SENDER HEARD 5 2",
-                "BALSA SENDER RESUME 5 2");
+        assertThat(Arrays.stream(Verb.values()).map(verb -> text(verb.encode(5, 2))))
+                .containsExactly(
+                        "BALSA SENDER OPEN 5 2",
+                        "BALSA SENDER OPENONE 5 2",
+                        "BALSA SENDER HEARD 5 2",
+                        "BALSA SENDER RESUME 5 2");
         RespWriter reply = new RespWriter(64);
         new Recovered(1, new TreeMap<>(Map.of(2L, Optional.of(KEY), 3L, Optional.empty()))).encode(reply);
         assertThat(text(reply)).isEqualTo("*5 :1 :2 $1 k :3 $-1 ");
@@ -120,10 +147,20 @@ class InternalMessagesTest {
 
     @Test
     void errors() {
-        assertThat(Arrays.stream(ErrorCode.values()).map(ErrorCode::line)).containsExactly("NOLOAN", "NOBRANCH",
-                "UNDECLARED", "TOOLARGE", "VOID", "LOST", "LOST the reply",
-                "UNKNOWN The command may or may not take effect", "ERR unknown subcommand", "TRYAGAIN");
-        assertThat(ErrorCode.migratingSlot("TRYAGAIN slot 12 is moving to another group")).isEqualTo(12);
+        assertThat(Arrays.stream(ErrorCode.values()).map(ErrorCode::line))
+                .containsExactly(
+                        "NOLOAN",
+                        "NOBRANCH",
+                        "UNDECLARED",
+                        "TOOLARGE",
+                        "VOID",
+                        "LOST",
+                        "LOST the reply",
+                        "UNKNOWN The command may or may not take effect",
+                        "ERR unknown subcommand",
+                        "TRYAGAIN");
+        assertThat(ErrorCode.migratingSlot("TRYAGAIN slot 12 is moving to another group"))
+                .isEqualTo(12);
         assertThat(ErrorCode.slotMigrating(12)).isEqualTo("TRYAGAIN slot 12 is moving to another group");
         assertThat(ErrorCode.migratingSlot("TRYAGAIN later")).isEqualTo(-1);
     }

@@ -49,7 +49,9 @@ final class RedisDoubleTest {
                     ? Double.longBitsToDouble(random.nextLong())
                     : (random.nextInt(2_000_000) - 1_000_000) / Math.pow(10, random.nextInt(12));
             if (Double.isFinite(value)) {
-                assertThat(Double.parseDouble(RedisDouble.text(value))).as("seed %d", seed).isEqualTo(value);
+                assertThat(Double.parseDouble(RedisDouble.text(value)))
+                        .as("seed %d", seed)
+                        .isEqualTo(value);
             }
         }
     }

@@ -62,7 +62,9 @@ final class RespDecoderTest {
                 sent.add(request(random, text));
             }
             byte[] bytes = text.toString().getBytes(ISO_8859_1);
-            assertThat(inPieces(bytes, random)).as("seed %d round %d", seed, round).isEqualTo(sent);
+            assertThat(inPieces(bytes, random))
+                    .as("seed %d round %d", seed, round)
+                    .isEqualTo(sent);
         }
     }
 
@@ -109,7 +111,9 @@ final class RespDecoderTest {
         assertThat(length).isEqualTo(bytes.length);
         assertThat(args.count()).isEqualTo(arguments);
         // Rescanning from the start each time would cost 7168 pieces times half a million arguments: 3.7 billion steps.
-        assertThat((threads.getCurrentThreadCpuTime() - start) / 1_000_000).as("CPU milliseconds").isLessThan(2_000);
+        assertThat((threads.getCurrentThreadCpuTime() - start) / 1_000_000)
+                .as("CPU milliseconds")
+                .isLessThan(2_000);
     }
 
     static List<String> words(Args args) {

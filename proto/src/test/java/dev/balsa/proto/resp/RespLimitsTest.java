@@ -45,7 +45,8 @@ final class RespLimitsTest {
     void what_is_just_within_the_limits_is_taken() {
         RespDecoder decoder = new RespDecoder(new RespLimits(8, 3, 20, 200, 2, 4));
 
-        assertThat(decode(decoder, "*3\r\n$1\r\na\r\n$8\r\n12345678\r\n$0\r\n\r\n")).isPositive();
+        assertThat(decode(decoder, "*3\r\n$1\r\na\r\n$8\r\n12345678\r\n$0\r\n\r\n"))
+                .isPositive();
         assertThat(decode(decoder, "a23456789 123456789\n")).isEqualTo(20);
         decoder.authenticated(false);
         assertThat(decode(decoder, "*2\r\n$4\r\nauth\r\n$4\r\n1234\r\n")).isPositive();
@@ -130,7 +131,8 @@ final class RespLimitsTest {
     @Test
     void limits_below_their_minimum_are_refused() {
         assertThatThrownBy(() -> new RespLimits(0, 1, 16, 16, 1, 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThat(RespLimits.DEFAULT.withBulkMaxBytes(1 << 30).requestMaxBytes()).isGreaterThan(2_000_000_000);
+        assertThat(RespLimits.DEFAULT.withBulkMaxBytes(1 << 30).requestMaxBytes())
+                .isGreaterThan(2_000_000_000);
     }
 
     private void refused(String text, String what) {

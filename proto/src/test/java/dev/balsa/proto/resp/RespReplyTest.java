@@ -67,14 +67,19 @@ final class RespReplyTest {
     void a_reply_that_lacks_its_last_byte_is_not_complete() {
         for (String reply : REPLIES) {
             byte[] bytes = reply.getBytes(ISO_8859_1);
-            assertThat(new RespReplyDecoder().decode(bytes, 0, bytes.length - 1)).as(reply).isZero();
+            assertThat(new RespReplyDecoder().decode(bytes, 0, bytes.length - 1))
+                    .as(reply)
+                    .isZero();
             assertThat(new RespReplyDecoder().decode(bytes, 0, bytes.length)).isEqualTo(bytes.length);
         }
     }
 
     @Test
     void a_reply_reads_as_a_tree() {
-        assertThat(REPLIES.stream().map(RespReplyTest::parse).map(Object::toString).toList())
+        assertThat(REPLIES.stream()
+                        .map(RespReplyTest::parse)
+                        .map(Object::toString)
+                        .toList())
                 .containsExactly(
                         "OK",
                         "(error) ERR no",

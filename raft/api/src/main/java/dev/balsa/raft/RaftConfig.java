@@ -27,7 +27,12 @@ public record RaftConfig(
     }
 
     /** Creates a configuration without a listener for step durations. */
-    public RaftConfig(String group, Path directory, String self, List<String> initialPeers, Elections elections,
+    public RaftConfig(
+            String group,
+            Path directory,
+            String self,
+            List<String> initialPeers,
+            Elections elections,
             Log log,
             RaftLimits limits) {
         this(group, directory, self, initialPeers, elections, log, limits, StepTimes.NONE);

@@ -43,14 +43,19 @@ final class ArchitectureTest {
             noClasses().should().haveNameMatching(FOREIGN_WORDS);
 
     @ArchTest
-    static final ArchRule members_use_the_words_of_replication =
-            noMembers().that().areDeclaredInClassesThat().resideInAPackage("dev.balsa.raft").should().haveNameMatching(
-                    FOREIGN_WORDS);
+    static final ArchRule members_use_the_words_of_replication = noMembers()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideInAPackage("dev.balsa.raft")
+            .should()
+            .haveNameMatching(FOREIGN_WORDS);
 
     @ArchTest
     static final ArchRule new_directories_are_synced = noClasses()
-            .that().doNotHaveSimpleName("DiskSync")
-            .should().callMethod(Files.class, "createDirectories", Path.class, FileAttribute[].class)
+            .that()
+            .doNotHaveSimpleName("DiskSync")
+            .should()
+            .callMethod(Files.class, "createDirectories", Path.class, FileAttribute[].class)
             .because("DiskSync.createDirectories also syncs each directory that gains an entry");
 
     @ArchTest
@@ -59,6 +64,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule only_the_patch_package_uses_reflection = noClasses()
-            .that().resideOutsideOfPackage("..raft.jraft.patch..")
-            .should().dependOnClassesThat().resideInAPackage("java.lang.reflect..");
+            .that()
+            .resideOutsideOfPackage("..raft.jraft.patch..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("java.lang.reflect..");
 }

@@ -58,14 +58,17 @@ final class ArbitraryLoad extends Sessions {
                 if (random.nextInt(25) == 0) {
                     listen(client);
                 }
-                var _ = session.call(Stream.generate(this::next).limit(any(List.of(1, 1, 2, 6)))
-                        .flatMap(List::stream).toList());
+                var _ = session.call(Stream.generate(this::next)
+                        .limit(any(List.of(1, 1, 2, 6)))
+                        .flatMap(List::stream)
+                        .toList());
             }
         }
     }
 
     private Session connect(String client) throws IOException {
-        return random.nextInt(4) == 0 ? connect(any(cluster.nodes()), Server.CLUSTER_PORT, client)
+        return random.nextInt(4) == 0
+                ? connect(any(cluster.nodes()), Server.CLUSTER_PORT, client)
                 : connect(any(cluster.servers()), Server.PORT, client);
     }
 
@@ -73,8 +76,10 @@ final class ArbitraryLoad extends Sessions {
         return switch (random.nextInt(12)) {
             case 0 -> List.of(described.next());
             case 1, 2, 3 -> DATA.next(random, this::variable);
-            case 4 -> Stream.of(List.of(List.of("MULTI")), next(), next(), List.of(List.of("EXEC")))
-                    .flatMap(List::stream).toList();
+            case 4 ->
+                Stream.of(List.of(List.of("MULTI")), next(), next(), List.of(List.of("EXEC")))
+                        .flatMap(List::stream)
+                        .toList();
             case 5, 6 -> (destructive ? DESTRUCTIVE : OTHERS).next(random, this::variable);
             default -> OTHERS.next(random, this::variable);
         };
@@ -106,10 +111,11 @@ final class ArbitraryLoad extends Sessions {
             case "node" -> Server.id(any(cluster.nodes()).machine());
             case "script" -> SCRIPT;
             case "sha" -> SHA;
-            case "library" -> "#!lua name=any\nredis.register_function('count', function(keys, args)"
-                    + " return redis.call('incr', keys[1]) end) redis.register_function{function_name='peek',"
-                    + " callback=function(keys) return redis.call('get', keys[1]) end, flags={'no-writes'}}"
-                    + " redis.register_function('spin', function() for i = 1, 20000 do end end)";
+            case "library" ->
+                "#!lua name=any\nredis.register_function('count', function(keys, args)"
+                        + " return redis.call('incr', keys[1]) end) redis.register_function{function_name='peek',"
+                        + " callback=function(keys) return redis.call('get', keys[1]) end, flags={'no-writes'}}"
+                        + " redis.register_function('spin', function() for i = 1, 20000 do end end)";
             default -> "any-" + name + ":" + random.nextInt(3);
         };
     }
@@ -124,7 +130,9 @@ final class ArbitraryLoad extends Sessions {
     }
 
     private String liftMemoryLimit() {
-        for (Server node : cluster.nodes().stream().filter(node -> !cluster.replicas(node).isEmpty()).toList()) {
+        for (Server node : cluster.nodes().stream()
+                .filter(node -> !cluster.replicas(node).isEmpty())
+                .toList()) {
             try (Session session = new Session(node, Server.CLUSTER_PORT, cluster.log(), "last")) {
                 if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)) {
                     return line;

@@ -45,7 +45,10 @@ final class BackupLoad extends Sessions {
     }
 
     private static List<String> keys(String client, int link) {
-        return Stream.of("a", "b").limit(1 + link % 2).map(half -> "chain:" + client + ":" + link + half).toList();
+        return Stream.of("a", "b")
+                .limit(1 + link % 2)
+                .map(half -> "chain:" + client + ":" + link + half)
+                .toList();
     }
 
     @Override
@@ -73,7 +76,8 @@ final class BackupLoad extends Sessions {
         Archive.Catalog catalog = archive.catalog();
         for (int i = 0; i < POINTS_MAX; i++) {
             Backup base = any(catalog.backups());
-            long span = Duration.between(base.recoveryPoint(), catalog.log().end(base)).toMillis();
+            long span = Duration.between(base.recoveryPoint(), catalog.log().end(base))
+                    .toMillis();
             Instant point = base.recoveryPoint().plusMillis(random.nextLong(Math.max(0, span) + 1));
             try {
                 var _ = restoredLengths(archive, point);
@@ -86,8 +90,10 @@ final class BackupLoad extends Sessions {
     private String missing(Archive archive) {
         try {
             Map<String, Integer> restored = restoredLengths(archive, Instant.MAX);
-            return lengths.keySet().stream().allMatch(client -> restored.getOrDefault(client, 0)
-                    >= lengths.getOrDefault(client, 0)) ? "" : "it has " + restored + " of " + lengths;
+            return lengths.keySet().stream()
+                            .allMatch(client -> restored.getOrDefault(client, 0) >= lengths.getOrDefault(client, 0))
+                    ? ""
+                    : "it has " + restored + " of " + lengths;
         } catch (IOException | UserError | NoSuchElementException e) {
             return "it cannot be restored: " + e.getMessage();
         }
@@ -95,10 +101,12 @@ final class BackupLoad extends Sessions {
 
     private Map<String, Integer> restoredLengths(Archive archive, Instant point) throws IOException {
         Path directory = Files.createDirectories(cluster.backups().resolveSibling("restored"));
-        Instant found = Restoration.fetch(archive, new Restoration.RestoreTarget("", point, ""), directory).moment();
+        Instant found = Restoration.fetch(archive, new Restoration.RestoreTarget("", point, ""), directory)
+                .moment();
         Set<String> keys = new TreeSet<>();
         try (Staging staging = Staging.at(RedisData.at(directory), RedisData.Listener.NONE, 0)) {
-            staging.contentsByKey().keySet().stream().filter(key -> key.startsWith("db 0 chain:"))
+            staging.contentsByKey().keySet().stream()
+                    .filter(key -> key.startsWith("db 0 chain:"))
                     .forEach(key -> keys.add(key.substring("db 0 ".length())));
         } finally {
             Directories.remove(directory);

@@ -92,15 +92,17 @@ final class Clients implements Load {
         if (verdict.outcome() == Verdict.Outcome.INVALID) {
             Verdict.Anomaly anomaly = verdict.anomalies().getFirst();
             throw new Violation(load.name() + ": " + anomaly.name() + ": " + anomaly.explanation()
-                    + anomaly.ops().stream().map(op -> "\n    " + shown(op.text())).collect(Collectors.joining()));
+                    + anomaly.ops().stream()
+                            .map(op -> "\n    " + shown(op.text()))
+                            .collect(Collectors.joining()));
         }
     }
 
     private void work(int number) throws InterruptedException {
         int process = ++lastProcess;
         while (!stopped) {
-            Client client = connections.containsKey(number) ? connections.get(number)
-                    : connect(workload.readsOnly(number));
+            Client client =
+                    connections.containsKey(number) ? connections.get(number) : connect(workload.readsOnly(number));
             if (client != null) {
                 connections.put(number, client);
                 if (!run(client, workload.next(random, number), process, recorder)) {
@@ -157,7 +159,9 @@ final class Clients implements Load {
         Server server = servers.get(random.nextInt(servers.size()));
         Client client = null;
         try {
-            client = Client.connect(server.address(readsReplica ? Server.CLUSTER_PORT : Server.PORT), !server.isNode(),
+            client = Client.connect(
+                    server.address(readsReplica ? Server.CLUSTER_PORT : Server.PORT),
+                    !server.isNode(),
                     workload.timeoutMillis());
             if (readsReplica) {
                 Value _ = client.read("READONLY");
@@ -173,7 +177,8 @@ final class Clients implements Load {
     private void insist(Workload.Operation operation, Recorder history) throws InterruptedException {
         Convergence.await(load.name() + " must succeed without faults", INSIST_SECONDS, () -> {
             try (Client client = connect(false)) {
-                return client != null && run(client, operation, ++lastProcess, history) ? ""
+                return client != null && run(client, operation, ++lastProcess, history)
+                        ? ""
                         : operation.f() + " fails with " + lastError;
             }
         });

@@ -24,6 +24,7 @@ final class Cluster {
     private static final int CLIENTS = 200;
     /** Leases tolerate a clock that runs at 90 % of the rate of another. */
     private static final double RATE_MIN = 0.95;
+
     private static final double RATE_MAX = 1.05;
 
     private final Scenario scenario;
@@ -44,8 +45,8 @@ final class Cluster {
         this.random = scheduler.random();
         this.knobs = new Knobs(scenario.tinyPieces());
         network = new Network(scheduler, scenario.latencyNanos(), scenario.windowBytes());
-        raft = new RaftCluster(scheduler, network, Files.createDirectories(directory.resolve("snapshots")),
-                scenario.syncNanos());
+        raft = new RaftCluster(
+                scheduler, network, Files.createDirectories(directory.resolve("snapshots")), scenario.syncNanos());
         clients = network.addMachine(CLIENTS);
         List.of(network, raft, replicas, knobs).forEach(scheduler::provide);
     }
@@ -99,20 +100,36 @@ final class Cluster {
     }
 
     void startNodes() throws IOException {
-        List<Machine> machines = IntStream.rangeClosed(1, scenario.nodes()).mapToObj(this::addMachine).toList();
-        List<String> members = machines.stream().map(machine -> String.join(" ", "cluster-node", Server.id(machine),
-                machine.host(), Server.PORT + " " + Server.CLUSTER_PORT + " " + Server.RAFT_PORT)).toList();
+        List<Machine> machines = IntStream.rangeClosed(1, scenario.nodes())
+                .mapToObj(this::addMachine)
+                .toList();
+        List<String> members = machines.stream()
+                .map(machine -> String.join(
+                        " ",
+                        "cluster-node",
+                        Server.id(machine),
+                        machine.host(),
+                        Server.PORT + " " + Server.CLUSTER_PORT + " " + Server.RAFT_PORT))
+                .toList();
         for (Machine machine : machines) {
             // The boot outlasts the promise that a new process assumes it has made.
-            addNode(machine, Stream.concat(members.stream(), Stream.of("groups " + scenario.groups())).toList())
+            addNode(
+                            machine,
+                            Stream.concat(members.stream(), Stream.of("groups " + scenario.groups()))
+                                    .toList())
                     .start(LeasePolicy.MILLIS_MAX);
         }
     }
 
     void startProxies() {
         for (int i = 0; i < scenario.proxies(); i++) {
-            List<String> directives = new ArrayList<>(List.of("port " + Server.PORT, "bind *", "protected-mode no",
-                    "io-threads " + random.nextInt(1, 3), "masterauth secret", "seeds " + clusterAddresses()));
+            List<String> directives = new ArrayList<>(List.of(
+                    "port " + Server.PORT,
+                    "bind *",
+                    "protected-mode no",
+                    "io-threads " + random.nextInt(1, 3),
+                    "masterauth secret",
+                    "seeds " + clusterAddresses()));
             directives.addAll(scenario.proxyDirectives());
             servers.add(new Server("proxy" + (i + 1), addMachine(FIRST_PROXY + i), null, directives, log));
             servers.getLast().start(0);
@@ -123,8 +140,8 @@ final class Cluster {
     Server reference() {
         Machine machine = network.addMachine(REFERENCE);
         Path data = directory.resolve("reference");
-        Server reference = new Server("reference", machine, data,
-                List.of("dir " + data, "bind *", "protected-mode no"), log);
+        Server reference =
+                new Server("reference", machine, data, List.of("dir " + data, "bind *", "protected-mode no"), log);
         reference.start(0);
         return reference;
     }
@@ -137,13 +154,15 @@ final class Cluster {
     /** Starts a further node, which joins the cluster. */
     Server join() throws IOException {
         int number = (int) servers.stream().filter(Server::isNode).count() + 1;
-        Server node = addNode(addMachine(number), List.of("join " + clusterAddresses().replace(' ', ',')));
+        Server node =
+                addNode(addMachine(number), List.of("join " + clusterAddresses().replace(' ', ',')));
         node.start(0);
         return node;
     }
 
     private String clusterAddresses() {
-        return nodes().stream().map(node -> node.machine().host() + ":" + Server.CLUSTER_PORT)
+        return nodes().stream()
+                .map(node -> node.machine().host() + ":" + Server.CLUSTER_PORT)
                 .collect(Collectors.joining(" "));
     }
 
@@ -159,12 +178,22 @@ final class Cluster {
         String name = "node" + machine.number();
         Path data = Files.createDirectories(directory.resolve(name));
         Files.writeString(data.resolve("level"), scenario.clusterVersion() + "\n");
-        List<String> directives = new ArrayList<>(List.of("dir " + data, "node-id " + Server.id(machine),
-                "port " + Server.PORT, "cluster-port " + Server.CLUSTER_PORT, "raft-port " + Server.RAFT_PORT, "bind *",
-                "protected-mode no", "cluster-secret secret", "bootstrap-delay-millis 1", "arena-max-bytes 256mb"));
+        List<String> directives = new ArrayList<>(List.of(
+                "dir " + data,
+                "node-id " + Server.id(machine),
+                "port " + Server.PORT,
+                "cluster-port " + Server.CLUSTER_PORT,
+                "raft-port " + Server.RAFT_PORT,
+                "bind *",
+                "protected-mode no",
+                "cluster-secret secret",
+                "bootstrap-delay-millis 1",
+                "arena-max-bytes 256mb"));
         directives.addAll(membership);
-        scenario.nodeDirectives().forEach(line -> directives.add(line.replace("$BACKUPS", backups().toString())
-                .replace("$ZONE", "zone" + machine.number() % 3)));
+        scenario.nodeDirectives()
+                .forEach(line ->
+                        directives.add(line.replace("$BACKUPS", backups().toString())
+                                .replace("$ZONE", "zone" + machine.number() % 3)));
         servers.add(new Server(name, machine, data, directives, log));
         return servers.getLast();
     }

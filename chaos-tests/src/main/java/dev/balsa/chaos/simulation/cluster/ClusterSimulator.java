@@ -39,8 +39,13 @@ public final class ClusterSimulator implements Simulator {
             Directories.remove(directory);
         }
         Scenario scenario = trial.scenario();
-        return new Outcome(failure == null ? "" : describe(failure), scenario.topology(), scenario.parts(),
-                scheduler.trace(), trial.operations(), TimeUnit.NANOSECONDS.toMillis(scheduler.nanos()),
+        return new Outcome(
+                failure == null ? "" : describe(failure),
+                scenario.topology(),
+                scenario.parts(),
+                scheduler.trace(),
+                trial.operations(),
+                TimeUnit.NANOSECONDS.toMillis(scheduler.nanos()),
                 scheduler.steps());
     }
 
@@ -52,9 +57,11 @@ public final class ClusterSimulator implements Simulator {
         if (cause instanceof Violation) {
             return String.valueOf(cause.getMessage());
         }
-        return failure.getMessage() + Arrays.stream(cause.getStackTrace()).limit(FRAMES_SHOWN)
-                .map(frame -> "\n    at " + frame.getClassName() + "." + frame.getMethodName() + ":"
-                        + frame.getLineNumber())
-                .collect(Collectors.joining("", "\n  " + cause, ""));
+        return failure.getMessage()
+                + Arrays.stream(cause.getStackTrace())
+                        .limit(FRAMES_SHOWN)
+                        .map(frame -> "\n    at " + frame.getClassName() + "." + frame.getMethodName() + ":"
+                                + frame.getLineNumber())
+                        .collect(Collectors.joining("", "\n  " + cause, ""));
     }
 }

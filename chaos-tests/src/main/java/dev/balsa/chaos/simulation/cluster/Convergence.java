@@ -36,8 +36,7 @@ final class Convergence {
         await(goal, seconds, POLL_MILLIS, obstacle);
     }
 
-    static void await(String goal, int seconds, int pollMillis, Supplier<String> obstacle)
-            throws InterruptedException {
+    static void await(String goal, int seconds, int pollMillis, Supplier<String> obstacle) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         for (String problem = obstacle.get(); !problem.isEmpty(); problem = obstacle.get()) {
             if (System.nanoTime() - deadline > 0) {
@@ -49,30 +48,44 @@ final class Convergence {
 
     /** Returns the newest map that a running node has stored, or null if the configuration is still in force. */
     static @Nullable ClusterMap map(Cluster cluster) {
-        return replicas(cluster, 0).stream().map(replica -> replica.state().cluster().map())
-                .max(Comparator.comparingLong(SharedMap::epoch)).filter(shared -> shared.epoch() > 1)
-                .map(shared -> ClusterMapCodec.decode(shared.bytes())).orElse(null);
+        return replicas(cluster, 0).stream()
+                .map(replica -> replica.state().cluster().map())
+                .max(Comparator.comparingLong(SharedMap::epoch))
+                .filter(shared -> shared.epoch() > 1)
+                .map(shared -> ClusterMapCodec.decode(shared.bytes()))
+                .orElse(null);
     }
 
     private static List<Replica> replicas(Cluster cluster, int group) {
-        return cluster.nodes().stream().flatMap(node -> cluster.replicas(node).stream())
-                .filter(replica -> replica.id() == group).toList();
+        return cluster.nodes().stream()
+                .flatMap(node -> cluster.replicas(node).stream())
+                .filter(replica -> replica.id() == group)
+                .toList();
     }
 
     /** Returns the groups that the cluster should have now. */
     static List<ClusterMap.Group> groups(Cluster cluster) {
         ClusterMap map = map(cluster);
-        return map != null ? map.groups() : cluster.nodes().stream().map(cluster::replicas)
-                .max(Comparator.comparingInt(List::size)).orElseThrow().stream().map(Replica::spec).toList();
+        return map != null
+                ? map.groups()
+                : cluster.nodes().stream()
+                        .map(cluster::replicas)
+                        .max(Comparator.comparingInt(List::size))
+                        .orElseThrow()
+                        .stream()
+                        .map(Replica::spec)
+                        .toList();
     }
 
     /** Describes a group that lacks a leader or a member, or has a surplus one. */
     static String incompleteGroup(Cluster cluster) {
         List<ClusterMap.Group> groups = groups(cluster);
         for (ClusterMap.Group group : groups) {
-            Set<String> members = cluster.nodes().stream().map(Server::machine)
+            Set<String> members = cluster.nodes().stream()
+                    .map(Server::machine)
                     .filter(machine -> group.members().contains(Server.id(machine)))
-                    .map(machine -> machine.host() + ":" + Server.RAFT_PORT).collect(Collectors.toSet());
+                    .map(machine -> machine.host() + ":" + Server.RAFT_PORT)
+                    .collect(Collectors.toSet());
             if (!cluster.raft().isComplete(Replica.name(group.id()), members)) {
                 return "group " + group.id() + " lacks a leader, or its members are not " + new TreeSet<>(members);
             }
@@ -104,14 +117,22 @@ final class Convergence {
     }
 
     private static String misplacedGroup(Cluster cluster) {
-        PlacementPolicy policy = replicas(cluster, 0).stream().map(replica -> replica.state().cluster().groups())
-                .max(Comparator.comparingLong(ClusterSpec::version)).orElseThrow().policy();
+        PlacementPolicy policy = replicas(cluster, 0).stream()
+                .map(replica -> replica.state().cluster().groups())
+                .max(Comparator.comparingLong(ClusterSpec::version))
+                .orElseThrow()
+                .policy();
         List<ClusterMap.Group> groups = groups(cluster);
         int desired = policy.spread().replicas();
-        boolean places = !policy.spread().isAll() && policy.balance() != PlacementPolicy.Balance.OFF
+        boolean places = !policy.spread().isAll()
+                && policy.balance() != PlacementPolicy.Balance.OFF
                 && groups.getFirst().members().size() >= desired;
-        return groups.stream().skip(1).filter(group -> places && group.members().size() != desired).findAny()
-                .map(group -> "group " + group.id() + " does not have " + desired + " replicas").orElse("");
+        return groups.stream()
+                .skip(1)
+                .filter(group -> places && group.members().size() != desired)
+                .findAny()
+                .map(group -> "group " + group.id() + " does not have " + desired + " replicas")
+                .orElse("");
     }
 
     private static String problem(Replica replica, ClusterMap.Group group) {
@@ -127,14 +148,19 @@ final class Convergence {
             return "is still migrating slots";
         }
         BitSet held = ReplicaWatch.held(replica);
-        return held.equals(group.slotSet()) ? ""
+        return held.equals(group.slotSet())
+                ? ""
                 : "owns the slots " + Slots.text(held) + ", and the map says " + Slots.text(group.slotSet());
     }
 
     /** Describes a node or proxy that cannot write to some group, or read from it. */
     static String refusal(Cluster cluster) {
-        List<List<String>> commands = List.of(List.of("DEL", "{a}probe"), List.of("DEL", "{b}probe"),
-                List.of("DEL", "{c}probe"), List.of("DEL", "{d}probe"), List.of("DBSIZE"));
+        List<List<String>> commands = List.of(
+                List.of("DEL", "{a}probe"),
+                List.of("DEL", "{b}probe"),
+                List.of("DEL", "{c}probe"),
+                List.of("DEL", "{d}probe"),
+                List.of("DBSIZE"));
         for (Server server : cluster.servers()) {
             try (Session session = new Session(server, Server.PORT, cluster.log(), "probe")) {
                 for (RespReply reply : session.call(commands)) {
@@ -156,7 +182,9 @@ final class Convergence {
      */
     static String laggingReplica(Cluster cluster) {
         Map<Long, NodeReport> first = new HashMap<>();
-        for (Server node : cluster.nodes().stream().filter(node -> !cluster.replicas(node).isEmpty()).toList()) {
+        for (Server node : cluster.nodes().stream()
+                .filter(node -> !cluster.replicas(node).isEmpty())
+                .toList()) {
             try (RespClient client = new RespClient(node.machine().host(), Server.CLUSTER_PORT, 1_000)) {
                 for (RespReply item : ((RespReply.Array) client.ask("BALSA", "DIGEST")).items()) {
                     NodeReport own = NodeReport.of(item);

@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 final class DifferentialLoad extends Sessions {
     /** The databases below are those of the other workloads. */
     private static final int FIRST_DATABASE = 2;
+
     private static final int DATABASES = 16;
     private static final int LARGE_BYTES = 1_100_000;
     private static final Templates COMMANDS = new Templates("deterministic-commands.txt");
     private static final Pattern REFUSAL = Pattern.compile("-(TRYAGAIN|CLUSTERDOWN|MISCONF|BUSY|EXECABORT) .*");
     /** The commands that a refusal may have interrupted between two groups. */
     private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "FLUSHDB");
+
     private static final Set<String> UNORDERED = Set.of("SMEMBERS", "SUNION", "SINTER", "SDIFF", "KEYS", "HKEYS");
     private static final Set<String> ARBITRARY = Set.of("RANDOMKEY", "SCAN");
 
@@ -60,8 +62,14 @@ final class DifferentialLoad extends Sessions {
             var _ = expected.call(hello);
             boolean exact = run(actual, expected, List.of(List.of(List.of("SELECT", Integer.toString(database)))));
             while (exact && proceed()) {
-                exact = random.nextInt(40) == 0 ? scan(actual, expected) : run(actual, expected,
-                        Stream.generate(() -> next(commands, database)).limit(any(List.of(1, 1, 1, 2, 8))).toList());
+                exact = random.nextInt(40) == 0
+                        ? scan(actual, expected)
+                        : run(
+                                actual,
+                                expected,
+                                Stream.generate(() -> next(commands, database))
+                                        .limit(any(List.of(1, 1, 1, 2, 8)))
+                                        .toList());
             }
             if (exact) {
                 intact.addAll(List.of(database, database + 1));
@@ -81,7 +89,8 @@ final class DifferentialLoad extends Sessions {
         }
         transaction.add(List.of("MULTI"));
         Stream.generate(() -> commands.next(random, variables).getFirst())
-                .filter(command -> !command.getFirst().equals("SPOP")).limit(random.nextInt(1, 5))
+                .filter(command -> !command.getFirst().equals("SPOP"))
+                .limit(random.nextInt(1, 5))
                 .forEach(transaction::add);
         transaction.add(List.of("EXEC"));
         return transaction;
@@ -104,14 +113,19 @@ final class DifferentialLoad extends Sessions {
 
     /** Returns false if the state of the cluster is no longer known. */
     private boolean run(Session actual, Session expected, List<List<List<String>>> pipeline) throws IOException {
-        hadOneGroup |= Convergence.groups(cluster).stream().filter(group -> !group.slotSet().isEmpty()).count() == 1;
-        Iterator<RespReply> replies = actual.call(pipeline.stream().flatMap(List::stream).toList()).iterator();
+        hadOneGroup |= Convergence.groups(cluster).stream()
+                        .filter(group -> !group.slotSet().isEmpty())
+                        .count()
+                == 1;
+        Iterator<RespReply> replies =
+                actual.call(pipeline.stream().flatMap(List::stream).toList()).iterator();
         for (List<List<String>> unit : pipeline) {
-            List<Object> results = unit.stream().map(_ -> Session.plain(replies.next())).toList();
+            List<Object> results =
+                    unit.stream().map(_ -> Session.plain(replies.next())).toList();
             List<String> last = unit.getLast();
             Object result = results.getLast();
-            boolean refused = result instanceof String line && (REFUSAL.matcher(line).matches()
-                    || (unit.size() > 1 && isLimited(List.of(line))));
+            boolean refused = result instanceof String line
+                    && (REFUSAL.matcher(line).matches() || (unit.size() > 1 && isLimited(List.of(line))));
             if (refused ? SPLIT.contains(last.getFirst()) : unit.size() > 1 && isLimited(result)) {
                 return false;
             }
@@ -136,14 +150,19 @@ final class DifferentialLoad extends Sessions {
 
     /** If a group refuses its part of XREADGROUP, the reply has the entries that the groups before it delivered. */
     private static boolean lacksLastStreams(Object actual, Object expected) {
-        return actual instanceof List<?> some && expected instanceof List<?> all && !some.isEmpty()
-                && some.size() < all.size() && some.equals(all.subList(0, some.size()));
+        return actual instanceof List<?> some
+                && expected instanceof List<?> all
+                && !some.isEmpty()
+                && some.size() < all.size()
+                && some.equals(all.subList(0, some.size()));
     }
 
     /** Within a transaction, a SORT or a script may fail because its keys were not known in advance. */
     private static boolean isLimited(Object replies) {
-        return replies instanceof List<?> all && all.stream().anyMatch(reply -> reply instanceof String line
-                && (line.startsWith("-TRYAGAIN") || line.startsWith("-ERR " + ScriptKeys.NON_LOCAL)));
+        return replies instanceof List<?> all
+                && all.stream()
+                        .anyMatch(reply -> reply instanceof String line
+                                && (line.startsWith("-TRYAGAIN") || line.startsWith("-ERR " + ScriptKeys.NON_LOCAL)));
     }
 
     private static void removePopped(Session expected, String key, List<?> members) throws IOException {
@@ -154,7 +173,9 @@ final class DifferentialLoad extends Sessions {
 
     private static void compare(List<List<String>> unit, Object actual, Object expected) {
         List<String> last = unit.getLast();
-        if (last.getFirst().equals("EXEC") && actual instanceof List<?> all && expected instanceof List<?> right
+        if (last.getFirst().equals("EXEC")
+                && actual instanceof List<?> all
+                && expected instanceof List<?> right
                 && all.size() == right.size()) {
             for (int i = 0; i < all.size(); i++) {
                 compare(List.of(unit.get(unit.size() - 1 - all.size() + i)), all.get(i), right.get(i));
@@ -170,7 +191,8 @@ final class DifferentialLoad extends Sessions {
             return reply.toString().equals(new RespReply.Null().toString());
         }
         return UNORDERED.contains(command.getFirst()) && reply instanceof List<?> items
-                ? items.stream().map(String::valueOf).sorted().toList() : reply;
+                ? items.stream().map(String::valueOf).sorted().toList()
+                : reply;
     }
 
     /** A complete iteration must return every key. */
@@ -196,11 +218,19 @@ final class DifferentialLoad extends Sessions {
             try (Session expected = new Session(reference, Server.PORT, cluster.log(), "last");
                     Session actual = new Session(any(cluster.servers()), Server.PORT, cluster.log(), "last")) {
                 for (int database : intact) {
-                    var _ = run(actual, expected, List.of(List.of(List.of("SELECT", Integer.toString(database))),
-                            List.of(List.of("KEYS", "*"))));
+                    var _ = run(
+                            actual,
+                            expected,
+                            List.of(
+                                    List.of(List.of("SELECT", Integer.toString(database))),
+                                    List.of(List.of("KEYS", "*"))));
                     for (Object key : (List<?>) Session.plain(expected.call("KEYS", "*"))) {
-                        var _ = run(actual, expected, List.of(List.of(read(expected, key.toString())),
-                                List.of(List.of("PEXPIRETIME", key.toString()))));
+                        var _ = run(
+                                actual,
+                                expected,
+                                List.of(
+                                        List.of(read(expected, key.toString())),
+                                        List.of(List.of("PEXPIRETIME", key.toString()))));
                     }
                 }
                 return "";

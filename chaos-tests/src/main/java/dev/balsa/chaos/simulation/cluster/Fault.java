@@ -37,11 +37,18 @@ enum Fault {
     TRANSFER(t -> t.send(t.victim(), "FAILOVER")),
     WIPE(Fault::wipe),
     SNAPSHOT(t -> t.announced(t.cluster.nodes()).forEach(node -> t.send(node, "BGREWRITEAOF"))),
-    SET_READ_CONSISTENCY(t -> t.send(t.victim(), "CONFIG", "SET", "read-consistency",
+    SET_READ_CONSISTENCY(t -> t.send(
+            t.victim(),
+            "CONFIG",
+            "SET",
+            "read-consistency",
             t.any(List.of("quorum", "leader-lease", "replica-lease")))),
     MOVE_SLOTS(t -> {
         int first = t.random.nextInt(Slots.COUNT / 2);
-        t.operate("move", first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT), "--to",
+        t.operate(
+                "move",
+                first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT),
+                "--to",
                 t.random.nextInt(2));
     }),
     RESHARD(t -> t.operate("groups", t.random.nextInt(1, 5), "--force")),
@@ -57,8 +64,11 @@ enum Fault {
         t.awaitControllers();
         t.operate("replace", old, successor.machine().host());
     }),
-    REPLICAS(t -> t.operate(t.random.nextInt(4) > 0 ? List.of("replicas", t.any(List.of(1, 1, 3, "all"))).toArray()
-            : List.of("replicas", t.any(List.of(1, 3)), "--full-replica", t.anyHost()).toArray())),
+    REPLICAS(t -> t.operate(
+            t.random.nextInt(4) > 0
+                    ? List.of("replicas", t.any(List.of(1, 1, 3, "all"))).toArray()
+                    : List.of("replicas", t.any(List.of(1, 3)), "--full-replica", t.anyHost())
+                            .toArray())),
     DRAIN(t -> t.operate("drain", t.anyHost(), "--undo=" + (t.random.nextInt(3) == 0))),
     LEAD(t -> t.operate("lead", t.random.nextInt(2), t.anyHost())),
     BALANCE(t -> t.operate("balance", t.any(List.of("now", "now", "on", "off")))),
@@ -122,9 +132,11 @@ enum Fault {
             target.operate("lead", 0, joined.machine().host());
         }
         // A node whose configuration lists only itself would bootstrap a new cluster.
-        if (victim.isNode() && target.cluster.configuredNodes() > 1
+        if (victim.isNode()
+                && target.cluster.configuredNodes() > 1
                 && Convergence.unfinishedWork(target.cluster).isEmpty()
-                && Convergence.groups(target.cluster).stream().allMatch(group -> group.members().size() >= 3)) {
+                && Convergence.groups(target.cluster).stream()
+                        .allMatch(group -> group.members().size() >= 3)) {
             victim.wipe();
             target.stop(List.of(victim), _ -> {});
             if (joined != null) {
@@ -144,8 +156,8 @@ enum Fault {
 
     private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)
             throws InterruptedException {
-        Runnable heal = target.cluster.network()
-                .partition((from, to) -> to.equals(victim.machine()) && senders.test(from));
+        Runnable heal =
+                target.cluster.network().partition((from, to) -> to.equals(victim.machine()) && senders.test(from));
         Thread.sleep(millis);
         heal.run();
     }
@@ -159,8 +171,10 @@ enum Fault {
     /** The clients reach every server, also one that is cut off. */
     private static void partition(Target target, Cut cut) throws InterruptedException {
         Machine victim = target.victim().machine();
-        target.until(target.cluster.network().partition(
-                (from, to) -> Cluster.isServer(from) && Cluster.isServer(to) && cut.drops(victim, from, to)));
+        target.until(target.cluster
+                .network()
+                .partition(
+                        (from, to) -> Cluster.isServer(from) && Cluster.isServer(to) && cut.drops(victim, from, to)));
     }
 
     /** Cuts a random set of links, which yields halves, bridges and rings. */

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class Knobs {
     /** The factor by which a simulated machine runs scripts more slowly than a real one. */
     private static final int SCRIPT_SLOWDOWN = 1_000;
+
     private static final int MILLIS_BETWEEN_PAUSES = 10;
     private static final int INSTRUCTION_WEIGHT = 20_000;
     private static final int WORK_WEIGHT = 100_000;
@@ -34,7 +35,8 @@ public final class Knobs {
 
     /** The substitute for {@link MoveLimits#at}. */
     public static MoveLimits at(long bytesPerSecond) {
-        return Scheduler.current().service(Knobs.class).tinyPieces ? new MoveLimits(4 << 10, 8 << 10, 256, 128)
+        return Scheduler.current().service(Knobs.class).tinyPieces
+                ? new MoveLimits(4 << 10, 8 << 10, 256, 128)
                 : MoveLimits.at(bytesPerSecond);
     }
 

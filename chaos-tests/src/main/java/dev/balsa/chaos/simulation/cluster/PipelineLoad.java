@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 final class PipelineLoad extends Sessions {
     private static final int WINDOW_MAX = 40;
 
-    private final List<Counter> counters =
-            Stream.of("a", "b", "c").map(tag -> new Counter("{" + tag + "}pipeline")).toList();
+    private final List<Counter> counters = Stream.of("a", "b", "c")
+            .map(tag -> new Counter("{" + tag + "}pipeline"))
+            .toList();
 
     private static final class Counter {
         final String key;
@@ -91,12 +92,17 @@ final class PipelineLoad extends Sessions {
             counter.possible -= sent.increments ? 1 : 0;
             return;
         }
-        long value = reply instanceof RespReply.Null ? 0 : Long.parseLong(Session.plain(reply).toString());
+        long value = reply instanceof RespReply.Null
+                ? 0
+                : Long.parseLong(Session.plain(reply).toString());
         long before = value - (sent.increments ? 1 : 0);
-        String problem = before < sent.floor ? "although " + sent.floor + " was acknowledged before it was sent"
-                : before < seen.getOrDefault(counter, 0L) ? "after " + seen.get(counter) + " on the same connection"
-                : sent.increments && !counter.sums.add(value) ? "for the second time"
-                : value > counter.possible ? "after only " + counter.possible + " increments" : "";
+        String problem = before < sent.floor
+                ? "although " + sent.floor + " was acknowledged before it was sent"
+                : before < seen.getOrDefault(counter, 0L)
+                        ? "after " + seen.get(counter) + " on the same connection"
+                        : sent.increments && !counter.sums.add(value)
+                                ? "for the second time"
+                                : value > counter.possible ? "after only " + counter.possible + " increments" : "";
         if (!problem.isEmpty()) {
             throw new Violation("pipeline: " + sent.command() + " returns " + value + " " + problem);
         }

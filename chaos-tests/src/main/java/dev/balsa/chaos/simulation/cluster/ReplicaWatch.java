@@ -17,6 +17,7 @@ import java.util.TreeMap;
 public final class ReplicaWatch {
     /** The slots of each group, at the highest index that any of its replicas has applied. */
     private final Map<Integer, Ownership> owners = new TreeMap<>();
+
     private final Map<Replica, SimulatedProcess> open = new LinkedHashMap<>();
 
     private record Ownership(long index, int version, BitSet slots) {}
@@ -32,22 +33,25 @@ public final class ReplicaWatch {
     private void watch(Replica replica) {
         open.put(replica, SimulatedProcess.current());
         SimulatedProcess.current().onDeath(() -> open.remove(replica));
-        replica.loop().execute(() -> replica.listeners().add(new ApplyListener() {
-            @Override
-            public void applied(long index, boolean exact) {
-                check(replica);
-            }
+        replica.loop()
+                .execute(() -> replica.listeners().add(new ApplyListener() {
+                    @Override
+                    public void applied(long index, boolean exact) {
+                        check(replica);
+                    }
 
-            @Override
-            public void closed() {
-                open.remove(replica);
-            }
-        }));
+                    @Override
+                    public void closed() {
+                        open.remove(replica);
+                    }
+                }));
     }
 
     /** Returns the open replicas of a process. */
     List<Replica> replicas(SimulatedProcess process) {
-        return open.keySet().stream().filter(replica -> process.equals(open.get(replica))).toList();
+        return open.keySet().stream()
+                .filter(replica -> process.equals(open.get(replica)))
+                .toList();
     }
 
     private void check(Replica replica) {
@@ -60,8 +64,9 @@ public final class ReplicaWatch {
         owners.put(replica.id(), new Ownership(replica.appliedIndex(), slots.version(), held));
         owners.forEach((group, other) -> {
             if (group != replica.id() && other.slots.intersects(held)) {
-                Scheduler.current().fail(new Violation("groups " + group + " and " + replica.id() + " own the same"
-                        + " slots: " + Slots.text(other.slots) + " and " + Slots.text(held)));
+                Scheduler.current()
+                        .fail(new Violation("groups " + group + " and " + replica.id() + " own the same" + " slots: "
+                                + Slots.text(other.slots) + " and " + Slots.text(held)));
             }
         });
     }

@@ -45,7 +45,8 @@ final class Scenario {
             rows("balance-after-seconds 1 3", "replace-dead-after-seconds 1", "zone $ZONE");
 
     /** The settings under which a cluster loses keys by design. */
-    private static final List<List<String>> MEMORY_SETTINGS = rows("maxmemory 20kb 100kb 400kb 2mb",
+    private static final List<List<String>> MEMORY_SETTINGS = rows(
+            "maxmemory 20kb 100kb 400kb 2mb",
             "maxmemory-policy allkeys-lru allkeys-lfu allkeys-random volatile-ttl volatile-lru volatile-random");
 
     /** The settings under which a cluster refuses commands by design. */
@@ -60,11 +61,39 @@ final class Scenario {
             "notify-keyspace-events KEA KEAm");
 
     /** The workloads of the chaos harness, and those of the simulation. Repeated names are chosen more often. */
-    private static final List<String> WORKLOADS = List.of("register", "register", "counter", "counter", "append",
-            "bank", "set", "queue", "stream", "expiry", "lock", "pubsub", "pubsub", "multi", "append-groups",
-            "append-groups", "bank-groups", "pair-groups", "queue-groups", "differential", "differential",
-            "differential", "differential", "pipeline", "pipeline", "pipeline", "pipeline", "pipeline", "arbitrary",
-            "arbitrary", "backup", "backup");
+    private static final List<String> WORKLOADS = List.of(
+            "register",
+            "register",
+            "counter",
+            "counter",
+            "append",
+            "bank",
+            "set",
+            "queue",
+            "stream",
+            "expiry",
+            "lock",
+            "pubsub",
+            "pubsub",
+            "multi",
+            "append-groups",
+            "append-groups",
+            "bank-groups",
+            "pair-groups",
+            "queue-groups",
+            "differential",
+            "differential",
+            "differential",
+            "differential",
+            "pipeline",
+            "pipeline",
+            "pipeline",
+            "pipeline",
+            "pipeline",
+            "arbitrary",
+            "arbitrary",
+            "backup",
+            "backup");
 
     private static final long SLACK_MILLIS = 10;
 
@@ -84,6 +113,7 @@ final class Scenario {
     private final boolean places;
     /** Whether the scenario begins by cutting off a leader for longer than an election, while clients read from it. */
     private final boolean deposes;
+
     private final boolean tinyPieces;
     private final int clusterVersion;
     private final int preemptionInterval;
@@ -185,8 +215,12 @@ final class Scenario {
     private Set<String> chooseLoads(boolean destructive, boolean clocksJump) {
         Set<String> names = new TreeSet<>();
         for (int i = pick(1, 1, 2, 3); i > 0; i--) {
-            names.add(destructive ? "destructive" : deposes ? "pipeline"
-                    : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
+            names.add(
+                    destructive
+                            ? "destructive"
+                            : deposes
+                                    ? "pipeline"
+                                    : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
         }
         for (String name : names) {
             int clients = name.matches("register|pipeline|pubsub") ? pick(5, 7) : pick(2, 3, 5);
@@ -234,7 +268,9 @@ final class Scenario {
             inject(random.nextInt(millis / 2), null, groups == 1 ? Fault.RESHARD : any(Fault.MIGRATIONS));
         }
         List<RareState> triggers = migrates ? RareState.MIGRATION_STEPS : RareState.COMMIT_STEPS;
-        for (int at : random.ints(pick(1, 2, 4, 8), 0, places ? 3 * millis : millis).sorted().toArray()) {
+        for (int at : random.ints(pick(1, 2, 4, 8), 0, places ? 3 * millis : millis)
+                .sorted()
+                .toArray()) {
             Fault fault = any(kinds);
             inject(at, random.nextInt(migrates ? 2 : 8) == 0 ? any(triggers) : null, fault);
         }
@@ -255,7 +291,8 @@ final class Scenario {
 
     private void inject(int atMillis, @Nullable RareState trigger, Fault fault) {
         boolean outlastsTimeouts = random.nextInt(trigger == null ? 25 : 5) == 0;
-        int forMillis = deposes && Fault.DEPOSING.contains(fault) ? random.nextInt(500, 1_500)
+        int forMillis = deposes && Fault.DEPOSING.contains(fault)
+                ? random.nextInt(500, 1_500)
                 : random.nextInt(1, outlastsTimeouts ? 14_000 : pick(100, 1_000, 2_000, 3_000));
         Injection injection = new Injection(atMillis, trigger, fault, forMillis, random.nextLong());
         if (includes(fault + " at " + atMillis + " ms" + (trigger == null ? "" : " and then at '" + trigger + "'")
@@ -282,8 +319,10 @@ final class Scenario {
     }
 
     List<String> proxyDirectives() {
-        return directives.stream().filter(line -> ConnectionDirectives.ALL.stream()
-                .anyMatch(shared -> line.startsWith(shared.name() + " "))).toList();
+        return directives.stream()
+                .filter(line ->
+                        ConnectionDirectives.ALL.stream().anyMatch(shared -> line.startsWith(shared.name() + " ")))
+                .toList();
     }
 
     List<Function<Cluster, Load>> loads() {

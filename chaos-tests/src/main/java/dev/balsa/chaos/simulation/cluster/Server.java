@@ -48,7 +48,9 @@ final class Server {
         this.machine = machine;
         this.directory = directory;
         this.log = log;
-        this.arguments = directives.stream().flatMap(line -> Stream.of(("--" + line).split(" ", -1))).toList();
+        this.arguments = directives.stream()
+                .flatMap(line -> Stream.of(("--" + line).split(" ", -1)))
+                .toList();
     }
 
     private static MethodHandle serverCommand() {
@@ -79,7 +81,8 @@ final class Server {
     }
 
     /** Returns null if the process is not running. */
-    @Nullable SimulatedProcess process() {
+    @Nullable
+    SimulatedProcess process() {
         return process != null && process.isAlive() ? process : null;
     }
 
@@ -110,8 +113,10 @@ final class Server {
 
     private String run() {
         try {
-            return "status " + (directory == null ? ProxyMain.run(ProxyConfig.read(arguments), _ -> {})
-                    : (int) SERVE.invokeExact(NodeConfig.load(null, arguments)));
+            return "status "
+                    + (directory == null
+                            ? ProxyMain.run(ProxyConfig.read(arguments), _ -> {})
+                            : (int) SERVE.invokeExact(NodeConfig.load(null, arguments)));
         } catch (IOException | UserError unreachable) {
             return String.valueOf(unreachable.getMessage());
         } catch (ConfigFile.ConfigException refusal) {

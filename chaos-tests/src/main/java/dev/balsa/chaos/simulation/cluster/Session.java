@@ -36,8 +36,11 @@ final class Session implements AutoCloseable {
         if (log.isShown()) {
             commands.forEach(command -> log.say(name + " > " + shown(command)));
         }
-        client.send(commands.stream().map(command -> command.stream()
-                .map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toArray(byte[][]::new)).toList());
+        client.send(commands.stream()
+                .map(command -> command.stream()
+                        .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+                        .toArray(byte[][]::new))
+                .toList());
     }
 
     /** Sends commands as a pipeline, and returns their replies. */
@@ -85,7 +88,8 @@ final class Session implements AutoCloseable {
     /** Converts a reply to lists, strings and numbers, which can be compared. */
     static Object plain(RespReply reply) {
         return switch (reply) {
-            case RespReply.Array(List<RespReply> items) -> items.stream().map(Session::plain).toList();
+            case RespReply.Array(List<RespReply> items) ->
+                items.stream().map(Session::plain).toList();
             case RespReply.SetOf(List<RespReply> items) -> plain(new RespReply.Array(items));
             case RespReply.Map(List<RespReply> items) -> plain(new RespReply.Array(items));
             case RespReply.Bulk(byte[] bytes) -> new String(bytes, StandardCharsets.ISO_8859_1);

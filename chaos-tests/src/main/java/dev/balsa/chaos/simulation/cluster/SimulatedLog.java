@@ -61,7 +61,8 @@ final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
             say(event.getLevel() + " " + event.getFormattedMessage() + (cause == null ? "" : ": " + cause));
         }
         boolean isIo = cause instanceof CompletionException && cause.getCause() instanceof IOException;
-        boolean isBug = cause instanceof RuntimeException && !isIo && event.getLevel().equals(Level.WARN);
+        boolean isBug =
+                cause instanceof RuntimeException && !isIo && event.getLevel().equals(Level.WARN);
         if ((isBug || event.getLevel().equals(Level.ERROR)) && Fiber.isCaller()) {
             String message = speaker() + " has logged an error: " + event.getFormattedMessage();
             scheduler.fail(cause == null ? new Violation(message) : new AssertionError(message, cause));

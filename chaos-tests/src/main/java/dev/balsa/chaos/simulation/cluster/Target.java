@@ -65,8 +65,11 @@ final class Target {
         SimulatedProcess.current().onDeath(disarm);
         try {
             Machine machine = reached.get(timeoutMillis, TimeUnit.MILLISECONDS);
-            caught = cluster.servers().stream().filter(server -> server.machine().equals(machine))
-                    .filter(_ -> random.nextBoolean()).findAny().orElse(null);
+            caught = cluster.servers().stream()
+                    .filter(server -> server.machine().equals(machine))
+                    .filter(_ -> random.nextBoolean())
+                    .findAny()
+                    .orElse(null);
         } catch (ExecutionException | TimeoutException e) {
             cluster.log().say("no server has reached the state " + state);
         } finally {
@@ -80,9 +83,12 @@ final class Target {
             return announced(caught);
         }
         List<ClusterMap.Group> groups = Convergence.groups(cluster);
-        Machine leader = groups.isEmpty() || random.nextInt(3) == 0 ? null
+        Machine leader = groups.isEmpty() || random.nextInt(3) == 0
+                ? null
                 : cluster.raft().leader(Replica.name(any(groups).id()));
-        return announced(cluster.nodes().stream().filter(node -> node.machine().equals(leader)).findAny()
+        return announced(cluster.nodes().stream()
+                .filter(node -> node.machine().equals(leader))
+                .findAny()
                 .orElseGet(() -> any(cluster.servers())));
     }
 
@@ -127,12 +133,15 @@ final class Target {
 
     /** Runs {@code balsa cluster}, which may refuse or fail, and lets the clients run while it takes effect. */
     void operate(Object... arguments) throws InterruptedException {
-        List<String> words = new ArrayList<>(Arrays.stream(arguments).map(String::valueOf).toList());
+        List<String> words =
+                new ArrayList<>(Arrays.stream(arguments).map(String::valueOf).toList());
         String line = announced(String.join(" ", words));
         words.addAll(List.of("--addr", anyHost() + ":" + Server.CLUSTER_PORT));
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output);
-        int _ = new CommandLine(new ClusterCommand()).setOut(out).setErr(out)
+        int _ = new CommandLine(new ClusterCommand())
+                .setOut(out)
+                .setErr(out)
                 .setParameterExceptionHandler((failure, _) -> {
                     throw new AssertionError("balsa cluster " + line + " is invalid", failure);
                 })
@@ -142,7 +151,8 @@ final class Target {
                     }
                     out.println(failure.getMessage());
                     return 1;
-                }).execute(words.toArray(String[]::new));
+                })
+                .execute(words.toArray(String[]::new));
         cluster.log().say(line + ": " + output.toString().strip());
         awaitControllers();
     }

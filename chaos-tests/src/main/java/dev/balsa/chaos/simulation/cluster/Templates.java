@@ -26,7 +26,8 @@ final class Templates {
     Templates(String resource) {
         try (InputStream in = Objects.requireNonNull(Templates.class.getResourceAsStream(resource), resource)) {
             paragraphs = Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n\n", -1))
-                    .filter(text -> !text.startsWith("#")).map(text -> text.lines().map(Templates::line).toList())
+                    .filter(text -> !text.startsWith("#"))
+                    .map(text -> text.lines().map(Templates::line).toList())
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -39,8 +40,11 @@ final class Templates {
 
     /** Returns all templates, or a few paragraphs, whose commands then meet each other more often. */
     Templates some(Random random) {
-        return random.nextInt(3) == 0 ? this : new Templates(random.ints(random.nextInt(1, 4), 0, paragraphs.size())
-                .mapToObj(paragraphs::get).toList());
+        return random.nextInt(3) == 0
+                ? this
+                : new Templates(random.ints(random.nextInt(1, 4), 0, paragraphs.size())
+                        .mapToObj(paragraphs::get)
+                        .toList());
     }
 
     private static Line line(String text) {
@@ -48,8 +52,11 @@ final class Templates {
     }
 
     private static List<List<String>> words(String command) {
-        return WORD.matcher(command).results()
-                .map(word -> word.group(1) != null ? List.of(word.group(1)) : List.of(word.group().split("\\|", -1)))
+        return WORD.matcher(command)
+                .results()
+                .map(word -> word.group(1) != null
+                        ? List.of(word.group(1))
+                        : List.of(word.group().split("\\|", -1)))
                 .toList();
     }
 
@@ -57,10 +64,11 @@ final class Templates {
     List<List<String>> next(Random random, UnaryOperator<String> variables) {
         List<Line> lines = paragraphs.get(random.nextInt(paragraphs.size()));
         return lines.get(random.nextInt(lines.size())).commands.stream()
-                .map(command -> command.stream().map(choices -> choices.get(random.nextInt(choices.size())))
+                .map(command -> command.stream()
+                        .map(choices -> choices.get(random.nextInt(choices.size())))
                         .filter(word -> !word.isEmpty())
-                        .map(word -> word.length() > 1 && word.startsWith("$") ? variables.apply(word.substring(1))
-                                : word)
+                        .map(word ->
+                                word.length() > 1 && word.startsWith("$") ? variables.apply(word.substring(1)) : word)
                         .toList())
                 .toList();
     }

@@ -78,20 +78,26 @@ final class Trial {
         for (Server server : cluster.servers()) {
             for (Replica replica : cluster.replicas(server)) {
                 SlotStates slots = replica.state().slots();
-                cluster.log().say(server + " " + replica.raft().name() + ": " + replica.raft().leadership()
-                        + ", members " + replica.raft().peers() + ", index " + replica.appliedIndex() + ", slots "
-                        + Slots.text(ReplicaWatch.held(replica)) + (slots.isMigrating() ? ", migrating" : ""));
+                cluster.log()
+                        .say(server + " " + replica.raft().name() + ": "
+                                + replica.raft().leadership()
+                                + ", members " + replica.raft().peers() + ", index " + replica.appliedIndex()
+                                + ", slots "
+                                + Slots.text(ReplicaWatch.held(replica)) + (slots.isMigrating() ? ", migrating" : ""));
             }
-            server.signal(process -> process.threads().stream().map(Trial::productFrames)
-                    .filter(frames -> !frames.isEmpty()).forEach(frames -> cluster.log().say(server + " waits in "
-                            + frames)));
+            server.signal(process -> process.threads().stream()
+                    .map(Trial::productFrames)
+                    .filter(frames -> !frames.isEmpty())
+                    .forEach(frames -> cluster.log().say(server + " waits in " + frames)));
         }
     }
 
     private static List<String> productFrames(Thread thread) {
         return Arrays.stream(thread.getStackTrace())
-                .filter(frame -> frame.getClassName().matches("dev\\.balsa\\.(node|proxy)\\..*")).limit(FRAMES_SHOWN)
-                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber()).toList();
+                .filter(frame -> frame.getClassName().matches("dev\\.balsa\\.(node|proxy)\\..*"))
+                .limit(FRAMES_SHOWN)
+                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                .toList();
     }
 
     void close() {

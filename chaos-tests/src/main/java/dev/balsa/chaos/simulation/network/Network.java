@@ -95,7 +95,9 @@ public final class Network {
 
     /** Resets the connections of a machine to peers without power, as TCP keepalive does in the end. */
     public void keepAlive(Machine machine) {
-        sockets.stream().filter(socket -> socket.machine().equals(machine) && socket.hasDeadPeer()).toList()
+        sockets.stream()
+                .filter(socket -> socket.machine().equals(machine) && socket.hasDeadPeer())
+                .toList()
                 .forEach(TcpSocket::abort);
     }
 
@@ -127,8 +129,8 @@ public final class Network {
     public void datagram(Machine from, Machine to, Runnable delivery) {
         for (int copies = isUnlucky() ? 2 : 1; copies > 0; copies--) {
             if (passes(from, to)) {
-                scheduler.after(isUnlucky() ? scheduler.random().nextLong(5 * RETRANSMIT_NANOS) : delayNanos(),
-                        delivery);
+                scheduler.after(
+                        isUnlucky() ? scheduler.random().nextLong(5 * RETRANSMIT_NANOS) : delayNanos(), delivery);
             }
         }
     }
@@ -151,7 +153,8 @@ public final class Network {
         return close;
     }
 
-    @Nullable Consumer<TcpSocket> listener(InetSocketAddress address) {
+    @Nullable
+    Consumer<TcpSocket> listener(InetSocketAddress address) {
         return listeners.get(address);
     }
 

@@ -141,8 +141,11 @@ public final class SimulatedChannel extends AbstractChannel {
         public void connect(SocketAddress remote, @Nullable SocketAddress local, ChannelPromise promise) {
             connecting = promise;
             socket.connect((InetSocketAddress) remote);
-            var _ = eventLoop().schedule(() -> refuse(new ConnectTimeoutException("connection timed out: " + remote)),
-                    config.getConnectTimeoutMillis(), TimeUnit.MILLISECONDS);
+            var _ = eventLoop()
+                    .schedule(
+                            () -> refuse(new ConnectTimeoutException("connection timed out: " + remote)),
+                            config.getConnectTimeoutMillis(),
+                            TimeUnit.MILLISECONDS);
         }
 
         void resumeWriting() {

@@ -45,8 +45,10 @@ public final class SimulatedServerChannel extends AbstractServerChannel {
     @Override
     protected void doBind(SocketAddress local) throws BindException {
         address = local;
-        closePort = Network.current().listen(((InetSocketAddress) local).getPort(),
-                socket -> ((SimulatedLoop) eventLoop()).onIo(() -> accept(socket)));
+        closePort = Network.current()
+                .listen(
+                        ((InetSocketAddress) local).getPort(),
+                        socket -> ((SimulatedLoop) eventLoop()).onIo(() -> accept(socket)));
     }
 
     private void accept(TcpSocket socket) {

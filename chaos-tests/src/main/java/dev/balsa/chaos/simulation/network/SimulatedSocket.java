@@ -34,7 +34,8 @@ public final class SimulatedSocket extends Socket {
     private void await(BooleanSupplier condition, int millis, String what) throws IOException {
         waiting.add(Thread.currentThread());
         try {
-            if (!Fiber.await(() -> condition.getAsBoolean() || socket.error() != null || socket.isClosed(),
+            if (!Fiber.await(
+                    () -> condition.getAsBoolean() || socket.error() != null || socket.isClosed(),
                     millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis))) {
                 throw new SocketTimeoutException(what + " timed out");
             }

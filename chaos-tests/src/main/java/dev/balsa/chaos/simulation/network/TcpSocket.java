@@ -32,6 +32,7 @@ final class TcpSocket {
     private @Nullable IOException error;
     /** The bytes that were written, and that the peer has not read. */
     private int unreadBytes;
+
     private boolean connected;
     private boolean transmitting;
     private boolean outputShutDown;
@@ -54,7 +55,8 @@ final class TcpSocket {
         return local;
     }
 
-    @Nullable InetSocketAddress remote() {
+    @Nullable
+    InetSocketAddress remote() {
         return peer == null ? null : peer.local;
     }
 
@@ -80,7 +82,8 @@ final class TcpSocket {
     }
 
     /** Returns why the connection was refused or has broken, or null. */
-    @Nullable IOException error() {
+    @Nullable
+    IOException error() {
         return error;
     }
 

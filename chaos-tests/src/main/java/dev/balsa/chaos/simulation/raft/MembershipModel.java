@@ -54,7 +54,9 @@ final class MembershipModel implements DesiredMembers.Group {
         boolean empty = !log.admitted;
         for (String peer : first ? config.initialPeers() : List.<String>of()) {
             replica.call(peer, asked -> asked.membership().answerNew(self(), empty), leader -> {
-                if (leader != null && !leader.isEmpty() && !config.initialPeers().contains(leader)) {
+                if (leader != null
+                        && !leader.isEmpty()
+                        && !config.initialPeers().contains(leader)) {
                     boolean stillEmpty = !log.admitted;
                     replica.call(leader, asked -> asked.membership().answerNew(self(), stillEmpty), _ -> {});
                 }
@@ -76,7 +78,8 @@ final class MembershipModel implements DesiredMembers.Group {
             return;
         }
         rejoining = true;
-        boolean wanted = Objects.requireNonNullElse(desired.isDesired(member), config.initialPeers().contains(member));
+        boolean wanted = Objects.requireNonNullElse(
+                desired.isDesired(member), config.initialPeers().contains(member));
         CompletableFuture<Void> removed = listed ? remove(member) : CompletableFuture.completedFuture(null);
         var _ = (wanted ? removed.thenCompose(_ -> add(member)) : removed).whenComplete((_, _) -> rejoining = false);
     }
@@ -104,25 +107,31 @@ final class MembershipModel implements DesiredMembers.Group {
 
     private CompletableFuture<Void> change(String member, boolean removes) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        var _ = replica.suspendLeases().thenRun(() -> replica.schedule(() -> {
-            if (removes || !mayChange(member, false)) {
-                toggle(member, removes, done);
-            } else {
-                replica.call(member, ReplicaModel::admit, admitted -> {
-                    if (admitted == null) {
-                        done.completeExceptionally(new IllegalStateException(member + " cannot be reached"));
-                    } else {
-                        toggle(member, false, done);
-                    }
-                });
-            }
-        }, 0));
+        var _ = replica.suspendLeases()
+                .thenRun(() -> replica.schedule(
+                        () -> {
+                            if (removes || !mayChange(member, false)) {
+                                toggle(member, removes, done);
+                            } else {
+                                replica.call(member, ReplicaModel::admit, admitted -> {
+                                    if (admitted == null) {
+                                        done.completeExceptionally(
+                                                new IllegalStateException(member + " cannot be reached"));
+                                    } else {
+                                        toggle(member, false, done);
+                                    }
+                                });
+                            }
+                        },
+                        0));
         var _ = done.whenComplete((_, _) -> replica.resumeLeases());
         return done;
     }
 
     private boolean mayChange(String member, boolean removes) {
-        return node.leading() != null && replica.leadership().isLeader() && members().contains(member) == removes;
+        return node.leading() != null
+                && replica.leadership().isLeader()
+                && members().contains(member) == removes;
     }
 
     private void toggle(String member, boolean removes, CompletableFuture<Void> done) {
@@ -142,16 +151,18 @@ final class MembershipModel implements DesiredMembers.Group {
 
     CompletableFuture<Boolean> transferLeadership(String member) {
         CompletableFuture<Boolean> moved = new CompletableFuture<>();
-        replica.schedule(() -> {
-            RaftLeader leader = node.leading();
-            if (leader != null && leader.transferTo(member)) {
-                transfers.add(moved);
-            } else {
-                moved.complete(leader != null && member.equals(self()));
-            }
-        }, 0);
-        return Waits.completeOnTimeout(moved, false, 2_000 + 4L * config.elections().timeoutMillis(),
-                TimeUnit.MILLISECONDS);
+        replica.schedule(
+                () -> {
+                    RaftLeader leader = node.leading();
+                    if (leader != null && leader.transferTo(member)) {
+                        transfers.add(moved);
+                    } else {
+                        moved.complete(leader != null && member.equals(self()));
+                    }
+                },
+                0);
+        return Waits.completeOnTimeout(
+                moved, false, 2_000 + 4L * config.elections().timeoutMillis(), TimeUnit.MILLISECONDS);
     }
 
     void onLeaderKnown(String leader) {
@@ -164,10 +175,12 @@ final class MembershipModel implements DesiredMembers.Group {
         CompletableFuture<MemberFormats> all = CompletableFuture.completedFuture(new MemberFormats(own, true));
         for (String member : node.others()) {
             CompletableFuture<MemberFormats> one = new CompletableFuture<>();
-            replica.call(member, ReplicaModel::entryFormat, format -> one.complete(
-                    new MemberFormats(Objects.requireNonNullElse(format, own), format != null)));
-            all = all.thenCombine(one,
-                    (a, b) -> new MemberFormats(Math.min(a.lowest(), b.lowest()), a.complete() && b.complete()));
+            replica.call(
+                    member,
+                    ReplicaModel::entryFormat,
+                    format -> one.complete(new MemberFormats(Objects.requireNonNullElse(format, own), format != null)));
+            all = all.thenCombine(
+                    one, (a, b) -> new MemberFormats(Math.min(a.lowest(), b.lowest()), a.complete() && b.complete()));
         }
         return all;
     }

@@ -112,13 +112,17 @@ public final class RaftCluster {
     }
 
     private List<ReplicaModel> replicas(String group) {
-        return hosts.values().stream().map(host -> host.replica(group)).filter(Objects::nonNull).toList();
+        return hosts.values().stream()
+                .map(host -> host.replica(group))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Bootstraps a group once, as soon as all its initial members are open, can reach each other, and agree. */
     void tryBootstrap(String group, List<String> members) {
         List<ReplicaModel> all = replicas(group).stream()
-                .filter(replica -> members.contains(replica.self()) && replica.mayBootstrap(members)).toList();
+                .filter(replica -> members.contains(replica.self()) && replica.mayBootstrap(members))
+                .toList();
         boolean connected = all.stream()
                 .allMatch(from -> all.stream().allMatch(to -> network.isReachable(from.machine(), to.machine())));
         if (all.size() == members.size() && connected) {
@@ -131,7 +135,8 @@ public final class RaftCluster {
 
     /** Checks the safety of the model itself: all replicas apply the same entry at an index. */
     void applied(String group, long index, RaftStorage.Entry entry) {
-        RaftStorage.Entry first = committed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(index, entry);
+        RaftStorage.Entry first =
+                committed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(index, entry);
         if (first != null && first.term() != entry.term()) {
             throw new AssertionError("the Raft model has committed two entries at index " + index + " of " + group);
         }
@@ -139,15 +144,20 @@ public final class RaftCluster {
 
     /** Returns the machine of the leader with the highest term, or null. */
     public @Nullable Machine leader(String group) {
-        return replicas(group).stream().filter(replica -> replica.leadership().isLeader())
-                .max(Comparator.comparingLong(replica -> replica.leadership().term())).map(ReplicaModel::machine)
+        return replicas(group).stream()
+                .filter(replica -> replica.leadership().isLeader())
+                .max(Comparator.comparingLong(replica -> replica.leadership().term()))
+                .map(ReplicaModel::machine)
                 .orElse(null);
     }
 
     /** Returns whether a group has a leader, exactly these voters, and the data on all of them. */
     public boolean isComplete(String group, Set<String> members) {
-        List<ReplicaModel> open = replicas(group).stream().filter(replica -> members.contains(replica.self())).toList();
-        return leader(group) != null && open.size() == members.size()
+        List<ReplicaModel> open = replicas(group).stream()
+                .filter(replica -> members.contains(replica.self()))
+                .toList();
+        return leader(group) != null
+                && open.size() == members.size()
                 && open.stream().allMatch(replica -> Set.copyOf(replica.peers()).equals(members));
     }
 }

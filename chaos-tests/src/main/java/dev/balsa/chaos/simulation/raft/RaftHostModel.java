@@ -83,7 +83,8 @@ public class RaftHostModel implements RaftHost {
         return promises.computeIfAbsent(group, _ -> new Promise(process.startNanos()));
     }
 
-    @Nullable ReplicaModel replica(String group) {
+    @Nullable
+    ReplicaModel replica(String group) {
         return replicas.get(group);
     }
 
@@ -91,8 +92,16 @@ public class RaftHostModel implements RaftHost {
     public RaftGroup start(RaftConfig given, StateMachine machine) {
         // The groups of a standalone node have nothing to do with those of the same name in the cluster.
         boolean standalone = given.self().startsWith("127.");
-        RaftConfig config = !standalone ? given : new RaftConfig(address + "/" + given.group(), given.directory(),
-                given.self(), given.initialPeers(), given.elections(), given.log(), given.limits());
+        RaftConfig config = !standalone
+                ? given
+                : new RaftConfig(
+                        address + "/" + given.group(),
+                        given.directory(),
+                        given.self(),
+                        given.initialPeers(),
+                        given.elections(),
+                        given.log(),
+                        given.limits());
         try {
             ReplicaModel replica = new ReplicaModel(this, config, cluster.open(config.directory()), machine);
             replica.start();

@@ -28,6 +28,7 @@ final class RaftLeader {
     private final long firstIndex;
     /** The mean time for which this leader overlooks that it has no quorum. JRaft's timer can be late too. */
     private final int heartbeatsAlone;
+
     private final Map<String, Follower> followers = new TreeMap<>();
     private @Nullable Change change;
     private @Nullable Follower successor;
@@ -39,6 +40,7 @@ final class RaftLeader {
         long acknowledged;
         /** The acknowledged index that the commit barrier has released. */
         long counted;
+
         long heardNanos = now();
         long snapshotDueNanos = now();
 
@@ -85,9 +87,13 @@ final class RaftLeader {
     }
 
     List<GroupStatus.Follower> progress() {
-        return followers.values().stream().map(follower -> new GroupStatus.Follower(follower.member,
-                follower.acknowledged, log.lastIndex() - follower.acknowledged,
-                log.members().contains(follower.member) && isHeard(follower.member))).toList();
+        return followers.values().stream()
+                .map(follower -> new GroupStatus.Follower(
+                        follower.member,
+                        follower.acknowledged,
+                        log.lastIndex() - follower.acknowledged,
+                        log.members().contains(follower.member) && isHeard(follower.member)))
+                .toList();
     }
 
     private boolean isHeard(String member) {
@@ -131,9 +137,10 @@ final class RaftLeader {
         BiConsumer<RaftNode, RaftNode.Ack> reply = (peer, ack) -> peer.send(self, _ -> onAck(follower, ack));
         if (follower.next > log.baseIndex()) {
             long previous = follower.next - 1;
-            long last = Math.min(log.lastIndex(), previous + 1 + replica.random().nextInt(BATCH_MAX));
-            var request = new RaftNode.Append(self, term, previous, log.termAt(previous), log.between(previous, last),
-                    node.commitIndex());
+            long last =
+                    Math.min(log.lastIndex(), previous + 1 + replica.random().nextInt(BATCH_MAX));
+            var request = new RaftNode.Append(
+                    self, term, previous, log.termAt(previous), log.between(previous, last), node.commitIndex());
             follower.next = last + 1;
             replica.send(follower.member, peer -> peer.append(request, ack -> reply.accept(peer, ack)));
         } else if (now() - follower.snapshotDueNanos >= 0) {
@@ -208,7 +215,8 @@ final class RaftLeader {
         AtomicInteger silent = new AtomicInteger();
         for (String member : node.others()) {
             replica.call(member, peer -> peer.writtenTerm() <= term, yes -> {
-                if (Objects.equals(yes, true) ? confirmed.incrementAndGet() == needed
+                if (Objects.equals(yes, true)
+                        ? confirmed.incrementAndGet() == needed
                         : silent.incrementAndGet() == members.size() - needed) {
                     then.accept(confirmed.get() == needed ? index : null);
                 }
@@ -223,7 +231,12 @@ final class RaftLeader {
         if (!isSteady() || isTransferring()) {
             done.completeExceptionally(new IllegalStateException("another change is in progress"));
         } else if (log.members().contains(member)) {
-            reconfigure(member, log.members().stream().filter(other -> !other.equals(member)).toList(), done);
+            reconfigure(
+                    member,
+                    log.members().stream()
+                            .filter(other -> !other.equals(member))
+                            .toList(),
+                    done);
         } else {
             change = new Change(member, 0, now() + CATCH_UP_TIMEOUTS * node.timeoutNanos(), done);
             Follower learner = new Follower(member);
@@ -238,9 +251,14 @@ final class RaftLeader {
     }
 
     private void onCaughtUp(Follower follower) {
-        if (change != null && change.index == 0 && change.member.equals(follower.member)
+        if (change != null
+                && change.index == 0
+                && change.member.equals(follower.member)
                 && follower.acknowledged + BATCH_MAX >= log.lastIndex()) {
-            reconfigure(follower.member, Stream.concat(log.members().stream(), Stream.of(follower.member)).toList(),
+            reconfigure(
+                    follower.member,
+                    Stream.concat(log.members().stream(), Stream.of(follower.member))
+                            .toList(),
                     change.done);
         }
         if (!stopped && follower.equals(successor) && follower.acknowledged == log.lastIndex()) {
@@ -252,7 +270,8 @@ final class RaftLeader {
         Change ended = change;
         change = null;
         if (ended != null) {
-            boolean _ = failure == null ? ended.done.complete(null)
+            boolean _ = failure == null
+                    ? ended.done.complete(null)
                     : ended.done.completeExceptionally(new IllegalStateException(failure));
         }
     }
@@ -266,12 +285,14 @@ final class RaftLeader {
         successor = follower;
         replica.onTransferring();
         onCaughtUp(follower);
-        replica.schedule(() -> {
-            successor = null;
-            if (!stopped) {
-                replica.onLeading(term);
-            }
-        }, node.timeoutNanos());
+        replica.schedule(
+                () -> {
+                    successor = null;
+                    if (!stopped) {
+                        replica.onLeading(term);
+                    }
+                },
+                node.timeoutNanos());
         return true;
     }
 }

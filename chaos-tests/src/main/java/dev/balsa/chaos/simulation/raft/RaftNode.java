@@ -23,10 +23,16 @@ final class RaftNode {
     private @Nullable RaftLeader leading;
     /** The supporters of this replica's current pre-vote or vote. */
     private Set<String> supporters = new HashSet<>();
+
     private long heardNanos;
 
     /** The AppendEntries request. */
-    record Append(String leader, long term, long previousIndex, long previousTerm, List<RaftStorage.Entry> entries,
+    record Append(
+            String leader,
+            long term,
+            long previousIndex,
+            long previousTerm,
+            List<RaftStorage.Entry> entries,
             long commitIndex) {}
 
     /** @param index the durable end of the matching log or, after a rejection, a guess of where the logs match */
@@ -55,11 +61,13 @@ final class RaftNode {
         return commitIndex;
     }
 
-    @Nullable String leader() {
+    @Nullable
+    String leader() {
         return leader;
     }
 
-    @Nullable RaftLeader leading() {
+    @Nullable
+    RaftLeader leading() {
         return leading;
     }
 
@@ -82,13 +90,15 @@ final class RaftNode {
 
     private void setElectionTimer() {
         long spread = replica.random().nextLong(1 + TimeUnit.MILLISECONDS.toNanos(elections.spreadMillis()));
-        replica.schedule(() -> {
-            if (!hasLiveLeader()) {
-                loseLeader();
-                campaign(true);
-            }
-            setElectionTimer();
-        }, timeoutNanos() + spread);
+        replica.schedule(
+                () -> {
+                    if (!hasLiveLeader()) {
+                        loseLeader();
+                        campaign(true);
+                    }
+                    setElectionTimer();
+                },
+                timeoutNanos() + spread);
     }
 
     private boolean hasLiveLeader() {
@@ -105,8 +115,8 @@ final class RaftNode {
         }
         Set<String> round = new HashSet<>();
         supporters = round;
-        Ballot ballot = new Ballot(self, log.term + (preVote ? 1 : 0), preVote, log.lastIndex(),
-                log.termAt(log.lastIndex()));
+        Ballot ballot =
+                new Ballot(self, log.term + (preVote ? 1 : 0), preVote, log.lastIndex(), log.termAt(log.lastIndex()));
         for (String voter : others()) {
             replica.send(voter, peer -> {
                 boolean granted = peer.vote(ballot);
@@ -119,8 +129,8 @@ final class RaftNode {
 
     private boolean vote(Ballot ballot) {
         long lastTerm = log.termAt(log.lastIndex());
-        boolean upToDate = ballot.lastTerm != lastTerm ? ballot.lastTerm > lastTerm
-                : ballot.lastIndex >= log.lastIndex();
+        boolean upToDate =
+                ballot.lastTerm != lastTerm ? ballot.lastTerm > lastTerm : ballot.lastIndex >= log.lastIndex();
         if (ballot.preVote) {
             return upToDate && ballot.term >= log.term && !hasLiveLeader();
         }
@@ -265,11 +275,13 @@ final class RaftNode {
         syncing = !served.isEmpty();
         if (syncing) {
             log.beginSync();
-            replica.schedule(() -> {
-                log.endSync();
-                served.forEach(Runnable::run);
-                sync();
-            }, replica.syncNanos());
+            replica.schedule(
+                    () -> {
+                        log.endSync();
+                        served.forEach(Runnable::run);
+                        sync();
+                    },
+                    replica.syncNanos());
         }
     }
 }

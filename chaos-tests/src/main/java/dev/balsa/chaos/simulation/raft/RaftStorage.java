@@ -12,6 +12,7 @@ final class RaftStorage {
     private final List<Entry> entries = new ArrayList<>();
     /** The entry before the first one of the log. */
     private Snapshot base = Snapshot.NONE;
+
     private Snapshot snapshot = Snapshot.NONE;
     private long synced;
     private long syncing;
@@ -30,7 +31,11 @@ final class RaftStorage {
     record Entry(long term, @Nullable ByteBuffer data, List<String> members) {}
 
     /** @param directory null if the state is empty */
-    record Snapshot(long index, long term, List<String> members, @Nullable Path directory) {
+    record Snapshot(
+            long index,
+            long term,
+            List<String> members,
+            @Nullable Path directory) {
         static final Snapshot NONE = new Snapshot(0, 0, List.of(), null);
     }
 
@@ -55,7 +60,8 @@ final class RaftStorage {
         return snapshot;
     }
 
-    @Nullable Entry entry(long index) {
+    @Nullable
+    Entry entry(long index) {
         return index <= base.index || index > lastIndex() ? null : entries.get((int) (index - base.index - 1));
     }
 
@@ -103,7 +109,8 @@ final class RaftStorage {
     void compact(Snapshot newer) {
         if (newer.index > snapshot.index) {
             boolean continues = termAt(newer.index) == newer.term;
-            entries.subList(0, continues ? (int) (newer.index - base.index) : entries.size()).clear();
+            entries.subList(0, continues ? (int) (newer.index - base.index) : entries.size())
+                    .clear();
             snapshot = newer;
             base = newer;
             synced = continues ? Math.max(synced, newer.index) : newer.index;

@@ -55,6 +55,7 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     private Leadership leadership = new Leadership(0, null, false);
     /** The last entry that the apply thread has passed, and the last of those that has data. */
     private RaftStorage.Snapshot applied;
+
     private long delivered;
     private boolean alone;
     private boolean saving;
@@ -98,10 +99,12 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
 
     void start() {
         load(log.snapshot());
-        schedule(() -> {
-            membership.seekMembership(host.cluster());
-            node.start();
-        }, 0);
+        schedule(
+                () -> {
+                    membership.seekMembership(host.cluster());
+                    node.start();
+                },
+                0);
     }
 
     // -- the services of the host -----------------------------------------------------------------------------------
@@ -173,7 +176,8 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     }
 
     boolean mayBootstrap(List<String> members) {
-        return !log.admitted && !host.isBootstrapHeld()
+        return !log.admitted
+                && !host.isBootstrapHeld()
                 && Set.copyOf(config.initialPeers()).equals(Set.copyOf(members));
     }
 
@@ -216,11 +220,13 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
         List.copyOf(reads).stream().filter(read -> hasHanded(read.index)).forEach(read -> read.ready(read.index));
         RaftLeader leader = node.leading();
         if (leader != null && proposals.isEmpty() && !leases.holders().isEmpty()) {
-            schedule(() -> {
-                if (leader.equals(node.leading())) {
-                    leader.announceCommit(leases.holders());
-                }
-            }, 0);
+            schedule(
+                    () -> {
+                        if (leader.equals(node.leading())) {
+                            leader.announceCommit(leases.holders());
+                        }
+                    },
+                    0);
         }
     }
 
@@ -316,8 +322,10 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
             if (leader == null || log.term != seen.term()) {
                 proposal.failed(new RaftFailure.NotLeader(leadership.leader()));
             } else if (leader.isTransferring() || host.cluster().refuses(machine())) {
-                proposal.failed(leader.isTransferring() || random().nextBoolean() ? new RaftFailure.Busy("busy")
-                        : new RaftFailure.Closed("the disk is full"));
+                proposal.failed(
+                        leader.isTransferring() || random().nextBoolean()
+                                ? new RaftFailure.Busy("busy")
+                                : new RaftFailure.Closed("the disk is full"));
             } else {
                 proposals.put(log.lastIndex() + 1, proposal);
                 leader.append(entry.duplicate(), log.members());
@@ -357,14 +365,18 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
                 read.index = index;
             }
         };
-        schedule(() -> {
-            String leader = node.leader();
-            if (leader == null || leader.equals(self())) {
-                confirm(then);
-            } else {
-                send(leader, peer -> peer.replica().confirm(index -> peer.send(self(), _ -> then.accept(index))));
-            }
-        }, 0);
+        schedule(
+                () -> {
+                    String leader = node.leader();
+                    if (leader == null || leader.equals(self())) {
+                        confirm(then);
+                    } else {
+                        send(
+                                leader,
+                                peer -> peer.replica().confirm(index -> peer.send(self(), _ -> then.accept(index))));
+                    }
+                },
+                0);
     }
 
     private void confirm(Consumer<@Nullable Long> then) {
@@ -378,8 +390,8 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
 
     @Override
     public ReadIndexRounds.Confirmation confirmation(long term) {
-        return (member, answer) -> call(member.toString(), peer -> peer.isTerm(term),
-                yes -> answer.complete(yes, null));
+        return (member, answer) ->
+                call(member.toString(), peer -> peer.isTerm(term), yes -> answer.complete(yes, null));
     }
 
     @Override
@@ -447,7 +459,8 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     @Override
     public CompletableFuture<Void> suspendLeases() {
         long nanos = leases.suspend();
-        return nanos == 0 ? CompletableFuture.completedFuture(null)
+        return nanos == 0
+                ? CompletableFuture.completedFuture(null)
                 : Waits.completeOnTimeout(new CompletableFuture<Boolean>(), true, nanos, TimeUnit.NANOSECONDS)
                         .thenRun(() -> {});
     }
@@ -475,7 +488,10 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     @Override
     public @Nullable ByteBuffer entry(long index) {
         RaftStorage.Entry entry = log.entry(index);
-        return entry == null ? null : Objects.requireNonNullElse(entry.data(), ByteBuffer.allocate(0)).duplicate();
+        return entry == null
+                ? null
+                : Objects.requireNonNullElse(entry.data(), ByteBuffer.allocate(0))
+                        .duplicate();
     }
 
     @Override
@@ -496,7 +512,9 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     @Override
     public void send(String member, LeaseMessage request, Consumer<LeaseMessage> onGranted) {
         byte[] bytes = request.toBytes();
-        call(member, peer -> peer.leases.answer(Objects.requireNonNull(LeaseMessage.of(ByteBuffer.wrap(bytes)))),
+        call(
+                member,
+                peer -> peer.leases.answer(Objects.requireNonNull(LeaseMessage.of(ByteBuffer.wrap(bytes)))),
                 reply -> {
                     if (reply != null && reply.nanos() > 0) {
                         onGranted.accept(reply);
@@ -530,10 +548,18 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     public GroupStatus status() {
         RaftLeader leader = node.leading();
         boolean leads = leader != null && leadership.isLeader();
-        return new GroupStatus(!log.admitted ? "waiting" : leads ? "leader" : leader != null ? "candidate" : "follower",
-                leadership.term(), leadership.leader(), log.baseIndex() + 1, log.lastIndex(), node.commitIndex(),
-                Math.max(delivered, applied.index()), log.snapshot().index(), 0,
-                leader != null && leads ? leader.progress() : List.of(), null);
+        return new GroupStatus(
+                !log.admitted ? "waiting" : leads ? "leader" : leader != null ? "candidate" : "follower",
+                leadership.term(),
+                leadership.leader(),
+                log.baseIndex() + 1,
+                log.lastIndex(),
+                node.commitIndex(),
+                Math.max(delivered, applied.index()),
+                log.snapshot().index(),
+                0,
+                leader != null && leads ? leader.progress() : List.of(),
+                null);
     }
 
     @Override
@@ -558,10 +584,12 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
         stateMachine.save(directory, new StateMachine.SnapshotDone() {
             @Override
             public void saved(List<String> fileNames) {
-                schedule(() -> {
-                    log.compact(snapshot);
-                    done.complete(null);
-                }, syncNanos());
+                schedule(
+                        () -> {
+                            log.compact(snapshot);
+                            done.complete(null);
+                        },
+                        syncNanos());
             }
 
             @Override

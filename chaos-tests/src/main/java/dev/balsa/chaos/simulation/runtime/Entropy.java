@@ -21,7 +21,9 @@ public final class Entropy {
     private Entropy() {}
 
     private static RandomGenerator random() {
-        return Fiber.isInitializing() ? new SplittableRandom(0) : Scheduler.current().random();
+        return Fiber.isInitializing()
+                ? new SplittableRandom(0)
+                : Scheduler.current().random();
     }
 
     public static int nextInt(ThreadLocalRandom receiver, int bound) {
@@ -62,8 +64,10 @@ public final class Entropy {
 
     /** Receives the result of {@code Set.of} and {@code Set.copyOf}. */
     public static <T> Set<T> ordered(Set<T> set) {
-        return set.size() < 2 ? set
-                : Collections.unmodifiableSet(new LinkedHashSet<>(set.stream().sorted(ORDER).toList()));
+        return set.size() < 2
+                ? set
+                : Collections.unmodifiableSet(
+                        new LinkedHashSet<>(set.stream().sorted(ORDER).toList()));
     }
 
     /** Receives the result of {@code Map.of}, {@code Map.ofEntries} and {@code Map.copyOf}. */
@@ -72,14 +76,15 @@ public final class Entropy {
             return map;
         }
         Map<K, V> sorted = new LinkedHashMap<>();
-        map.entrySet().stream().sorted(Map.Entry.comparingByKey(ORDER))
+        map.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(ORDER))
                 .forEach(entry -> sorted.put(entry.getKey(), entry.getValue()));
         return Collections.unmodifiableMap(sorted);
     }
 
     /** Receives the collectors of immutable sets and maps. */
     public static <T, A> Collector<T, A, Object> ordered(Collector<T, A, Object> collector) {
-        return Collectors.collectingAndThen(collector,
-                result -> result instanceof Set<?> set ? ordered(set) : ordered((Map<?, ?>) result));
+        return Collectors.collectingAndThen(
+                collector, result -> result instanceof Set<?> set ? ordered(set) : ordered((Map<?, ?>) result));
     }
 }

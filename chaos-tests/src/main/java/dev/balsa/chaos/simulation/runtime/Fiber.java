@@ -138,8 +138,10 @@ public final class Fiber implements Executor {
     static void preemptionPoint() {
         long nanos = isInitializing() ? 0 : current().scheduler.nextPreemptionNanos();
         // The bins of a concurrent map are real monitors.
-        if (nanos > 0 && !StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(CONCURRENT_MAP)))) {
+        if (nanos > 0
+                && !StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().equals(CONCURRENT_MAP)))) {
             boolean _ = awaitUninterruptibly(() -> false, nanos);
         }
     }

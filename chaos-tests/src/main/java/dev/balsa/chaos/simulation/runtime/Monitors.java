@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Monitors {
     /** Few monitors are held at a time, so a list is faster than a map. */
     private final List<Hold> holds = new ArrayList<>();
+
     private final List<Waiter> waiters = new ArrayList<>();
 
     private static final class Hold {
@@ -59,8 +60,8 @@ public final class Monitors {
         monitors.waiters.add(waiter);
         monitors.release(hold);
         try {
-            boolean _ = Fiber.await(waiter.notified::get,
-                    millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis));
+            boolean _ = Fiber.await(
+                    waiter.notified::get, millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis));
         } finally {
             monitors.waiters.remove(waiter);
             monitors.acquire(monitor, hold.count);
@@ -84,7 +85,8 @@ public final class Monitors {
                 return;
             }
             Hold other = hold;
-            other.blocked = Stream.concat(other.blocked.stream(), Stream.of(self.thread())).toList();
+            other.blocked = Stream.concat(other.blocked.stream(), Stream.of(self.thread()))
+                    .toList();
             boolean _ = Fiber.awaitUninterruptibly(() -> !holds.contains(other), Long.MAX_VALUE);
         }
         holds.add(new Hold(monitor, self, count));
@@ -107,7 +109,10 @@ public final class Monitors {
 
     /** Releases the monitors of a dead process, because all processes share the static ones. */
     void abandon(SimulatedProcess process) {
-        holds.stream().filter(hold -> hold.owner.process().equals(process)).toList().forEach(this::release);
+        holds.stream()
+                .filter(hold -> hold.owner.process().equals(process))
+                .toList()
+                .forEach(this::release);
         waiters.removeIf(waiter -> waiter.fiber.process().equals(process));
     }
 }

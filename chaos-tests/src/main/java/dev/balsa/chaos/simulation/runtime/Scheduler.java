@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler {
     /** Keeps sums of times far from an overflow. */
     private static final long DELAY_MAX_NANOS = TimeUnit.DAYS.toNanos(365);
+
     private static final int WAKE_UP_MAX_NANOS = 20_000;
     /** Each reading of a clock takes this long, so that no two readings are equal. */
     private static final int CLOCK_READ_NANOS = 40;
@@ -130,8 +131,10 @@ public final class Scheduler {
         while (failure == null && !done.getAsBoolean()) {
             Event next = events.poll();
             if (next == null || ++steps > stepsMax) {
-                return new AssertionError(next == null ? "deadlock: no thread can run"
-                        : "livelock: the run has not ended after " + stepsMax + " events");
+                return new AssertionError(
+                        next == null
+                                ? "deadlock: no thread can run"
+                                : "livelock: the run has not ended after " + stepsMax + " events");
             }
             nanos = Math.max(nanos, next.nanos);
             trace = trace * 31 + nanos;

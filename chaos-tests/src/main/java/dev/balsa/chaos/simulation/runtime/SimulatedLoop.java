@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class SimulatedLoop extends AbstractEventExecutor implements EventLoop {
     /** A loop whose tasks keep adding tasks still lets other threads run. */
     private static final int TASKS_OF_A_TURN_MAX = 256;
+
     private static final int TURN_NANOS = 1_000;
 
     private final SimulatedProcess process;

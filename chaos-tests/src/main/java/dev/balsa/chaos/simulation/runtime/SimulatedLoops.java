@@ -19,7 +19,9 @@ public final class SimulatedLoops extends AbstractEventExecutorGroup implements 
     private int turn;
 
     public SimulatedLoops(int count) {
-        loops = Stream.generate(() -> new SimulatedLoop(SimulatedProcess.current())).limit(count).toList();
+        loops = Stream.generate(() -> new SimulatedLoop(SimulatedProcess.current()))
+                .limit(count)
+                .toList();
     }
 
     @Override

@@ -85,8 +85,8 @@ public final class Waits {
         return future;
     }
 
-    public static <T> CompletableFuture<T> completeOnTimeout(CompletableFuture<T> future, T value, long timeout,
-            TimeUnit unit) {
+    public static <T> CompletableFuture<T> completeOnTimeout(
+            CompletableFuture<T> future, T value, long timeout, TimeUnit unit) {
         unless(future::isDone, unit.toNanos(timeout), () -> future.complete(value));
         return future;
     }

@@ -10,6 +10,7 @@ import java.util.List;
 public final class AclLog {
     /** The number of recent entries that are searched for a duplicate, as in Redis. */
     private static final int COMPARED_MAX = 10;
+
     private static final long SAME_MILLIS = 60_000;
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
@@ -24,10 +25,20 @@ public final class AclLog {
      * @param client the CLIENT INFO line of the most recent denial
      * @param createdMillis Unix time, like {@code updatedMillis}
      */
-    public record Entry(long count, Reason reason, String context, String object, String user, String client, long id,
-            long createdMillis, long updatedMillis) {
+    public record Entry(
+            long count,
+            Reason reason,
+            String context,
+            String object,
+            String user,
+            String client,
+            long id,
+            long createdMillis,
+            long updatedMillis) {
         private boolean isLike(Entry other) {
-            return reason == other.reason && context.equals(other.context) && object.equals(other.object)
+            return reason == other.reason
+                    && context.equals(other.context)
+                    && object.equals(other.object)
                     && user.equals(other.user)
                     && Math.abs(updatedMillis - other.updatedMillis) <= SAME_MILLIS;
         }
@@ -47,8 +58,8 @@ public final class AclLog {
             Entry old = known.next();
             if (old.isLike(added)) {
                 known.remove();
-                entries.addFirst(new Entry(old.count + 1, reason, context, object, user, client, old.id,
-                        old.createdMillis, now));
+                entries.addFirst(new Entry(
+                        old.count + 1, reason, context, object, user, client, old.id, old.createdMillis, now));
                 return;
             }
         }

@@ -30,6 +30,7 @@ public final class LinkLogin {
     private final Map<String, Account> byPassword = new HashMap<>();
     /** Lets this process log in at its own port. */
     private final String ownSecret = UUID.randomUUID().toString();
+
     private volatile String secret = "";
     private volatile boolean dedicated;
     private volatile String requirepass = "";
@@ -96,7 +97,8 @@ public final class LinkLogin {
 
     private boolean grantsAll(String password) {
         User user = defaultUser.get();
-        return user.unrestricted() && user.enabled()
+        return user.unrestricted()
+                && user.enabled()
                 && (user.noPassword()
                         || !password.isEmpty() && user.accepts(password.getBytes(StandardCharsets.UTF_8)));
     }

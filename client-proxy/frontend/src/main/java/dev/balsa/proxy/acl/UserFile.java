@@ -35,10 +35,16 @@ public final class UserFile {
             }
             String problem = words.size() < 2 || !words.getFirst().equals("user")
                     ? "should start with user keyword followed by the username"
-                    : seen.contains(words.get(1)) ? "Duplicate user '" + words.get(1) + "' found"
+                    : seen.contains(words.get(1))
+                            ? "Duplicate user '" + words.get(1) + "' found"
                             : users.configure(words.subList(1, words.size()));
             if (problem != null) {
-                errors.append(file).append(':').append(i + 1).append(": ").append(problem).append(". ");
+                errors.append(file)
+                        .append(':')
+                        .append(i + 1)
+                        .append(": ")
+                        .append(problem)
+                        .append(". ");
             } else {
                 seen.add(words.get(1));
             }
@@ -51,7 +57,9 @@ public final class UserFile {
     }
 
     private static List<String> words(String line) {
-        return Arrays.stream(line.strip().split("[ \t\r]+", -1)).filter(word -> !word.isEmpty()).toList();
+        return Arrays.stream(line.strip().split("[ \t\r]+", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
     }
 
     /** Replaces the file atomically. Only its owner may read it. */

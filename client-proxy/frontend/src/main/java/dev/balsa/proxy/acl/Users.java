@@ -167,8 +167,8 @@ public final class Users {
         }
         UserDraft draft = new UserDraft(name, index, newUsersHaveAllChannels);
         List<String> merged = UserDraft.merge(words.subList(1, words.size()));
-        String problem = merged == null ? "Unmatched parenthesis in selector definition."
-                : applyConfigured(draft, merged);
+        String problem =
+                merged == null ? "Unmatched parenthesis in selector definition." : applyConfigured(draft, merged);
         if (problem != null) {
             return problem;
         }
@@ -276,12 +276,11 @@ public final class Users {
         }
         List<String> merged = UserDraft.merge(words);
         if (merged == null) {
-            return new Plan.Refused("ERR Unmatched parenthesis in acl selector starting at '"
-                    + UserDraft.unclosed(words) + "'.");
+            return new Plan.Refused(
+                    "ERR Unmatched parenthesis in acl selector starting at '" + UserDraft.unclosed(words) + "'.");
         }
         Account account = accounts.get(name);
-        UserDraft draft = account == null
-                ? new UserDraft(name, index, newUsersHaveAllChannels) : draft(account.user());
+        UserDraft draft = account == null ? new UserDraft(name, index, newUsersHaveAllChannels) : draft(account.user());
         String problem = apply(draft, merged);
         if (problem != null) {
             return new Plan.Refused("ERR " + problem);

@@ -15,6 +15,7 @@ public final class ReplyMemory {
      * reordering.
      */
     private static final int SHARE = 4;
+
     private static final long WINDOW_MAX_BYTES = 16 << 20;
     private static final long WINDOW_MIN_BYTES = 64 << 10;
     /** One client may use 1/WINDOWS of the remaining budget. */

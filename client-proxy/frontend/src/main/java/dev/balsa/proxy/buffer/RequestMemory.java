@@ -22,6 +22,7 @@ public final class RequestMemory {
     private static final int SHARE_OF_ONE = 8;
     /** A value of 64 MB fits, unless the heap is very small. */
     private static final long LEAST_BYTES = 72L << 20;
+
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AtomicLong taken = new AtomicLong();

@@ -71,7 +71,8 @@ final class AclCommands {
             case "acl|list" -> {
                 Collection<Account> all = client.frontend().users().all();
                 reply.array(all.size());
-                all.forEach(account -> text("user " + account.name() + " " + account.user().rules(), reply));
+                all.forEach(account ->
+                        text("user " + account.name() + " " + account.user().rules(), reply));
             }
             case "acl|getuser" -> getUser(client, args, reply);
             case "acl|cat" -> categories(client, args, reply);

@@ -38,8 +38,9 @@ final class AclFile {
         boolean allChannels = client.frontend().users().newUsersHaveAllChannels();
         off(() -> {
             Users read = UserFile.read(Path.of(file), index, allChannels);
-            return () -> new UserChanges.Attempt(client, pending,
-                    () -> client.frontend().users().planReplace(read)).start();
+            return () -> new UserChanges.Attempt(
+                            client, pending, () -> client.frontend().users().planReplace(read))
+                    .start();
         });
     }
 

@@ -41,11 +41,14 @@ public final class AllClients {
         }
         Args kept = RequestBytes.copy(args);
         client.outbox().alone(pending);
-        var _ = client.frontend().askOthers(protocol, RequestBytes.words(kept), true).thenAccept(others -> {
-            List<byte[]> replies = Stream.concat(Stream.of(own), others.stream()).toList();
-            byte[] merged = merge(entry.name(), kept, protocol, replies);
-            pending.reply(merged, 0, merged.length);
-        });
+        var _ = client.frontend()
+                .askOthers(protocol, RequestBytes.words(kept), true)
+                .thenAccept(others -> {
+                    List<byte[]> replies =
+                            Stream.concat(Stream.of(own), others.stream()).toList();
+                    byte[] merged = merge(entry.name(), kept, protocol, replies);
+                    pending.reply(merged, 0, merged.length);
+                });
     }
 
     /** Executes a command that a client of another process has sent. */
@@ -92,15 +95,18 @@ public final class AllClients {
         if (replies.getFirst()[0] == ':') {
             return sum(replies);
         }
-        Optional<byte[]> failure =
-                replies.stream().filter(reply -> reply[0] == '-' && !isNoSuchClient(reply)).findAny();
+        Optional<byte[]> failure = replies.stream()
+                .filter(reply -> reply[0] == '-' && !isNoSuchClient(reply))
+                .findAny();
         boolean done = !good.isEmpty() && (failure.isEmpty() || name.equals("client|kill"));
         return done ? good.getFirst() : failure.orElse(replies.getFirst());
     }
 
     /** Returns the sum of integer replies, or the first error. */
     static byte[] sum(List<byte[]> replies) {
-        return replies.stream().filter(reply -> reply[0] == '-').findFirst()
+        return replies.stream()
+                .filter(reply -> reply[0] == '-')
+                .findFirst()
                 .orElseGet(() -> ReplyBytes.integer(ReplyBytes.sum(replies.toArray(byte[][]::new))));
     }
 
@@ -118,9 +124,11 @@ public final class AllClients {
             }
         }
         // An entry ends with the time of its last update.
-        List<byte[]> newest = entries.stream().sorted(Comparator.comparingLong((byte[] entry) ->
-                -ReplyBytes.number(entry, new String(entry, StandardCharsets.ISO_8859_1).lastIndexOf(':'))))
-                .limit(count).toList();
+        List<byte[]> newest = entries.stream()
+                .sorted(Comparator.comparingLong((byte[] entry) ->
+                        -ReplyBytes.number(entry, new String(entry, StandardCharsets.ISO_8859_1).lastIndexOf(':'))))
+                .limit(count)
+                .toList();
         out.array(newest.size());
         newest.forEach(entry -> out.raw(entry, 0, entry.length));
     }

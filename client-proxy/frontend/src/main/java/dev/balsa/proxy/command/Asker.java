@@ -15,11 +15,16 @@ import java.util.function.Predicate;
  */
 record Asker(Frontend frontend, long id, boolean wholeCluster, EventExecutor loop) {
     static Asker of(Client client) {
-        return new Asker(client.frontend(), client.id(), client.session().mode() == Mode.PLAIN, client.loop().loop());
+        return new Asker(
+                client.frontend(),
+                client.id(),
+                client.session().mode() == Mode.PLAIN,
+                client.loop().loop());
     }
 
     /** Returns the matching clients, sorted by ID. */
     List<Client> select(Predicate<Client> matches) {
-        return frontend.clients().select(matches.and(client -> !wholeCluster || !client.session().isFrontend()));
+        return frontend.clients()
+                .select(matches.and(client -> !wholeCluster || !client.session().isFrontend()));
     }
 }

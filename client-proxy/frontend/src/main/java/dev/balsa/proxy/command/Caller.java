@@ -9,7 +9,8 @@ public interface Caller extends Client {
     Tracking tracking();
 
     /** Like {@link #tracking}, but null if the client has never used tracking. */
-    @Nullable Tracking trackingOrNull();
+    @Nullable
+    Tracking trackingOrNull();
 
     /** Called after a login or logout, to lift or apply the stricter limits for unauthenticated clients. */
     void sessionChanged();

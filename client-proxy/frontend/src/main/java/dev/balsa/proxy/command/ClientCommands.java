@@ -178,12 +178,16 @@ final class ClientCommands {
         StringBuilder text = new StringBuilder();
         if (args.count() == 2) {
             client.select(_ -> true).forEach(c -> text.append(c.info()));
-        } else if (args.is(2, "ID") && args.count() > 3
+        } else if (args.is(2, "ID")
+                && args.count() > 3
                 && IntStream.range(3, args.count()).allMatch(i -> args.number(i) != Long.MIN_VALUE)) {
             // Redis accepts any number here.
-            Set<Long> ids = IntStream.range(3, args.count()).mapToObj(args::number).collect(Collectors.toSet());
+            Set<Long> ids =
+                    IntStream.range(3, args.count()).mapToObj(args::number).collect(Collectors.toSet());
             client.select(c -> ids.contains(c.id())).forEach(c -> text.append(c.info()));
-        } else if (args.is(2, "ID") && args.count() > 3 && args.number(args.count() - 1) == Long.MIN_VALUE
+        } else if (args.is(2, "ID")
+                && args.count() > 3
+                && args.number(args.count() - 1) == Long.MIN_VALUE
                 && IntStream.range(3, args.count() - 1).allMatch(i -> args.number(i) != Long.MIN_VALUE)) {
             reply.error("ERR Invalid client ID");
             return;

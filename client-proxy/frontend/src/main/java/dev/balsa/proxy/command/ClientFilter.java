@@ -52,7 +52,8 @@ final class ClientFilter {
         while (name.equals("id") && next < args.count() && args.number(next) != Long.MIN_VALUE) {
             next++;
         }
-        Predicate<Client> filter = i + 1 == args.count() ? refused(SessionCommands.SYNTAX_ERROR)
+        Predicate<Client> filter = i + 1 == args.count()
+                ? refused(SessionCommands.SYNTAX_ERROR)
                 : name.equals("id") ? ids(i + 1, next) : filter(name, i + 1);
         matches = matches.and(word.equals(name) ? filter : filter.negate());
         return next;
@@ -63,7 +64,8 @@ final class ClientFilter {
         if (kills && ids.stream().anyMatch(id -> id <= 0)) {
             return refused("ERR client-id should be greater than 0");
         }
-        boolean malformed = ids.contains(Long.MIN_VALUE) || to < args.count() && !args.text(to).matches(FILTER_NAME);
+        boolean malformed = ids.contains(Long.MIN_VALUE)
+                || to < args.count() && !args.text(to).matches(FILTER_NAME);
         return malformed && !kills ? refused("ERR Invalid client ID") : c -> ids.contains(c.id());
     }
 
@@ -75,22 +77,30 @@ final class ClientFilter {
                 skipsSelf = args.is(at, "YES");
                 yield skipsSelf || args.is(at, "NO") ? _ -> true : refused(SessionCommands.SYNTAX_ERROR);
             }
-            case "type" -> ClientCommands.isType(value) ? c -> ClientCommands.isOfType(c, value)
-                    : refused("ERR Unknown client type '" + args.cText(at) + "'");
-            case "user" -> asking.frontend().users().find(value) == null
-                    ? refused("ERR No such user '" + args.cText(at) + "'")
-                    : c -> c.session().account().name().equals(value);
-            case "maxage", "idle" -> number == Long.MIN_VALUE
-                    ? refused("ERR " + name + " is not an integer or out of range")
-                    : number <= 0 ? refused("ERR " + name + " should be greater than 0")
-                    : c -> Long.parseLong(field(c, name.equals("idle") ? name : "age")) >= number;
-            case "db" -> number < 0 ? refused("ERR DB is not an integer or out of range")
-                    : c -> c.session().database() == number;
+            case "type" ->
+                ClientCommands.isType(value)
+                        ? c -> ClientCommands.isOfType(c, value)
+                        : refused("ERR Unknown client type '" + args.cText(at) + "'");
+            case "user" ->
+                asking.frontend().users().find(value) == null
+                        ? refused("ERR No such user '" + args.cText(at) + "'")
+                        : c -> c.session().account().name().equals(value);
+            case "maxage", "idle" ->
+                number == Long.MIN_VALUE
+                        ? refused("ERR " + name + " is not an integer or out of range")
+                        : number <= 0
+                                ? refused("ERR " + name + " should be greater than 0")
+                                : c -> Long.parseLong(field(c, name.equals("idle") ? name : "age")) >= number;
+            case "db" ->
+                number < 0
+                        ? refused("ERR DB is not an integer or out of range")
+                        : c -> c.session().database() == number;
             case "flags" -> c -> value.chars().allMatch(flag -> field(c, name).indexOf(flag) >= 0);
-            case "ip" -> c -> c.peer().address().replaceAll("^\\[|]?:[0-9]+$", "").equals(value);
+            case "ip" ->
+                c -> c.peer().address().replaceAll("^\\[|]?:[0-9]+$", "").equals(value);
             case "capa" -> _ -> false;
-            default -> TEXT_FIELDS.contains(name) ? c -> field(c, name).equals(value)
-                    : refused(SessionCommands.SYNTAX_ERROR);
+            default ->
+                TEXT_FIELDS.contains(name) ? c -> field(c, name).equals(value) : refused(SessionCommands.SYNTAX_ERROR);
         };
     }
 
@@ -99,7 +109,8 @@ final class ClientFilter {
             return name.equals("addr") ? client.peer().address() : client.peer().localAddress();
         }
         String line = client.info();
-        return line.substring(line.indexOf(" " + name + "=") + name.length() + 2).split("[ \n]", 2)[0];
+        return line.substring(line.indexOf(" " + name + "=") + name.length() + 2)
+                .split("[ \n]", 2)[0];
     }
 
     private Predicate<Client> refused(String line) {

@@ -31,7 +31,9 @@ final class ClientUnblock {
         } else {
             client.outbox().alone(pending);
             CompletableFuture<byte[]> answer = client.frontend().clients().find(id) == null && AllClients.spans(client)
-                    ? client.frontend().askOthers(2, RequestBytes.words(args), true).thenApply(AllClients::sum)
+                    ? client.frontend()
+                            .askOthers(2, RequestBytes.words(args), true)
+                            .thenApply(AllClients::sum)
                     : here(client.frontend(), id == client.id() ? 0 : id, error);
             var _ = answer.thenAccept(bytes -> pending.reply(bytes, 0, bytes.length));
             return;
@@ -46,8 +48,12 @@ final class ClientUnblock {
             return CompletableFuture.completedFuture(ReplyBytes.integer(0));
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        waiting.loop().loop().execute(() -> waiting.outbox().unblock(error ? Unblock.ERROR : Unblock.TIMEOUT,
-                ended -> reply.complete(ReplyBytes.integer(ended ? 1 : 0))));
+        waiting.loop()
+                .loop()
+                .execute(() -> waiting.outbox()
+                        .unblock(
+                                error ? Unblock.ERROR : Unblock.TIMEOUT,
+                                ended -> reply.complete(ReplyBytes.integer(ended ? 1 : 0))));
         return reply;
     }
 }

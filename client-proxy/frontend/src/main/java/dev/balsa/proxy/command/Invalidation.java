@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Invalidation {
     /** The query between processes: the ID of the target, then nothing, or a flag for all keys and the keys. */
     public static final String QUERY = "INVALIDATE";
+
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(StandardCharsets.US_ASCII);
 
     private Invalidation() {}
@@ -73,7 +74,8 @@ public final class Invalidation {
     }
 
     private static CompletableFuture<Boolean> ask(Client from, List<byte[]> query) {
-        return from.frontend().askOthers(from.session().protocol(), query, true)
+        return from.frontend()
+                .askOthers(from.session().protocol(), query, true)
                 .thenApply(replies -> replies.stream().anyMatch(reply -> reply[0] == ':'));
     }
 

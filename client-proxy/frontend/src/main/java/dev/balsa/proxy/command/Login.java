@@ -21,11 +21,11 @@ final class Login {
     private static final String WRONGPASS = "WRONGPASS invalid username-password pair or user is disabled.";
     private static final String NO_PASSWORD =
             "ERR AUTH <password> called without any password configured for the default"
-            + " user. Are you sure your configuration is correct?";
+                    + " user. Are you sure your configuration is correct?";
     private static final String HELLO_NOAUTH =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise"
-            + " the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP"
-            + " protocol version at the same time";
+                    + " the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP"
+                    + " protocol version at the same time";
     private static final int PROTOCOL_MIN = 2;
     private static final int PROTOCOL_MAX = 3;
 
@@ -61,7 +61,8 @@ final class Login {
         Credentials given = Credentials.of(args);
         if (given == null) {
             reply.error(SessionCommands.SYNTAX_ERROR);
-        } else if (!given.named() && client.frontend().users().defaultAccount().user().noPassword()) {
+        } else if (!given.named()
+                && client.frontend().users().defaultAccount().user().noPassword()) {
             reply.error(NO_PASSWORD);
         } else if (login(client, given.user(), args.copy(given.passwordAt()), args.text(0))) {
             reply.ok();
@@ -80,10 +81,17 @@ final class Login {
             return false;
         }
         Users users = client.frontend().users();
-        Account account = !isLink(client, user) ? users.authenticate(user, password)
+        Account account = !isLink(client, user)
+                ? users.authenticate(user, password)
                 : client.frontend().authenticateLink(client.peer(), password);
         if (account == null) {
-            client.frontend().denied(Denial.Reason.AUTH, "toplevel", command, user, client.info().strip());
+            client.frontend()
+                    .denied(
+                            Denial.Reason.AUTH,
+                            "toplevel",
+                            command,
+                            user,
+                            client.info().strip());
             return false;
         }
         client.session().login(account, password);

@@ -37,7 +37,8 @@ public record PubSubStats(Broker broker, boolean whole) {
             case "pubsub|shardchannels" -> names(ChannelKind.SHARD, args, reply);
             case "pubsub|numsub" -> subscribers(ChannelKind.CHANNEL, args, reply);
             case "pubsub|shardnumsub" -> subscribers(ChannelKind.SHARD, args, reply);
-            case "pubsub|numpat" -> reply.integer(broker.names(ChannelKind.PATTERN).size());
+            case "pubsub|numpat" ->
+                reply.integer(broker.names(ChannelKind.PATTERN).size());
             case "pubsub|help" -> {
                 reply.array(HELP.size());
                 HELP.forEach(reply::simple);
@@ -52,8 +53,9 @@ public record PubSubStats(Broker broker, boolean whole) {
             return;
         }
         ChannelName pattern = args.count() == 3 ? ChannelName.of(args, 2) : null;
-        List<ChannelName> found =
-                broker.names(kind).stream().filter(name -> pattern == null || pattern.matches(name)).toList();
+        List<ChannelName> found = broker.names(kind).stream()
+                .filter(name -> pattern == null || pattern.matches(name))
+                .toList();
         reply.array(found.size());
         found.forEach(name -> reply.bulk(name.bytes()));
     }
@@ -64,7 +66,9 @@ public record PubSubStats(Broker broker, boolean whole) {
             reply.bulk(args, i);
             ChannelName name = ChannelName.of(args, i);
             reply.integer((long) broker.channels().subscribers(kind, name)
-                    + broker.subscribers(kind, name).map(clients -> whole ? clients : Math.min(1, clients)).sum());
+                    + broker.subscribers(kind, name)
+                            .map(clients -> whole ? clients : Math.min(1, clients))
+                            .sum());
         }
     }
 }

@@ -66,7 +66,7 @@ public final class SessionCommands {
             case "client|unblock" -> ClientUnblock.run(client, args, pending);
             case "monitor" -> monitor(client, pending);
             case "client|list", "client|kill", "client|pause", "client|unpause", "acl|log" ->
-                    AllClients.run(client, entry, args, pending);
+                AllClients.run(client, entry, args, pending);
             case "client|tracking" -> TrackingCommands.run(client, args, pending);
             case "auth", "hello" -> {
                 if (!Login.mayBeNews(client, args)) {
@@ -144,10 +144,12 @@ public final class SessionCommands {
                 // The reply must precede the first line.
                 client.outbox().alone(pending);
                 client.outbox().holdPushes();
-                var _ = everywhere.thenRunAsync(() -> {
-                    pending.reply(OK, 0, OK.length);
-                    client.outbox().releasePushes();
-                }, client.loop().loop());
+                var _ = everywhere.thenRunAsync(
+                        () -> {
+                            pending.reply(OK, 0, OK.length);
+                            client.outbox().releasePushes();
+                        },
+                        client.loop().loop());
                 return;
             }
         }

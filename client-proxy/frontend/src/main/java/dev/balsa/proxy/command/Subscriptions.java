@@ -43,6 +43,7 @@ public final class Subscriptions implements Subscriber {
     private boolean frontend;
     /** Not null if the connection is the link of another process. */
     private @Nullable Peer peer;
+
     public Subscriptions(Client client, Requests requests) {
         this.client = client;
         this.requests = requests;
@@ -92,7 +93,8 @@ public final class Subscriptions implements Subscriber {
 
     private boolean report(CommandEntry entry, Args args) {
         if (!client.frontend().publishesElsewhere()) {
-            boolean whole = client.session().mode() == Mode.PLAIN || client.session().isFrontend();
+            boolean whole =
+                    client.session().mode() == Mode.PLAIN || client.session().isFrontend();
             requests.answer(entry, reply -> new PubSubStats(client.frontend().broker(), whole).run(entry, args, reply));
         } else if (client.outbox().unanswered() > 0 && !requests.isWithin()) {
             return false;
@@ -336,7 +338,8 @@ public final class Subscriptions implements Subscriber {
     private boolean publishElsewhere(ChannelKind kind, CommandEntry entry, Args args) {
         SlotMap slots = client.frontend().view().slots();
         int slot = kind == ChannelKind.SHARD ? Slots.slot(args, 1) : SlotMap.NONE;
-        int group = slot != SlotMap.NONE ? slots.groupOf(slot)
+        int group = slot != SlotMap.NONE
+                ? slots.groupOf(slot)
                 : slots.count() == 0 ? SlotMap.NONE : slots.group((int) (client.id() % slots.count()));
         return requests.toGroup(entry, args, group, slot, client.outbox());
     }

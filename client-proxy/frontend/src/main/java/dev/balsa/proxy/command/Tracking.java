@@ -44,6 +44,7 @@ public final class Tracking implements Tracker {
         private final List<byte[]> keys;
         /** The keys that the request may read, which stay tracked after its reply. */
         private final List<byte[]> read;
+
         private final boolean mayEmpty;
         private final List<byte[]> invalid = new ArrayList<>();
         private boolean allInvalid;
@@ -55,6 +56,7 @@ public final class Tracking implements Tracker {
         private List<byte[]> fresh = List.of();
         /** True for a script that runs in this process and reports the keys that it reads. */
         private boolean ofScript;
+
         private boolean wanted;
 
         InFlight(long place, List<byte[]> keys, List<byte[]> read, boolean mayEmpty) {
@@ -102,6 +104,7 @@ public final class Tracking implements Tracker {
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
     /** Keys read by a script that executed synchronously, before it was registered as in flight. */
     private final List<byte[]> early = new ArrayList<>();
+
     private final List<byte[]> queuedKeys = new ArrayList<>();
     private final List<byte[]> queuedReads = new ArrayList<>();
     private final TreeMap<byte[], Use> queuedUses = new TreeMap<>(Arrays::compareUnsigned);
@@ -109,6 +112,7 @@ public final class Tracking implements Tracker {
     private final TreeSet<byte[]> prefixes = new TreeSet<>(Arrays::compareUnsigned);
     /** Identifies this client's changes among those of all clients in all processes. */
     private final long origin = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
     private volatile Options options = Options.OFF;
     private volatile boolean on;
     private volatile boolean brokenRedirect;
@@ -184,7 +188,10 @@ public final class Tracking implements Tracker {
     public void stop() {
         if (on) {
             prefixes.forEach(prefix -> table.unbroadcast(this, prefix));
-            client.frontend().heap().trackedPrefixes.add(-prefixes.stream().mapToLong(Tracking::bytesOf).sum());
+            client.frontend()
+                    .heap()
+                    .trackedPrefixes
+                    .add(-prefixes.stream().mapToLong(Tracking::bytesOf).sum());
             prefixes.clear();
             if (remembers()) {
                 table.unwantReads();
@@ -255,7 +262,8 @@ public final class Tracking implements Tracker {
 
     private boolean runsHere(List<byte[]> keys) {
         ClusterView view = client.frontend().view();
-        int group = keys.isEmpty() ? view.slots().single()
+        int group = keys.isEmpty()
+                ? view.slots().single()
                 : view.slots().groupOf(Slots.slot(keys.getFirst(), 0, keys.getFirst().length));
         return view.leadsHere(group);
     }

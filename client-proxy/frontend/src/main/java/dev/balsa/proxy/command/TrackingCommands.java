@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class TrackingCommands {
     /** Each prefix is compared with all others. */
     private static final int PREFIXES_MAX = 10_000;
+
     private static final String SWITCHED_BCAST = "ERR You can't switch BCAST mode on/off before disabling tracking for"
             + " this client, and then re-enabling it with a different mode.";
     private static final String NO_TARGET = "ERR The client ID you want redirect to does not exist";
@@ -47,8 +48,11 @@ final class TrackingCommands {
         if (problem == null && !off) {
             problem = args.is(2, "ON") ? conflict(client.trackingOrNull(), request) : SessionCommands.SYNTAX_ERROR;
             ClientHeap.Account heap = client.frontend().heap().trackedPrefixes;
-            if (problem == null && !request.prefixes.isEmpty()
-                    && !heap.fits(request.prefixes.stream().mapToLong(Tracking::bytesOf).sum())) {
+            if (problem == null
+                    && !request.prefixes.isEmpty()
+                    && !heap.fits(request.prefixes.stream()
+                            .mapToLong(Tracking::bytesOf)
+                            .sum())) {
                 problem = heap.refusal("tracked prefixes", "use fewer");
             }
         }
@@ -61,7 +65,9 @@ final class TrackingCommands {
             client.outbox().alone(pending);
             if (client.frontend().clients().isForeign(request.redirect)) {
                 var _ = Invalidation.existsElsewhere(client, request.redirect)
-                        .thenAcceptAsync(exists -> start(client, request, exists, pending), client.loop().loop());
+                        .thenAcceptAsync(
+                                exists -> start(client, request, exists, pending),
+                                client.loop().loop());
             } else {
                 start(client, request, true, pending);
             }
@@ -187,7 +193,8 @@ final class TrackingCommands {
 
     static void redirection(Caller client, RespWriter reply) {
         Tracking tracking = client.trackingOrNull();
-        reply.integer(tracking == null || !tracking.isOn() ? -1 : tracking.options().redirect());
+        reply.integer(
+                tracking == null || !tracking.isOn() ? -1 : tracking.options().redirect());
     }
 
     static void info(Caller client, RespWriter reply) {
@@ -254,7 +261,9 @@ final class TrackingCommands {
             reply.error("ERR BALSA TRACK is only for nodes and proxies");
             return;
         }
-        client.tracking().serveFrontend(IntStream.range(2, args.count()).mapToObj(args::copy).toList());
+        client.tracking()
+                .serveFrontend(
+                        IntStream.range(2, args.count()).mapToObj(args::copy).toList());
         reply.ok();
     }
 }

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 public final class UserChanges {
     /** The metadata group, which stores the users. */
     private static final int GROUP = 0;
+
     private static final int TRIES_MAX = 32;
     private static final String BUSY = "ERR too many concurrent changes to ACL users; try again";
 
@@ -34,10 +35,11 @@ public final class UserChanges {
     /** Executes the command and replies to {@code pending}. */
     public static void run(Client client, Pending pending, Args args) {
         Users users = client.frontend().users();
-        List<String> words = IntStream.range(2, args.count()).mapToObj(args::text).toList();
+        List<String> words =
+                IntStream.range(2, args.count()).mapToObj(args::text).toList();
         switch (pending.entry().name()) {
-            case "acl|setuser" -> new Attempt(client, pending, () -> users.planSet(
-                    words.get(0), words.subList(1, words.size()))).start();
+            case "acl|setuser" ->
+                new Attempt(client, pending, () -> users.planSet(words.get(0), words.subList(1, words.size()))).start();
             case "acl|deluser" -> new Attempt(client, pending, () -> users.planDelete(words)).start();
             case "acl|load" -> new AclFile(client, pending).load();
             default -> new AclFile(client, pending).save();
@@ -104,8 +106,8 @@ public final class UserChanges {
         }
 
         private void written(Plan.Change change, byte[] reply) {
-            List<RespReply> items = RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> all) ? all
-                    : List.of();
+            List<RespReply> items =
+                    RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> all) ? all : List.of();
             client.frontend().users().take(Definition.of(items.subList(1, items.size())));
             if (!(items.getFirst() instanceof RespReply.Int(long done)) || done == 0) {
                 start();

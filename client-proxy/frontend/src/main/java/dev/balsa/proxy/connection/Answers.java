@@ -55,12 +55,14 @@ final class Answers implements Outbox {
     private @Nullable Pending exclusive;
     /** The ring position just after the last request that is not a Pub/Sub command. */
     private long othersTo;
+
     private @Nullable RespWriter held;
     private final ArrayDeque<Message> inTurn = new ArrayDeque<>(1);
     private @Nullable Pending waiting;
     private volatile @Nullable Waiting waitingFor;
     /** The error for a blocked client that has lost the permission for its command. */
     private @Nullable String lostRight;
+
     private Consumer<Boolean> onUnblocked = _ -> {};
 
     /** A message to send once the request at a given position has been answered. */
@@ -131,7 +133,8 @@ final class Answers implements Outbox {
     }
 
     /** The command in which the client is blocked, or null. May be called on any thread. */
-    @Nullable Waiting waitingFor() {
+    @Nullable
+    Waiting waitingFor() {
         return waitingFor;
     }
 
@@ -210,7 +213,9 @@ final class Answers implements Outbox {
 
     /** True if execution must pause until a request is answered or the client reads replies. */
     boolean full() {
-        return submissions.anyRefused() || exclusive != null || ring.size() >= frontend.settings().unansweredMax()
+        return submissions.anyRefused()
+                || exclusive != null
+                || ring.size() >= frontend.settings().unansweredMax()
                 || flow.isFull(ring.size());
     }
 
@@ -252,7 +257,10 @@ final class Answers implements Outbox {
      */
     private boolean waitsAtNextLeader(Pending pending, byte[] bytes, int offset, int length) {
         Waiting what = waitingFor;
-        if (what == null || router.mode() != Mode.PLAIN || pending.group() < 0 || pending.hasBegun()
+        if (what == null
+                || router.mode() != Mode.PLAIN
+                || pending.group() < 0
+                || pending.hasBegun()
                 || !Arrays.equals(bytes, offset, offset + Math.min(length, DEPOSED.length), DEPOSED, 0, DEPOSED.length)
                 || !pending.entry().writes() && !StreamRead.mayBeRepeated(pending.spec(), what.args())) {
             return false;
@@ -341,7 +349,8 @@ final class Answers implements Outbox {
             router.fail(pending, moving.errorLine());
             return;
         }
-        if (client.closed() || !router.refused(pending, why, args, client.session().isFrontend())) {
+        if (client.closed()
+                || !router.refused(pending, why, args, client.session().isFrontend())) {
             if (answered(pending)) {
                 submissions.keep(pending, why, args);
                 exclusive = alone ? pending : exclusive;
@@ -360,7 +369,10 @@ final class Answers implements Outbox {
         if (!answered(pending)) {
             return;
         }
-        log.info("closing client {}: the outcome of its {} is unknown: {}", client.peer(), pending.entry().name(),
+        log.info(
+                "closing client {}: the outcome of its {} is unknown: {}",
+                client.peer(),
+                pending.entry().name(),
                 reason);
         pending.keepUnknown();
         client.stopReading();

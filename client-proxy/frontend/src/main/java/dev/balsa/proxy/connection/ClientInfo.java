@@ -24,15 +24,20 @@ final class ClientInfo {
                 + " sub=" + client.execution().subscriptions().count(ChannelKind.CHANNEL)
                 + " psub=" + client.execution().subscriptions().count(ChannelKind.PATTERN)
                 + " ssub=" + client.execution().subscriptions().count(ChannelKind.SHARD)
-                + " multi=" + (isInTransaction(client) ? client.execution().queue().count() : -1)
+                + " multi="
+                + (isInTransaction(client) ? client.execution().queue().count() : -1)
                 + " watch=" + client.watchedKeys()
                 + " qbuf=" + client.input().size()
-                + " qbuf-free=" + Math.max(0, client.input().capacity() - client.input().size())
+                + " qbuf-free="
+                + Math.max(0, client.input().capacity() - client.input().size())
                 + " argv-mem=0 multi-mem=" + client.execution().transactions().queuedBytes()
                 + " rbs=" + client.answers().output().capacity()
                 + " rbp=" + client.answers().output().capacity()
                 + " obl=" + client.answers().output().bytes()
-                + " oll=" + (client.answers().output().waitingBytes() == 0 ? 0 : client.answers().unanswered())
+                + " oll="
+                + (client.answers().output().waitingBytes() == 0
+                        ? 0
+                        : client.answers().unanswered())
                 + " omem=" + client.answers().output().waitingBytes()
                 + " tot-mem=" + client.memoryBytes()
                 + " events=r cmd=" + client.lastCommand()

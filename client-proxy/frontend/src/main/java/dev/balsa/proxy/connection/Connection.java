@@ -53,6 +53,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private static final long BLOCKED_LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** The time for which a closing client may leave its last replies unread. Any progress restarts the timeout. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private static final int LAST_WORDS_SECONDS = 5;
     /** The time for which a client may stall within a large request while other clients wait for its memory. */
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -70,6 +71,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private long lastActiveNanos;
     /** The number of bytes that the client had read at the last sweep. */
     private long taken;
+
     private long bookedBytes;
     private boolean evicted;
     private long closingSinceNanos;
@@ -82,6 +84,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private boolean talksOn;
     /** True once all output is sent and the remaining input is only drained. */
     private boolean ended;
+
     private volatile @Nullable Tracking tracking;
 
     Connection(Frontend frontend, Mode mode, LoopState loop, ClientIdentity peer) {
@@ -91,8 +94,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         this.tls = peer.hasTls();
         this.session = new Session(mode, peer.isLocal(), frontend.users());
         CrossGroupRouter router = loop.crossGroup(mode);
-        this.answers = new Answers(
-                this, router, new OutputBuffer(peer.channel(), frontend.settings(), loop.stats(), session));
+        this.answers =
+                new Answers(this, router, new OutputBuffer(peer.channel(), frontend.settings(), loop.stats(), session));
         this.execution = new RequestDispatcher(this, router, answers);
         this.input = new Input(this, execution, answers);
         this.lastActiveNanos = peer.openedNanos();
@@ -138,7 +141,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         // remaining replies.
         boolean wanted = closing || input.wantsMore();
         // After the end of input, Netty closes the connection if reading is enabled again.
-        if (!closed && !endOfInput && peer.channel().isActive() && peer.channel().config().isAutoRead() != wanted) {
+        if (!closed
+                && !endOfInput
+                && peer.channel().isActive()
+                && peer.channel().config().isAutoRead() != wanted) {
             peer.channel().config().setAutoRead(wanted);
         }
     }
@@ -250,8 +256,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     /** Returns whether {@code timeout} closes the connection. As in Redis, clients that wait for others are exempt. */
     private boolean isIdle(long nowNanos) {
         int timeoutSeconds = frontend.settings().timeoutSeconds();
-        return timeoutSeconds > 0 && nowNanos - lastActiveNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)
-                && answers.unanswered() == 0 && !session.listens() && !session.monitors() && !session.isFrontend();
+        return timeoutSeconds > 0
+                && nowNanos - lastActiveNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)
+                && answers.unanswered() == 0
+                && !session.listens()
+                && !session.monitors()
+                && !session.isFrontend();
     }
 
     /** Returns whether a closing client has exceeded its linger timeout. */
@@ -464,8 +474,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
                 return;
             }
             boolean deleted = session.account().isDeleted();
-            if (deleted && answers.waitingFor() != null || AccessCheck.hasLostStream(this)
-                    || execution.subscriptions().loseRight(before, session.account().user())) {
+            if (deleted && answers.waitingFor() != null
+                    || AccessCheck.hasLostStream(this)
+                    || execution
+                            .subscriptions()
+                            .loseRight(before, session.account().user())) {
                 kill();
             } else if (deleted) {
                 closeWhenAnswered();
@@ -523,7 +536,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     /** The approximate memory usage of this connection. */
     long memoryBytes() {
-        return FIXED_BYTES + (tls ? TLS_BYTES : 0) + input.capacity() + input.aheadBytes() + answers.output().bytes()
+        return FIXED_BYTES
+                + (tls ? TLS_BYTES : 0)
+                + input.capacity()
+                + input.aheadBytes()
+                + answers.output().bytes()
                 + execution.transactions().queuedBytes();
     }
 

@@ -42,9 +42,17 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
         long told = TOLD_NANOS.get();
         long now = System.nanoTime();
         if (now - told >= TimeUnit.SECONDS.toNanos(1) && TOLD_NANOS.compareAndSet(told, now)) {
-            log.warn(line, cause.getMessage(), ctx.channel().remoteAddress(), ctx.channel().localAddress());
+            log.warn(
+                    line,
+                    cause.getMessage(),
+                    ctx.channel().remoteAddress(),
+                    ctx.channel().localAddress());
         } else {
-            log.debug(line, cause.getMessage(), ctx.channel().remoteAddress(), ctx.channel().localAddress());
+            log.debug(
+                    line,
+                    cause.getMessage(),
+                    ctx.channel().remoteAddress(),
+                    ctx.channel().localAddress());
         }
     }
 

@@ -28,8 +28,8 @@ final class InboundWitness {
         if (args.is(2, ReadQuorum.Witness.ALL_GROUPS)) {
             checksAllGroups = true;
         } else if (checksAllGroups) {
-            statements.put(GroupEnvelope.group(args),
-                    new Statement(new ReadQuorum.Witness(args.text(3), args.number(4))));
+            statements.put(
+                    GroupEnvelope.group(args), new Statement(new ReadQuorum.Witness(args.text(3), args.number(4))));
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class Input {
     /** The maximum input to buffer while the client is in a blocking command. */
     private static final int READ_AHEAD_BYTES = 64 << 10;
+
     private static final long ASK_AGAIN_MILLIS = 10;
 
     private final Connection client;
@@ -191,9 +192,11 @@ final class Input {
     private boolean mayArrive(long bytes) {
         long max = longestBytes();
         if (bytes > max || share.isHopeless()) {
-            refuseRest(bytes > max ? "ERR Protocol error: invalid bulk length: " + bytes
-                    + " bytes, but the heap size (-Xmx) limits a request to " + max
-                    : "ERR buffer for large requests is full; retry, or raise -Xmx");
+            refuseRest(
+                    bytes > max
+                            ? "ERR Protocol error: invalid bulk length: " + bytes
+                                    + " bytes, but the heap size (-Xmx) limits a request to " + max
+                            : "ERR buffer for large requests is full; retry, or raise -Xmx");
             return false;
         }
         if (share.covers(Math.min(bytes + execution.transactions().queuedBytes(), max))) {
@@ -223,7 +226,8 @@ final class Input {
 
     /** True if other clients wait for memory held by a request whose progress depends on this client. */
     boolean keepsOthersWaiting() {
-        boolean waitsForUs = answers.isAlone() || (mustWait || stopped()) && !answers.output().hasUnsent();
+        boolean waitsForUs = answers.isAlone()
+                || (mustWait || stopped()) && !answers.output().hasUnsent();
         return share.isWanted() && !waitsForUs;
     }
 

@@ -50,12 +50,15 @@ public final class LoadingPorts implements AutoCloseable {
     public void open(List<String> bind, int port, Tls.@Nullable Accepting tls) {
         for (String name : bind) {
             try {
-                servers.add(RespServer.bind(new ServerBootstrap().group(loops).childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel client) {
-                        accept(client, tls);
-                    }
-                }), Bind.at(name, port), loops));
+                servers.add(RespServer.bind(
+                        new ServerBootstrap().group(loops).childHandler(new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel client) {
+                                accept(client, tls);
+                            }
+                        }),
+                        Bind.at(name, port),
+                        loops));
             } catch (IOException e) {
                 LOG.debug("not listening on {} port {}: {}", name, port, e.getMessage());
             }
@@ -89,7 +92,9 @@ public final class LoadingPorts implements AutoCloseable {
                 }
                 input.consumed(length);
             }
-            boolean closes = length < 0 || input.size() > REQUEST_MAX_BYTES || !ctx.channel().isWritable();
+            boolean closes = length < 0
+                    || input.size() > REQUEST_MAX_BYTES
+                    || !ctx.channel().isWritable();
             if (closes) {
                 answer(false, out);
             }
@@ -101,7 +106,9 @@ public final class LoadingPorts implements AutoCloseable {
 
         private void answer(boolean info, RespWriter out) {
             if (info) {
-                out.bulk(String.format(Locale.ROOT, "# Persistence\r\nloading:1\r\nloading_loaded_perc:%.2f\r\n",
+                out.bulk(String.format(
+                        Locale.ROOT,
+                        "# Persistence\r\nloading:1\r\nloading_loaded_perc:%.2f\r\n",
                         percent.getAsDouble()));
             } else {
                 out.error("LOADING Redis is loading the dataset in memory");

@@ -25,14 +25,20 @@ public final class OpenFiles {
     public static int clients(int wanted) {
         int max = clientsMax();
         if (wanted > max) {
-            LOG.warn("maxclients is {} instead of {}: the open file limit is {} (ulimit -n), of which {} are reserved"
-                    + " for internal use", max, wanted, filesMax(), KEPT);
+            LOG.warn(
+                    "maxclients is {} instead of {}: the open file limit is {} (ulimit -n), of which {} are reserved"
+                            + " for internal use",
+                    max,
+                    wanted,
+                    filesMax(),
+                    KEPT);
         }
         return Math.min(wanted, max);
     }
 
     private static long filesMax() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount() : Long.MAX_VALUE;
+                ? unix.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
     }
 }

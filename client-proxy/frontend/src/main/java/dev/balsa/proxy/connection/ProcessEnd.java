@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class ProcessEnd {
     /** A frontend that has been idle for this long is assumed to know the new leaders. */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private static final Set<String> NEVER_ANSWERED = Set.of("shutdown", "psync", "sync");
 
     private ProcessEnd() {}
@@ -17,7 +18,9 @@ final class ProcessEnd {
     /** Closes the connection between two replies, if it can be closed yet. */
     static void closeIfIdle(Connection client) {
         // The broker closes the links of its peers last.
-        if (client.closed() || client.leaves() || client.execution().subscriptions().isPeer()) {
+        if (client.closed()
+                || client.leaves()
+                || client.execution().subscriptions().isPeer()) {
             return;
         }
         if (client.answers().isBlocked() || NEVER_ANSWERED.contains(client.lastCommand())) {

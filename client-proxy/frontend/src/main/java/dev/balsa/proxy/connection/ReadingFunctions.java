@@ -60,7 +60,8 @@ final class ReadingFunctions implements ReplySink {
         Set<String> found = new HashSet<>();
         for (RespReply library : items(RespReply.parse(bytes, offset, length))) {
             for (RespReply function : items(value(library, "functions"))) {
-                if (items(value(function, "flags")).stream().anyMatch(flag -> text(flag).equals("no-writes"))) {
+                if (items(value(function, "flags")).stream()
+                        .anyMatch(flag -> text(flag).equals("no-writes"))) {
                     found.add(text(value(function, "name")));
                 }
             }

@@ -53,11 +53,13 @@ final class RequestDispatcher implements Requests {
     private CommandEntry lastEntry = Rejections.NOTHING;
     /** The origin ID of the executing command, if it comes from a NOLOOP tracking client of another process. */
     private long origin;
+
     private final ReadingFunctions functions;
     private final QueuedCommands queue = new QueuedCommands();
     private final InboundSession numbers = new InboundSession();
     /** Null unless the connection is the link of a follower. */
     private @Nullable InboundWitness witness;
+
     private volatile boolean postponed;
     /** The sink for replies while a command of a transaction executes. */
     private @Nullable ReplySink within;
@@ -113,8 +115,12 @@ final class RequestDispatcher implements Requests {
         }
         if (!usual && session.listens() && session.protocol() == 2 && !servesListeners(entry)) {
             String name = entry.debug() ? "debug" : entry.name();
-            reject(entry, transactions.rejected(args, "ERR Can't execute '" + name + "': only (P|S)SUBSCRIBE / "
-                    + "(P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
+            reject(
+                    entry,
+                    transactions.rejected(
+                            args,
+                            "ERR Can't execute '" + name + "': only (P|S)SUBSCRIBE / "
+                                    + "(P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
             return true;
         }
         boolean queued = !usual && transactions.queues(entry);
@@ -255,7 +261,8 @@ final class RequestDispatcher implements Requests {
 
     /** A script whose keys belong to several groups. */
     private boolean dispatchCrossGroupScript(CommandEntry entry, Args args) {
-        return answers.unanswered() == 0 && scripts.mayGo(entry, args, router.coordinatorGroup(args))
+        return answers.unanswered() == 0
+                && scripts.mayGo(entry, args, router.coordinatorGroup(args))
                 && runAcrossGroups(entry, args);
     }
 
@@ -266,7 +273,8 @@ final class RequestDispatcher implements Requests {
         Pending pending = take(entry).script(scripts.takeSent());
         answers.awaitAlone(pending);
         session.commandDone();
-        crossGroup.submit(pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
+        crossGroup.submit(
+                pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
         return true;
     }
 
@@ -294,9 +302,15 @@ final class RequestDispatcher implements Requests {
     /** Returns whether a subscribed RESP2 client may send the command, whose reply must not look like a message. */
     private static boolean servesListeners(CommandEntry entry) {
         return switch (entry.name()) {
-            case "subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ssubscribe", "sunsubscribe", "ping", "quit",
-                    "reset" ->
-                true;
+            case "subscribe",
+                    "unsubscribe",
+                    "psubscribe",
+                    "punsubscribe",
+                    "ssubscribe",
+                    "sunsubscribe",
+                    "ping",
+                    "quit",
+                    "reset" -> true;
             default -> false;
         };
     }
@@ -422,7 +436,8 @@ final class RequestDispatcher implements Requests {
         CommandEntry entry = frontend.commands().find(inner);
         int group = GroupEnvelope.group(args);
         // AccessCheck lets only frontends and unrestricted users get here.
-        String refusal = group < 0 ? "ERR invalid group id"
+        String refusal = group < 0
+                ? "ERR invalid group id"
                 : Rejections.check(entry, inner, frontend.commands(), session, frontend.settings());
         if (refusal != null || entry == null) {
             reject(entry, refusal == null ? "" : refusal);
@@ -430,7 +445,11 @@ final class RequestDispatcher implements Requests {
         }
         return entry.kind() == CommandEntry.Kind.PUBSUB
                 ? !isPaused(entry, inner) && subscriptions.execute(entry, inner)
-                : toGroup(entry, inner, group, SlotMap.NONE,
+                : toGroup(
+                        entry,
+                        inner,
+                        group,
+                        SlotMap.NONE,
                         numbers.replies(answers, entry, inner, group, answers.lastPlace() + 1),
                         session.isFrontend() && GroupEnvelope.assumesOneGroup(args));
     }
@@ -441,8 +460,8 @@ final class RequestDispatcher implements Requests {
         return toGroup(entry, args, group, slot, sink, needsAll && session.mode() == Mode.PLAIN);
     }
 
-    private boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink,
-            boolean assumesOneGroup) {
+    private boolean toGroup(
+            CommandEntry entry, Args args, int group, int slot, ReplySink sink, boolean assumesOneGroup) {
         if (within != null) {
             router.submit(take(entry).target(group, slot), args);
             return true;
@@ -457,12 +476,15 @@ final class RequestDispatcher implements Requests {
         if (submissions.mustWait(entry, args, group) || (waits || isLong) && answers.unanswered() > 0) {
             return false;
         }
-        long confirmedTerm = witness == null || entry.writes() ? 0
+        long confirmedTerm = witness == null || entry.writes()
+                ? 0
                 : witness.check(group, router.readQuorum(group), answers.unanswered() == 0);
         if (confirmedTerm == InboundWitness.WAIT) {
             return false;
         }
-        Pending pending = take(entry, counted(entry, sink)).target(group, slot).confirmedTerm(confirmedTerm)
+        Pending pending = take(entry, counted(entry, sink))
+                .target(group, slot)
+                .confirmedTerm(confirmedTerm)
                 .assumesOneGroup(assumesOneGroup);
         if (entry.runsScript()) {
             pending.script(scripts.takeSent());
@@ -486,7 +508,8 @@ final class RequestDispatcher implements Requests {
     /** A request with its own sink belongs to a transaction. */
     private ReplySink counted(CommandEntry entry, ReplySink sink) {
         return sink != answers && TransactionReplies.areOf(entry)
-                ? new TransactionReplies(sink, loop, loop.stats(session), queue.ofGroup()) : sink;
+                ? new TransactionReplies(sink, loop, loop.stats(session), queue.ofGroup())
+                : sink;
     }
 
     private boolean dispatchCrossGroup(CommandEntry entry, Args args, int target) {

@@ -41,6 +41,7 @@ public final class RespServer implements AutoCloseable {
      * accept queue full waits for a second.
      */
     private static final int ACCEPTED_MAX = 256;
+
     private static final int CLOSE_SECONDS = 5;
 
     private final Channel channel;
@@ -69,35 +70,49 @@ public final class RespServer implements AutoCloseable {
     public static RespServer listen(
             Frontend frontend, Mode mode, InetSocketAddress address, EventLoopGroup loops, Tls.@Nullable Accepting tls)
             throws IOException {
-        return bind(bootstrap(frontend, loops, client -> accept(frontend, mode, client, tls, ""))
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true), address, loops);
+        return bind(
+                bootstrap(frontend, loops, client -> accept(frontend, mode, client, tls, ""))
+                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true),
+                address,
+                loops);
     }
 
     /** Listens for Sentinel clients. */
-    static RespServer listenForSentinelClients(Frontend frontend, String password, InetSocketAddress address,
-            EventLoopGroup loops, Tls.@Nullable Accepting tls) throws IOException {
-        return bind(bootstrap(frontend, loops, client -> {
-            if (!frontend.clients().enter(frontend.settings().maxclients())) {
-                frontend.stats().connectionRejected();
-                var _ = client.close();
-                return;
-            }
-            IoTransport.keepAlive(client, frontend.settings().keepaliveSeconds());
-            if (tls != null) {
-                client.pipeline().addLast(tls.handler(client));
-            }
-            client.pipeline().addLast(new SentinelConnection(frontend, client, password, tls != null));
-        }), address, loops);
+    static RespServer listenForSentinelClients(
+            Frontend frontend,
+            String password,
+            InetSocketAddress address,
+            EventLoopGroup loops,
+            Tls.@Nullable Accepting tls)
+            throws IOException {
+        return bind(
+                bootstrap(frontend, loops, client -> {
+                    if (!frontend.clients().enter(frontend.settings().maxclients())) {
+                        frontend.stats().connectionRejected();
+                        var _ = client.close();
+                        return;
+                    }
+                    IoTransport.keepAlive(client, frontend.settings().keepaliveSeconds());
+                    if (tls != null) {
+                        client.pipeline().addLast(tls.handler(client));
+                    }
+                    client.pipeline().addLast(new SentinelConnection(frontend, client, password, tls != null));
+                }),
+                address,
+                loops);
     }
 
     static RespServer bind(ServerBootstrap bootstrap, InetSocketAddress address, EventLoopGroup loops)
             throws IOException {
-        ChannelFuture bound = bootstrap.channel(IoTransport.of(loops).listening())
+        ChannelFuture bound = bootstrap
+                .channel(IoTransport.of(loops).listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .bind(address).awaitUninterruptibly();
+                .bind(address)
+                .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
+            throw new IOException(
+                    "cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
         }
         return new RespServer(bound.channel());
     }
@@ -111,8 +126,8 @@ public final class RespServer implements AutoCloseable {
         IoTransport transport = IoTransport.of(loops);
         try {
             socket.clear();
-            ChannelFuture bound = bootstrap(frontend, loops,
-                    client -> accept(frontend, Mode.PLAIN, client, null, socket.shown()))
+            ChannelFuture bound = bootstrap(
+                            frontend, loops, client -> accept(frontend, Mode.PLAIN, client, null, socket.shown()))
                     .channel(socket.listening(transport))
                     .childOption(ChannelOption.ALLOW_HALF_CLOSURE, transport != IoTransport.NIO)
                     .bind(socket.address(transport))
@@ -131,9 +146,11 @@ public final class RespServer implements AutoCloseable {
         return new ServerBootstrap()
                 .group(loops)
                 .option(ChannelOption.SO_BACKLOG, frontend.settings().tcpBacklog())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
-                        .respectMaybeMoreData(false)
-                        .maxMessagesPerRead(ACCEPTED_MAX))
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator()
+                                .respectMaybeMoreData(false)
+                                .maxMessagesPerRead(ACCEPTED_MAX))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel client) {
@@ -184,8 +201,13 @@ public final class RespServer implements AutoCloseable {
         }
         LoopState loop = frontend.loop(client.eventLoop());
         long id = frontend.clients().nextId();
-        Connection connection = new Connection(frontend, mode, loop, file.isEmpty() ? ClientIdentity.of(id, client)
-                : new ClientIdentity(id, client, file, file, System.nanoTime()));
+        Connection connection = new Connection(
+                frontend,
+                mode,
+                loop,
+                file.isEmpty()
+                        ? ClientIdentity.of(id, client)
+                        : new ClientIdentity(id, client, file, file, System.nanoTime()));
         // StartupGate decides on a provisional session, but the users may have been confirmed in the meantime.
         keptOut |= !usersKnown && !connection.session().isProvisional() && file.isEmpty() && frontend.keepsOut(client);
         if (full || keptOut) {

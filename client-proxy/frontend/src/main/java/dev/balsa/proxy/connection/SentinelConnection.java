@@ -64,10 +64,12 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         frontend.sentinel().listen(listener);
         // A process that has just started would advertise itself.
-        frontend.channels().source().whenEstablished(() -> channel.eventLoop().execute(() -> {
-            established = true;
-            executeAll();
-        }));
+        frontend.channels()
+                .source()
+                .whenEstablished(() -> channel.eventLoop().execute(() -> {
+                    established = true;
+                    executeAll();
+                }));
     }
 
     @Override
@@ -135,9 +137,12 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter {
             case "unsubscribe", "punsubscribe" -> unsubscribe(name, name.startsWith("p") ? patterns : channels);
             case "ping" -> ping();
             case "client" -> out.ok();
-            case "info" -> out.verbatim("txt", "# Server\r\nredis_version:" + Frontend.REDIS_VERSION
-                    + "\r\nredis_mode:sentinel\r\n\r\n# Sentinel\r\nsentinel_masters:"
-                    + frontend.settings().sentinelNames().size() + "\r\n");
+            case "info" ->
+                out.verbatim(
+                        "txt",
+                        "# Server\r\nredis_version:" + Frontend.REDIS_VERSION
+                                + "\r\nredis_mode:sentinel\r\n\r\n# Sentinel\r\nsentinel_masters:"
+                                + frontend.settings().sentinelNames().size() + "\r\n");
             case "role" -> {
                 out.array(2);
                 out.bulk("sentinel");
@@ -197,7 +202,9 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter {
     }
 
     private List<ChannelName> named() {
-        return IntStream.range(1, args.count()).mapToObj(i -> ChannelName.of(args, i)).toList();
+        return IntStream.range(1, args.count())
+                .mapToObj(i -> ChannelName.of(args, i))
+                .toList();
     }
 
     private void subscribe(String word, Set<ChannelName> names) {
@@ -238,7 +245,8 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter {
                 if (channels.contains(event.channel())) {
                     deliver(ChannelKind.CHANNEL, event.channel(), event);
                 }
-                patterns.stream().filter(pattern -> pattern.matches(event.channel()))
+                patterns.stream()
+                        .filter(pattern -> pattern.matches(event.channel()))
                         .forEach(pattern -> deliver(ChannelKind.PATTERN, pattern, event));
             }
             flush(false);

@@ -30,8 +30,8 @@ public record SocketFile(Path file, int rights, String group) {
 
     /** @param values looks up the value of a directive */
     public static SocketFile of(Path file, UnaryOperator<String> values) {
-        return new SocketFile(file, Integer.parseInt(values.apply("unixsocketperm"), OCTAL),
-                values.apply("unixsocketgroup"));
+        return new SocketFile(
+                file, Integer.parseInt(values.apply("unixsocketperm"), OCTAL), values.apply("unixsocketgroup"));
     }
 
     Class<? extends ServerChannel> listening(IoTransport transport) {
@@ -49,7 +49,8 @@ public record SocketFile(Path file, int rights, String group) {
     /** Deletes a stale socket file left by a killed process, which would prevent binding. */
     void clear() throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).isOther()) {
+            if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                    .isOther()) {
                 throw new IOException("the file exists and is not a socket");
             }
             Files.delete(file);
@@ -59,8 +60,9 @@ public record SocketFile(Path file, int rights, String group) {
     /** Sets the group and permissions of the socket file. */
     void open() throws IOException {
         if (!group.isEmpty()) {
-            Files.getFileAttributeView(file, PosixFileAttributeView.class).setGroup(
-                    file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
+            Files.getFileAttributeView(file, PosixFileAttributeView.class)
+                    .setGroup(
+                            file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
         }
         if (rights != 0) {
             Set<PosixFilePermission> all = EnumSet.noneOf(PosixFilePermission.class);

@@ -18,13 +18,47 @@ final class StartupGate {
     private static final long RETRY_MILLIS = 10;
     /** MULTI is among them, so that a refusal cannot make the queued commands run on their own. */
     private static final Set<String> PROVISIONAL_COMMANDS = Set.of(
-            "auth", "hello", "quit", "reset", "ping", "echo", "select", "readonly", "readwrite", "multi", "exec",
-            "discard", "acl|whoami", "client|id", "client|info", "client|getname", "client|setname", "client|setinfo",
-            "client|reply", "command", "command|count", "command|docs", "command|info", "info", "role", "time",
-            "config|get", "cluster|info", "cluster|myid", "cluster|nodes", "cluster|shards", "cluster|slots",
-            "script|kill", "function|kill", "shutdown");
+            "auth",
+            "hello",
+            "quit",
+            "reset",
+            "ping",
+            "echo",
+            "select",
+            "readonly",
+            "readwrite",
+            "multi",
+            "exec",
+            "discard",
+            "acl|whoami",
+            "client|id",
+            "client|info",
+            "client|getname",
+            "client|setname",
+            "client|setinfo",
+            "client|reply",
+            "command",
+            "command|count",
+            "command|docs",
+            "command|info",
+            "info",
+            "role",
+            "time",
+            "config|get",
+            "cluster|info",
+            "cluster|myid",
+            "cluster|nodes",
+            "cluster|shards",
+            "cluster|slots",
+            "script|kill",
+            "function|kill",
+            "shutdown");
 
-    enum Verdict { PASS, WAIT, REFUSE }
+    enum Verdict {
+        PASS,
+        WAIT,
+        REFUSE
+    }
 
     private final Connection client;
     private boolean hasWaited;
@@ -66,7 +100,9 @@ final class StartupGate {
             client.closeWhenAnswered();
             return false;
         }
-        if (anonymous && !client.peer().isLocal() && client.frontend().keepsOut(client.peer().channel())) {
+        if (anonymous
+                && !client.peer().isLocal()
+                && client.frontend().keepsOut(client.peer().channel())) {
             session.stranger(ProtectedMode.DENIED);
         }
         client.sessionChanged();
@@ -76,16 +112,19 @@ final class StartupGate {
     private boolean runsProvisionally(Args args) {
         CommandEntry entry = client.frontend().commands().find(args);
         // These get their usual errors.
-        if (entry == null || !entry.spec().accepts(args.count()) || client.session().strangersError() != null) {
+        if (entry == null
+                || !entry.spec().accepts(args.count())
+                || client.session().strangersError() != null) {
             return true;
         }
         if (InternalCommand.AT.is(entry.name())) {
             entry = client.frontend().commands().find(GroupEnvelope.inner(args));
         }
-        return entry != null && switch (InternalCommand.named(entry.name())) {
-            case null -> PROVISIONAL_COMMANDS.contains(entry.name());
-            case BACKUPS, EVENTS, FEEDS, GENERATION, HEALTH, HELP, HISTORY, MAP, RECOVER, STATUS -> true;
-            default -> false;
-        };
+        return entry != null
+                && switch (InternalCommand.named(entry.name())) {
+                    case null -> PROVISIONAL_COMMANDS.contains(entry.name());
+                    case BACKUPS, EVENTS, FEEDS, GENERATION, HEALTH, HELP, HISTORY, MAP, RECOVER, STATUS -> true;
+                    default -> false;
+                };
     }
 }

@@ -28,8 +28,10 @@ final class WebRequests {
         long now = System.nanoTime();
         long said = saidNanos.get();
         if (now - said >= SILENCE_NANOS && saidNanos.compareAndSet(said, now)) {
-            log.warn("closing client {}: it sent an HTTP request, possibly a cross-protocol scripting attack from a"
-                    + " web page", from);
+            log.warn(
+                    "closing client {}: it sent an HTTP request, possibly a cross-protocol scripting attack from a"
+                            + " web page",
+                    from);
         }
     }
 }

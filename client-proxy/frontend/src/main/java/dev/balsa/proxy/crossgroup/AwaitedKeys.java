@@ -59,8 +59,11 @@ final class AwaitedKeys implements Backend, ReplySink {
             return;
         }
         if (untilNanos != 0) {
-            alarm = whole.loop().schedule(() -> end(() -> router.answerNil(whole)), untilNanos - System.nanoTime(),
-                    TimeUnit.NANOSECONDS);
+            alarm = whole.loop()
+                    .schedule(
+                            () -> end(() -> router.answerNil(whole)),
+                            untilNanos - System.nanoTime(),
+                            TimeUnit.NANOSECONDS);
         }
         questions.forEach((group, words) -> {
             Args args = RequestBytes.request(words);
@@ -70,7 +73,9 @@ final class AwaitedKeys implements Backend, ReplySink {
                 retryAfter(PAUSE_MILLIS);
             } else if (!ended) {
                 Pending part = new Pending().begin(this, whole.loop(), entry);
-                part.session(whole.database(), 2, whole.clientId()).target(group, SlotMap.NONE).servedBy(backend);
+                part.session(whole.database(), 2, whole.clientId())
+                        .target(group, SlotMap.NONE)
+                        .servedBy(backend);
                 parts.add(part);
                 backend.submit(part, args);
             }
@@ -122,8 +127,8 @@ final class AwaitedKeys implements Backend, ReplySink {
 
     @Override
     public void replied(Pending part, byte[] bytes, int offset, int length) {
-        String error = bytes[offset] != '-' ? ""
-                : ReplyBytes.errorLine(Arrays.copyOfRange(bytes, offset, offset + length));
+        String error =
+                bytes[offset] != '-' ? "" : ReplyBytes.errorLine(Arrays.copyOfRange(bytes, offset, offset + length));
         part.keepReply(bytes, offset, 0);
         if (error.startsWith(TOO_MANY_BLOCKED) || error.startsWith("OOM ")) {
             end(() -> router.fail(whole, error));

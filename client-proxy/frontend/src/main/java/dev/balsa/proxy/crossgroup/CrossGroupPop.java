@@ -71,7 +71,8 @@ final class CrossGroupPop extends GroupByGroup {
             String kind = name.startsWith("bz") ? "ZSET" : "LIST";
             Map<Integer, List<byte[]>> questions = new TreeMap<>();
             for (int at = keysAt; at < keysEnd; at++) {
-                questions.computeIfAbsent(groupAt(at), _ -> InternalCommand.AWAIT.words(kind))
+                questions
+                        .computeIfAbsent(groupAt(at), _ -> InternalCommand.AWAIT.words(kind))
                         .add(args.copy(at));
             }
             await(questions, untilNanos);

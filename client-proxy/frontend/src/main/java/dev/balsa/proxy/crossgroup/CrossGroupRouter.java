@@ -45,14 +45,19 @@ public final class CrossGroupRouter {
 
     /** Returns whether a command that no single group serves should go through {@link Router#split}. */
     public boolean isSplit(CommandEntry entry, int target, Args args) {
-        return target == Router.SEVERAL && entry.kind() == CommandEntry.Kind.SPLIT && router.mode() == Mode.PLAIN
+        return target == Router.SEVERAL
+                && entry.kind() == CommandEntry.Kind.SPLIT
+                && router.mode() == Mode.PLAIN
                 && !staysWhole(entry, args);
     }
 
     /** Returns whether a command that could be split by group runs atomically instead. */
     private boolean staysWhole(CommandEntry entry, Args args) {
-        boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : router.limits().splitsNothing()
-                && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
+        boolean wanted = entry.name().equals("mset")
+                ? args.count() % 2 == 1
+                : router.limits().splitsNothing()
+                        && (entry.kind() == CommandEntry.Kind.SPLIT
+                                || entry.name().startsWith("flush"));
         return wanted && mayRunTransaction(args);
     }
 
@@ -62,7 +67,8 @@ public final class CrossGroupRouter {
     }
 
     private boolean mayRunTransaction(Args args) {
-        return router.spansGroups() && System.nanoTime() - unsupportedNanos >= UNSUPPORTED_NANOS
+        return router.spansGroups()
+                && System.nanoTime() - unsupportedNanos >= UNSUPPORTED_NANOS
                 && LongCommands.bytes(args) <= router.limits().crossGroupMaxBytes();
     }
 
@@ -86,9 +92,12 @@ public final class CrossGroupRouter {
             case SPLIT, KEYED -> router.fail(pending, crossSlot(pending.entry(), args));
             case ANY_GROUP -> router.submit(pending.target(router.anyGroup(router.slots()), SlotMap.NONE), args);
             case ALL_GROUPS -> new EveryGroup(router, pending).start(groupsInView(), args);
-            case ONLY_GROUP -> router.fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
-                    + " is not supported: the databases are spread over several groups, which cannot be changed"
-                    + " atomically");
+            case ONLY_GROUP ->
+                router.fail(
+                        pending,
+                        "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
+                                + " is not supported: the databases are spread over several groups, which cannot be changed"
+                                + " atomically");
             case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB, SEARCH -> submitToAdmin(pending, args);
         }
     }

@@ -47,7 +47,8 @@ final class CrossGroupStreamRead extends GroupByGroup {
         if (layout.streams() == 0) {
             withoutWaiting(router.slots().groupOf(0), words(0, args.count()), this::answer);
         } else if (layout.hasFeed(args)) {
-            router.fail(whole,
+            router.fail(
+                    whole,
                     "ERR a feed must be the only stream in the command: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
         } else {
             if (consumes) {
@@ -73,8 +74,8 @@ final class CrossGroupStreamRead extends GroupByGroup {
             if (run.to() - run.from() == layout.streams()) {
                 // All streams are in one group: route the command normally, with IDs that stay valid at the next
                 // leader.
-                whole.notExecuted(new Refusal.Migrating(Slots.slot(args, run.from())),
-                        RequestBytes.request(part(run, found)));
+                whole.notExecuted(
+                        new Refusal.Migrating(Slots.slot(args, run.from())), RequestBytes.request(part(run, found)));
             } else if (found) {
                 findIds();
             } else {
@@ -87,8 +88,10 @@ final class CrossGroupStreamRead extends GroupByGroup {
     private List<byte[]> part(Run run, boolean withFoundIds) {
         List<byte[]> command = words(0, layout.keysAt());
         command.addAll(words(run.from(), run.to()));
-        command.addAll(withFoundIds && !consumes ? ids.subList(run.from() - layout.keysAt(), run.to() - layout.keysAt())
-                : words(run.from() + layout.streams(), run.to() + layout.streams()));
+        command.addAll(
+                withFoundIds && !consumes
+                        ? ids.subList(run.from() - layout.keysAt(), run.to() - layout.keysAt())
+                        : words(run.from() + layout.streams(), run.to() + layout.streams()));
         return command;
     }
 
@@ -138,7 +141,9 @@ final class CrossGroupStreamRead extends GroupByGroup {
 
     private void awaitEntries() {
         Map<Integer, List<byte[]>> questions = new TreeMap<>();
-        IntStream.range(layout.keysAt(), layout.idsAt()).boxed().collect(Collectors.groupingBy(this::groupAt))
+        IntStream.range(layout.keysAt(), layout.idsAt())
+                .boxed()
+                .collect(Collectors.groupingBy(this::groupAt))
                 .forEach((group, keys) -> {
                     var words = RequestBytes.words("XREAD", "COUNT", 1, "BLOCK", consumes ? LOOK_MILLIS : 0, "STREAMS");
                     keys.forEach(at -> words.add(args.copy(at)));

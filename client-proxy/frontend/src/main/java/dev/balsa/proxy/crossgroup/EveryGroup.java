@@ -34,7 +34,9 @@ final class EveryGroup {
     /** Executes the command on these groups, which are ordered by their first slots, and replies. */
     void start(int[] served, Args args) {
         int[] groups = whole.spec().killsScript()
-                ? IntStream.concat(Arrays.stream(served), router.busyFollowers(whole.entry())).distinct().toArray()
+                ? IntStream.concat(Arrays.stream(served), router.busyFollowers(whole.entry()))
+                        .distinct()
+                        .toArray()
                 : served;
         if (groups.length == 0) {
             nothingHere();
@@ -50,18 +52,20 @@ final class EveryGroup {
             case "randomkey" -> randomKey(groups, args);
             case "function|load", "function|delete", "function|flush", "function|restore" ->
                 changeFunctions(groups, RequestBytes.copy(args));
-            default -> new GroupRequests(router, whole) {
-                @Override
-                protected boolean isFailure(byte[] reply) {
-                    return super.isFailure(reply) && !entry.spec().killsScript()
-                            && !(entry.name().equals("script|show") && isUnknownScript(reply));
-                }
+            default ->
+                new GroupRequests(router, whole) {
+                    @Override
+                    protected boolean isFailure(byte[] reply) {
+                        return super.isFailure(reply)
+                                && !entry.spec().killsScript()
+                                && !(entry.name().equals("script|show") && isUnknownScript(reply));
+                    }
 
-                @Override
-                protected void complete(byte[][] replies) {
-                    merge(replies);
-                }
-            }.submit(entry, groups, args);
+                    @Override
+                    protected void complete(byte[][] replies) {
+                        merge(replies);
+                    }
+                }.submit(entry, groups, args);
         }
     }
 
@@ -73,8 +77,10 @@ final class EveryGroup {
         new GroupRequests(router, whole) {
             @Override
             protected void complete(byte[][] replies) {
-                int[] others = router.map().groups().stream().mapToInt(ClusterMap.Group::id)
-                        .filter(group -> Arrays.stream(owners).noneMatch(owner -> owner == group)).toArray();
+                int[] others = router.map().groups().stream()
+                        .mapToInt(ClusterMap.Group::id)
+                        .filter(group -> Arrays.stream(owners).noneMatch(owner -> owner == group))
+                        .toArray();
                 if (router.mode() == Mode.CLUSTER || others.length == 0) {
                     merge(replies);
                 } else {
@@ -147,12 +153,17 @@ final class EveryGroup {
             case "script|exists" -> existsSomewhere(replies, out);
             case "script|kill", "function|kill" -> killed(replies, out);
             case "function|stats" -> {
-                byte[] busy = Arrays.stream(replies).filter(EveryGroup::reportsRunningScript).findFirst()
+                byte[] busy = Arrays.stream(replies)
+                        .filter(EveryGroup::reportsRunningScript)
+                        .findFirst()
                         .orElse(replies[0]);
                 out.raw(busy, 0, busy.length);
             }
             case "script|show" -> {
-                byte[] text = Arrays.stream(replies).filter(reply -> reply[0] != '-').findFirst().orElse(replies[0]);
+                byte[] text = Arrays.stream(replies)
+                        .filter(reply -> reply[0] != '-')
+                        .findFirst()
+                        .orElse(replies[0]);
                 out.raw(text, 0, text.length);
             }
             default -> out.ok();
@@ -238,8 +249,10 @@ final class EveryGroup {
     }
 
     private static byte[] firstKey(byte[] preferred, byte[][] others) {
-        return Stream.concat(Stream.of(preferred), Arrays.stream(others)).filter(reply -> !ReplyBytes.isNil(reply, 0))
-                .findFirst().orElse(preferred);
+        return Stream.concat(Stream.of(preferred), Arrays.stream(others))
+                .filter(reply -> !ReplyBytes.isNil(reply, 0))
+                .findFirst()
+                .orElse(preferred);
     }
 
     private static int pick(long[] weights) {

@@ -60,13 +60,17 @@ final class EverySlot {
                 again();
                 return;
             }
-            ask(whole.entry(), groups, args, replies -> ask(held, groups, question, behind -> {
-                if (Arrays.deepEquals(before, behind)) {
-                    answer.accept(replies);
-                } else {
-                    again();
-                }
-            }));
+            ask(
+                    whole.entry(),
+                    groups,
+                    args,
+                    replies -> ask(held, groups, question, behind -> {
+                        if (Arrays.deepEquals(before, behind)) {
+                            answer.accept(replies);
+                        } else {
+                            again();
+                        }
+                    }));
         });
     }
 
@@ -75,8 +79,9 @@ final class EverySlot {
             @Override
             protected boolean isFailure(byte[] reply) {
                 // An older release does not know the query.
-                return super.isFailure(reply) && (Router.visitsEverySlot(entry)
-                        || !ReplyBytes.errorLine(reply).startsWith("ERR"));
+                return super.isFailure(reply)
+                        && (Router.visitsEverySlot(entry)
+                                || !ReplyBytes.errorLine(reply).startsWith("ERR"));
             }
 
             @Override
@@ -87,7 +92,8 @@ final class EverySlot {
     }
 
     private long slots(int[] groups, byte[][] held) {
-        return IntStream.range(0, groups.length).mapToLong(i -> OwnedSlots.count(held[i], groups[i], router.slots()))
+        return IntStream.range(0, groups.length)
+                .mapToLong(i -> OwnedSlots.count(held[i], groups[i], router.slots()))
                 .sum();
     }
 
@@ -97,8 +103,12 @@ final class EverySlot {
             return;
         }
         // Include groups that have received their first slots in the meantime.
-        var _ = whole.loop().schedule(
-                () -> start(router.map().groups().stream().mapToInt(ClusterMap.Group::id).toArray()),
-                AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = whole.loop()
+                .schedule(
+                        () -> start(router.map().groups().stream()
+                                .mapToInt(ClusterMap.Group::id)
+                                .toArray()),
+                        AGAIN_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 }

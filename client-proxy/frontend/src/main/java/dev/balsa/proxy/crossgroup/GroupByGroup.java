@@ -71,8 +71,13 @@ abstract class GroupByGroup {
     final void withoutWaiting(int group, List<byte[]> command, Consumer<byte[]> then) {
         InternalCommand exec = whole.entry().writes() ? InternalCommand.EXEC_FREE : InternalCommand.EXEC_READ;
         List<byte[]> words = exec.words(0, whole.database(), command.size(), command);
-        send(group, words, reply -> then.accept(reply[0] == '-' ? reply
-                : Arrays.copyOfRange(reply, ReplyBytes.lineEnd(reply, 0), reply.length)));
+        send(
+                group,
+                words,
+                reply -> then.accept(
+                        reply[0] == '-'
+                                ? reply
+                                : Arrays.copyOfRange(reply, ReplyBytes.lineEnd(reply, 0), reply.length)));
     }
 
     /** @param then called with the reply; if there is none, the command fails or restarts */
@@ -81,13 +86,14 @@ abstract class GroupByGroup {
             switch (response) {
                 // Avoid recursion: a local group may reply synchronously, and there may be thousands of keys.
                 case Response.Reply(byte[] reply) -> whole.loop().execute(() -> then.accept(reply));
-                case Response.Refused(Refusal why, _) -> {
+                case Response.Refused(Refusal why, var _) -> {
                     if (!answersWithTaken()) {
                         notDone(why);
                     }
                 }
                 case Response.Unknown _ ->
-                    whole.outcomeUnknown("the outcome of a part of " + whole.entry().name() + " is unknown");
+                    whole.outcomeUnknown(
+                            "the outcome of a part of " + whole.entry().name() + " is unknown");
             }
         });
     }

@@ -24,7 +24,12 @@ import java.util.stream.IntStream;
 public record RoutedClient(Router router, EventLoopClock clock, int database, int protocol, long id, long origin)
         implements GroupClient {
     public RoutedClient(Router router, Pending whole) {
-        this(router, new EventLoopClock(whole.loop()), whole.database(), whole.protocol(), whole.clientId(),
+        this(
+                router,
+                new EventLoopClock(whole.loop()),
+                whole.database(),
+                whole.protocol(),
+                whole.clientId(),
                 whole.origin());
     }
 

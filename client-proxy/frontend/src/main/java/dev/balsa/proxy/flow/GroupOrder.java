@@ -26,6 +26,7 @@ final class GroupOrder {
     private @Nullable Object[] readPaths = NO_PATHS;
     /** The backend that the writes and the ordered reads have taken, and its group. */
     private @Nullable Backend[] backends = NO_BACKENDS;
+
     private int[] backendGroups = NOTHING;
     /** The database and protocol of the last request; see {@link #link}. */
     private int[] links = NOTHING;
@@ -81,7 +82,8 @@ final class GroupOrder {
     }
 
     /** Returns the recorded backend while writes, or the reads that follow them, are in flight; otherwise null. */
-    @Nullable Backend backendOfWrites(int group) {
+    @Nullable
+    Backend backendOfWrites(int group) {
         boolean recorded = backends.length > 0 && backendGroups[place(group)] == group;
         return recorded && (hasWrites(group) || hasOrderedReads(group)) ? backends[place(group)] : null;
     }

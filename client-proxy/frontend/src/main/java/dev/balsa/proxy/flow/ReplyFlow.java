@@ -25,6 +25,7 @@ public final class ReplyFlow {
     private static final Logger log = LoggerFactory.getLogger(ReplyFlow.class);
     /** The assumed reply size of a new connection, until its actual replies are seen. */
     private static final int EXPECTED_FIRST_BYTES = 256 << 10;
+
     private static final int EXPECTED_MIN_BYTES = 4 << 10;
     private static final int BOOKED_STEP_BYTES = 16 << 10;
     /** The maximum amount of an incoming reply that is buffered before the client reads it. */
@@ -36,6 +37,7 @@ public final class ReplyFlow {
     private final OutputBuffer output;
     /** The estimated size of a large reply: the recent maximum, which decays by 1/16 with each reply. */
     private int expectedBytes = EXPECTED_FIRST_BYTES;
+
     private long aheadBytes;
     private long bookedBytes;
     private boolean cut;

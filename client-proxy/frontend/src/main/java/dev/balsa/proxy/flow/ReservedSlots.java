@@ -51,8 +51,11 @@ final class ReservedSlots {
             return slots;
         }
         CrossGroupCommand command = new CrossGroupCommand(commands, 0, args);
-        return command.mayUseAnyKey() ? new int[0]
-                : command.keys().stream().mapToInt(key -> Slots.slot(key, 0, key.length)).toArray();
+        return command.mayUseAnyKey()
+                ? new int[0]
+                : command.keys().stream()
+                        .mapToInt(key -> Slots.slot(key, 0, key.length))
+                        .toArray();
     }
 
     void clear() {

@@ -43,6 +43,7 @@ public final class Submissions implements Split.Owner {
     private SlotMap admittedBy;
     /** A refused request whose keys span several groups after a migration. No request may overtake it. */
     private @Nullable Pending crossGroup;
+
     private boolean retryScheduled;
     private boolean closed;
 
@@ -64,7 +65,8 @@ public final class Submissions implements Split.Owner {
 
     /** Returns whether the command must wait for earlier requests of this connection. */
     public boolean mustWait(CommandEntry entry, Args args, int group) {
-        return mustWait(entry, group, session.database(), session.protocol()) || admittedBy != routedBy
+        return mustWait(entry, group, session.database(), session.protocol())
+                || admittedBy != routedBy
                 || reserved.conflictsWith(router.commands(), entry, args);
     }
 
@@ -77,9 +79,12 @@ public final class Submissions implements Split.Owner {
             }
         }
         // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
-        return routedBy != router.slots() || order.mustWait(entry, group) || hasWritesAtFormerLeader(group)
+        return routedBy != router.slots()
+                || order.mustWait(entry, group)
+                || hasWritesAtFormerLeader(group)
                 || order.isOtherLink(group, database, protocol) && !router.isLocal(group)
-                || (order.hasLeasedReads(group) ? !router.isLeasable(entry, group)
+                || (order.hasLeasedReads(group)
+                        ? !router.isLeasable(entry, group)
                         : order.hasReads(group) && order.isOtherPath(group, router.path(group)))
                 || detours > DETOURS_MAX && !order.hasWrites(group) && order.hasLeaderRequests(group);
     }
@@ -111,9 +116,9 @@ public final class Submissions implements Split.Owner {
             order.readsTake(pending.group(), router.path(pending.group()));
         }
         boolean afterRead = order.hasReads(pending.group()) || order.hasOrderedReads(pending.group());
-        pending.ordering(followerMayServe, order.hasWrites(pending.group()))
-                .readOrdering(afterRead, tryLease(pending));
-        boolean ordered = (pending.entry().writes() || pending.followsWrite()) && pending.group() >= 0
+        pending.ordering(followerMayServe, order.hasWrites(pending.group())).readOrdering(afterRead, tryLease(pending));
+        boolean ordered = (pending.entry().writes() || pending.followsWrite())
+                && pending.group() >= 0
                 && session.mode() == Mode.PLAIN;
         Backend backend = ordered ? pinBackend(pending.group()) : null;
         order.submitted(pending);
@@ -142,8 +147,11 @@ public final class Submissions implements Split.Owner {
 
     /** A read that has been refused may be followed by requests that were admitted without its reservation. */
     private void reserveSlots(Pending read, Args args) {
-        if (read.followsWrite() && read.entry().singleKeyAt() == 0 && read.deadlineNanos() == 0
-                && session.mode() == Mode.PLAIN && router.map().groups().size() > 1) {
+        if (read.followsWrite()
+                && read.entry().singleKeyAt() == 0
+                && read.deadlineNanos() == 0
+                && session.mode() == Mode.PLAIN
+                && router.map().groups().size() > 1) {
             read.reservesSlots(reserved.tryReserve(router.commands(), read.entry(), args));
         }
     }
@@ -192,7 +200,8 @@ public final class Submissions implements Split.Owner {
     public void keep(Pending pending, Refusal why, Args args) {
         if (!closed) {
             if (!pending.isRepeated() && order.hasRequests(pending.group())) {
-                ring.repeatAfter(pending, TimeUnit.MILLISECONDS.toNanos(router.limits().routeTimeoutMillis()));
+                ring.repeatAfter(
+                        pending, TimeUnit.MILLISECONDS.toNanos(router.limits().routeTimeoutMillis()));
             }
             pending.keepRefused(why, args);
             refused++;
@@ -280,8 +289,10 @@ public final class Submissions implements Split.Owner {
         int group = alone ? router.groupOf(pending.entry(), pending.refusedArgs()) : pending.group();
         // An earlier request for the same slot may have been retried in the old group.
         boolean leavesEarly = group != pending.group() && order.hasRequests(pending.group());
-        if (!late && (mustWait(pending.entry(), group, pending.database(), pending.protocol())
-                || leavesEarly || mayBeWide && order.inFlight() > 0)) {
+        if (!late
+                && (mustWait(pending.entry(), group, pending.database(), pending.protocol())
+                        || leavesEarly
+                        || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
         boolean independent = alone || why instanceof Refusal.Migrating && pending.reservesSlots();

@@ -90,7 +90,8 @@ public final class AccessCheck {
         // These two commands can reveal the name or value of any key.
         boolean reveals = InternalCommand.SLOW.is(entry.name()) || InternalCommand.KEYS.is(entry.name());
         return isBetweenFrontends(entry.name()) || reveals && !user.readsEveryKey(entry, args)
-                ? new Denial(Reason.COMMAND, 0) : user.check(entry, args);
+                ? new Denial(Reason.COMMAND, 0)
+                : user.check(entry, args);
     }
 
     /**
@@ -98,11 +99,12 @@ public final class AccessCheck {
      * That node may see only the link of a proxy.
      */
     public static Args withoutSecrets(Client client, CommandEntry entry, Args args) {
-        if (client.session().account().user().unrestricted() && !client.session().isProvisional()) {
+        if (client.session().account().user().unrestricted()
+                && !client.session().isProvisional()) {
             return args;
         }
-        CommandEntry served =
-                InternalCommand.AT.is(entry.name()) ? client.frontend().commands().find(GroupEnvelope.inner(args))
+        CommandEntry served = InternalCommand.AT.is(entry.name())
+                ? client.frontend().commands().find(GroupEnvelope.inner(args))
                 : entry;
         if (served == null || !served.name().equals("config|get")) {
             return args;
@@ -123,7 +125,12 @@ public final class AccessCheck {
 
     private static void note(Client client, Denial denial, CommandEntry entry, Args args, boolean multi) {
         String object = denial.reason() == Reason.COMMAND ? entry.name() : args.text(denial.at());
-        client.frontend().denied(denial.reason(), multi ? "multi" : "toplevel", object,
-                client.session().account().name(), client.info().strip());
+        client.frontend()
+                .denied(
+                        denial.reason(),
+                        multi ? "multi" : "toplevel",
+                        object,
+                        client.session().account().name(),
+                        client.info().strip());
     }
 }

@@ -34,7 +34,8 @@ public interface Client {
     void readsByScript(CommandEntry entry, Args args);
 
     /** The command in which the client is blocked, or null. Any thread. */
-    @Nullable Waiting waiting();
+    @Nullable
+    Waiting waiting();
 
     /** The number of keys that the client watches. Any thread may call this but may see a stale value. */
     int watchedKeys();

@@ -18,8 +18,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 public record ClientIdentity(long id, Channel channel, String address, String localAddress, long openedNanos) {
     public static ClientIdentity of(long id, Channel channel) {
-        return new ClientIdentity(id, channel, text(channel.remoteAddress()), text(channel.localAddress()),
-                System.nanoTime());
+        return new ClientIdentity(
+                id, channel, text(channel.remoteAddress()), text(channel.localAddress()), System.nanoTime());
     }
 
     /** The socket's file descriptor, or -1 if the transport does not expose it. */

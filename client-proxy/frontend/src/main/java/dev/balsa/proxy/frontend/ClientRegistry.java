@@ -61,7 +61,9 @@ public final class ClientRegistry {
     /** Applies {@code make} to a connection's {@code host:port} and name. Returns null if it is closed. */
     public <T> @Nullable T describe(long id, BiFunction<String, String, T> make) {
         Client client = clients.get(id);
-        return client == null ? null : make.apply(client.peer().address(), client.session().name());
+        return client == null
+                ? null
+                : make.apply(client.peer().address(), client.session().name());
     }
 
     public void closeAll() {
@@ -107,7 +109,9 @@ public final class ClientRegistry {
 
     /** Returns the clients in any order, without the links of other processes. */
     public List<Client> applications() {
-        return clients.values().stream().filter(client -> !client.session().isFrontend()).toList();
+        return clients.values().stream()
+                .filter(client -> !client.session().isFrontend())
+                .toList();
     }
 
     /** Returns whether an ID is of the kind that another process of the cluster assigns. */
@@ -117,6 +121,9 @@ public final class ClientRegistry {
 
     /** Returns the matching clients, sorted by ID. */
     public List<Client> select(Predicate<Client> matches) {
-        return clients.values().stream().filter(matches).sorted(Comparator.comparingLong(Client::id)).toList();
+        return clients.values().stream()
+                .filter(matches)
+                .sorted(Comparator.comparingLong(Client::id))
+                .toList();
     }
 }

@@ -33,7 +33,8 @@ public final class Cursors {
 
     private record Cursor(SearchResult result, Owner owner, int position, long bytes, long usedNanos) {
         boolean hasExpired() {
-            return System.nanoTime() - usedNanos > TimeUnit.MILLISECONDS.toNanos(result.request().cursorIdleMillis());
+            return System.nanoTime() - usedNanos
+                    > TimeUnit.MILLISECONDS.toNanos(result.request().cursorIdleMillis());
         }
     }
 
@@ -41,9 +42,14 @@ public final class Cursors {
     public synchronized void open(SearchResult result, Owner owner, RespWriter out) {
         removeExpired();
         long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
-        SearchException.require(heap.fits(bytes),
+        SearchException.require(
+                heap.fits(bytes),
                 "ERR the open cursors would exceed " + (heap.limitBytes() >> 20) + " MB: read or delete some");
-        read(ids.nextLong(1, 1L << 53), new Cursor(result, owner, 0, bytes, 0), result.request().cursorCount(), out);
+        read(
+                ids.nextLong(1, 1L << 53),
+                new Cursor(result, owner, 0, bytes, 0),
+                result.request().cursorCount(),
+                out);
     }
 
     public synchronized int count() {
@@ -64,7 +70,8 @@ public final class Cursors {
         long id = words.integer("the cursor", 0, Long.MAX_VALUE);
         long count = words.take("COUNT") ? words.integer("COUNT", 1, Integer.MAX_VALUE) : 0;
         boolean deletes = command.get(1).equalsIgnoreCase("DEL");
-        SearchException.require(!words.hasNext() && (deletes || command.get(1).equalsIgnoreCase("READ")),
+        SearchException.require(
+                !words.hasNext() && (deletes || command.get(1).equalsIgnoreCase("READ")),
                 "Unknown subcommand: use READ or DEL");
         Cursor cursor = open.get(id);
         if (cursor == null || !cursor.owner.name.equals(user.name())) {

@@ -67,8 +67,8 @@ public final class Frontend {
         this(settings, commands, view, admin, new Broker());
     }
 
-    public Frontend(FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin,
-            Broker broker) {
+    public Frontend(
+            FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin, Broker broker) {
         this.broker = broker;
         this.cursors = new Cursors(broker.heap().cursors);
         this.invalidations = new Invalidations(broker.heap().trackedKeys);
@@ -83,8 +83,9 @@ public final class Frontend {
         this.users = new Users(this.commands);
         settings.onRequirepass(users::requirepass);
         settings.onTrackedKeys(invalidations::keysMax);
-        users.onChange((account, before) -> clients.select(client -> client.session().account() == account)
-                .forEach(client -> client.userChanged(before)));
+        users.onChange(
+                (account, before) -> clients.select(client -> client.session().account() == account)
+                        .forEach(client -> client.userChanged(before)));
     }
 
     public FrontendSettings settings() {
@@ -142,7 +143,9 @@ public final class Frontend {
      */
     public CompletableFuture<List<byte[]>> askOthers(int protocol, List<byte[]> command, boolean awaited) {
         Args query = RequestBytes.request(RequestBytes.words(protocol, command));
-        return view.isNode() ? broker.queries().askPeers(query, awaited) : channels().source().ask(query, awaited);
+        return view.isNode()
+                ? broker.queries().askPeers(query, awaited)
+                : channels().source().ask(query, awaited);
     }
 
     /** The tracking state for client-side caching. */
@@ -166,14 +169,18 @@ public final class Frontend {
 
     /** Returns whether protected mode refuses anonymous clients on this connection. */
     public boolean keepsOut(Channel client) {
-        return settings.protectedMode() && !ClientIdentity.isLocal(client)
+        return settings.protectedMode()
+                && !ClientIdentity.isLocal(client)
                 && users.defaultAccount().user().noPassword();
     }
 
     /** Returns the account of a node or proxy, or null if the proof is not accepted from this peer. */
     public @Nullable Account authenticateLink(ClientIdentity peer, byte[] proof) {
-        return peer.mayBeLink() ? users.links().authenticate(proof,
-                () -> members.test(peer.channel().remoteAddress()), keepsOut(peer.channel())) : null;
+        return peer.mayBeLink()
+                ? users.links()
+                        .authenticate(
+                                proof, () -> members.test(peer.channel().remoteAddress()), keepsOut(peer.channel()))
+                : null;
     }
 
     /** Adopts a node's reply to BALSA USERS, if it is newer than the local users. */
@@ -263,8 +270,8 @@ public final class Frontend {
     }
 
     CrossGroupRouter newRouter(Mode mode) {
-        return new CrossGroupRouter(new Router(mode, view, this::commands, settings),
-                mode == Mode.PLAIN ? plainAdmin : admin);
+        return new CrossGroupRouter(
+                new Router(mode, view, this::commands, settings), mode == Mode.PLAIN ? plainAdmin : admin);
     }
 
     public ClientMemory clientMemory() {

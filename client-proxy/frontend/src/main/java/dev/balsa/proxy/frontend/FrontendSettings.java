@@ -50,7 +50,11 @@ public final class FrontendSettings implements RouteLimits {
     public record OutputLimit(long hardBytes, long softBytes, int softSeconds) {}
 
     /** The clients that may use DEBUG ({@code enable-debug-command}): none, local ones or all. */
-    public enum DebugAccess { NO, LOCAL, YES }
+    public enum DebugAccess {
+        NO,
+        LOCAL,
+        YES
+    }
 
     /** The default user's password; empty if none is required. */
     public String requirepass() {
@@ -172,8 +176,10 @@ public final class FrontendSettings implements RouteLimits {
         settings.follow("write-recovery-timeout-millis", value -> resumeWritesMillis = Long.parseLong(value));
         settings.follow("cross-group-atomicity", value -> splitsNothing = value.equals("atomic"));
         // A value is copied several times in transit.
-        settings.follow("cross-group-max-bytes", value ->
-                crossGroupMaxBytes = (int) Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32));
+        settings.follow(
+                "cross-group-max-bytes",
+                value -> crossGroupMaxBytes = (int)
+                        Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32));
         settings.follow("tcp-keepalive", value -> keepaliveSeconds = Integer.parseInt(value));
     }
 

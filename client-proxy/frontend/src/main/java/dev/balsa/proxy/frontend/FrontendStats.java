@@ -28,6 +28,7 @@ public final class FrontendStats {
     private final Frontend frontend;
     /** Three counters per command: calls by scripts, failed calls and rejected calls. */
     private volatile AtomicLongArray ofScripts = new AtomicLongArray(3 * COMMANDS_MAX);
+
     private final LongAdder received = new LongAdder();
     private final LongAdder linksReceived = new LongAdder();
     private final LongAdder rejected = new LongAdder();

@@ -233,7 +233,8 @@ public final class LoopState {
             }
             log.info(
                     "evicting client {}: clients use {} bytes, more than maxmemory-clients, and this one uses the most",
-                    largest.peer(), memory.bytes());
+                    largest.peer(),
+                    memory.bytes());
             stats.connectionsEvicted++;
             largest.evict();
         }

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class Monitors {
     /** The queries between processes: renew the lease, and deliver a line. */
     public static final String LEASE = "MONITOR";
+
     public static final String LINE = "MONITORED";
     private static final int RENEW_SECONDS = 1;
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -50,9 +51,14 @@ public final class Monitors {
         if (!frontend.isClustered() || client.session().mode() != Mode.PLAIN || !monitors.contains(client)) {
             return CompletableFuture.completedFuture(List.of());
         }
-        var _ = client.loop().loop().schedule(() -> {
-            var _ = renew(client);
-        }, RENEW_SECONDS, TimeUnit.SECONDS);
+        var _ = client.loop()
+                .loop()
+                .schedule(
+                        () -> {
+                            var _ = renew(client);
+                        },
+                        RENEW_SECONDS,
+                        TimeUnit.SECONDS);
         return frontend.askOthers(2, RequestBytes.words(LEASE), true);
     }
 
@@ -75,7 +81,8 @@ public final class Monitors {
 
     /** Delivers the line of another process. */
     public void received(byte[] line) {
-        monitors.stream().filter(monitor -> monitor.session().mode() == Mode.PLAIN)
+        monitors.stream()
+                .filter(monitor -> monitor.session().mode() == Mode.PLAIN)
                 .forEach(monitor -> monitor.outbox().pushFromAnyThread(line));
     }
 

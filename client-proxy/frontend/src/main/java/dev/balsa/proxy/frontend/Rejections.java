@@ -20,12 +20,15 @@ public final class Rejections {
     /** A placeholder entry for replies that belong to no command. */
     public static final CommandEntry NOTHING = new CommandEntry(
             new CommandSpec("NULL", -1, 0, 0, 0, 0, List.of(), List.of(), List.of(), CommandSpec.Doc.NONE),
-            CommandEntry.Kind.SESSION, NO_INDEX, 0, false, false);
+            CommandEntry.Kind.SESSION,
+            NO_INDEX,
+            0,
+            false,
+            false);
 
     /** A later request of the same connection was executed first. */
-    public static final Request.Refusal OVERTAKEN =
-            new Request.Refusal.Busy(
-                    "Temporarily refused, and a later command of this connection has already been executed");
+    public static final Request.Refusal OVERTAKEN = new Request.Refusal.Busy(
+            "Temporarily refused, and a later command of this connection has already been executed");
 
     private static final String NOAUTH = "NOAUTH Authentication required.";
     private static final String NO_DEBUG = "ERR DEBUG command not allowed. If the enable-debug-command option is set to"
@@ -33,6 +36,7 @@ public final class Rejections {
             + " configuration file, and then restart the server.";
     /** Redis' error text; Redis treats a monitor as a kind of replica. */
     private static final String MONITORS = "ERR Replica can't interact with the keyspace";
+
     private static final int SHOWN_BYTES = 128;
     private static final int COPIED_ARGUMENTS_MAX = HeapLimits.ARGUMENTS_MAX / 16;
     private static final long COPIED_BYTES_MAX = HeapLimits.WORKING_BYTES / 8;
@@ -43,8 +47,11 @@ public final class Rejections {
 
     /** Returns the error without its leading minus, or null if the request may be executed. */
     public static @Nullable String check(
-            @Nullable CommandEntry entry, Args args, CommandIndex commands, Session session,
-                    FrontendSettings settings) {
+            @Nullable CommandEntry entry,
+            Args args,
+            CommandIndex commands,
+            Session session,
+            FrontendSettings settings) {
         if (entry == null) {
             CommandEntry container = commands.container(args);
             boolean hidden = container != null && container.debug() && !session.mayDebug(settings);
@@ -78,16 +85,22 @@ public final class Rejections {
         boolean refused = switch (entry.kind()) {
             case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, TRANSACTION -> false;
             // The message of PUBLISH or ECHO may be as long as a value.
-            case SESSION, PUBSUB, ADMIN -> (tooMany || tooLong && args.count() > 3) && !entry.spec().doc().internal()
-                    && !GroupEnvelope.isOne(args);
+            case SESSION, PUBSUB, ADMIN ->
+                (tooMany || tooLong && args.count() > 3)
+                        && !entry.spec().doc().internal()
+                        && !GroupEnvelope.isOne(args);
             case USERS, SEARCH -> tooMany || tooLong;
         };
-        return !refused ? null : "ERR the heap size (-Xmx) limits '" + entry.name() + "' to "
-                + (tooMany ? COPIED_ARGUMENTS_MAX + " arguments" : COPIED_BYTES_MAX + " bytes");
+        return !refused
+                ? null
+                : "ERR the heap size (-Xmx) limits '" + entry.name() + "' to "
+                        + (tooMany ? COPIED_ARGUMENTS_MAX + " arguments" : COPIED_BYTES_MAX + " bytes");
     }
 
     private static boolean isOfKeyspace(CommandEntry entry) {
-        return entry.spec().isWrite() || entry.spec().isReadOnly() || entry.spec().has(CommandFlag.MAY_REPLICATE);
+        return entry.spec().isWrite()
+                || entry.spec().isReadOnly()
+                || entry.spec().has(CommandFlag.MAY_REPLICATE);
     }
 
     private static String unknown(Args args, @Nullable CommandEntry container) {

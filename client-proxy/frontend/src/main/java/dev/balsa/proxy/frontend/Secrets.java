@@ -34,10 +34,14 @@ public final class Secrets {
         }
         if (args.is(0, InternalCommand.CONTAINER)) {
             // BALSA CONFIG, or BALSA AT node CONFIG.
-            return i >= 4 && (args.is(1, "CONFIG") || args.is(3, "CONFIG"))
+            return i >= 4
+                    && (args.is(1, "CONFIG") || args.is(3, "CONFIG"))
                     && ConfigFile.isSecret(args.text(i - 1).toLowerCase(Locale.ROOT));
         }
-        return i >= 3 && i % 2 == 1 && args.is(0, "CONFIG") && args.is(1, "SET")
+        return i >= 3
+                && i % 2 == 1
+                && args.is(0, "CONFIG")
+                && args.is(1, "SET")
                 && ConfigFile.isSecret(args.text(i - 1).toLowerCase(Locale.ROOT));
     }
 }

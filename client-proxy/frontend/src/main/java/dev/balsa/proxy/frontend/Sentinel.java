@@ -54,7 +54,8 @@ public final class Sentinel {
                 members.add(new Member(node, run));
             }
         }
-        members.sort(Comparator.comparingLong((Member member) -> member.run.id()).thenComparing(m -> m.node.id()));
+        members.sort(
+                Comparator.comparingLong((Member member) -> member.run.id()).thenComparing(m -> m.node.id()));
         return members;
     }
 
@@ -81,9 +82,11 @@ public final class Sentinel {
     /** Returns the messages that announce a change of the master. */
     public List<Publication> events(Member from, Member to, boolean tls) {
         String old = from.node.host() + " " + from.port(tls);
-        return settings.sentinelNames().stream().flatMap(name -> Stream.of(
-                event(DOWN, "master " + name + " " + old),
-                event(SWITCH_MASTER, name + " " + old + " " + to.node.host() + " " + to.port(tls)))).toList();
+        return settings.sentinelNames().stream()
+                .flatMap(name -> Stream.of(
+                        event(DOWN, "master " + name + " " + old),
+                        event(SWITCH_MASTER, name + " " + old + " " + to.node.host() + " " + to.port(tls))))
+                .toList();
     }
 
     private static Publication event(String channel, String text) {

@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** The state of a connection. Owned by its event loop; CLIENT LIST on other loops may read stale values. */
 public final class Session {
     /** CLIENT REPLY. */
-    public enum Replies { ON, OFF, SKIP_THIS, SKIP_NEXT }
+    public enum Replies {
+        ON,
+        OFF,
+        SKIP_THIS,
+        SKIP_NEXT
+    }
 
     private static final int STRANGER = 1;
     private static final int ANONYMOUS = 1 << 1;
@@ -31,6 +36,7 @@ public final class Session {
     private volatile boolean noTouch;
     /** Flags for uncommon states, so that a single check decides whether a request needs further checks. */
     private volatile int unusual;
+
     private volatile String name = "";
     private volatile String libName = "";
     private volatile String libVersion = "";
@@ -39,6 +45,7 @@ public final class Session {
     private @Nullable String strangersError;
     /** The password of a provisional login. */
     private byte @Nullable [] password;
+
     private Predicate<User> mayReplicate = _ -> true;
 
     /** @param local true if the client is on this machine */
@@ -163,7 +170,9 @@ public final class Session {
         account = as;
         strangersError = null;
         set(ANONYMOUS | STRANGER, false);
-        set(PROVISIONAL, (isProvisional() || !users.areConfirmed()) && !users.links().isTrusted(as));
+        set(
+                PROVISIONAL,
+                (isProvisional() || !users.areConfirmed()) && !users.links().isTrusted(as));
         password = isProvisional() ? given : null;
     }
 
@@ -245,7 +254,9 @@ public final class Session {
 
     /** True if the client is another frontend, which handles the outcome of each forwarded command separately. */
     public boolean isFrontend() {
-        return mode == Mode.CLUSTER && libName.equals(InternalCommand.PROXY_LIBRARY) && account().user().unrestricted();
+        return mode == Mode.CLUSTER
+                && libName.equals(InternalCommand.PROXY_LIBRARY)
+                && account().user().unrestricted();
     }
 
     /** True if the client would follow cluster commands although it is not configured as a cluster client. */

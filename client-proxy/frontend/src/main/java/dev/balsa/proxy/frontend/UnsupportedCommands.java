@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class UnsupportedCommands {
     /** Keyed by a pattern for the upper-case name, with any subcommand after a space. */
     private static final Map<Pattern, String> ADVICE = Map.ofEntries(
-            row("AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
-                    + "|SCAN|SEEK|SET)", "arrays are not supported. Use a list or a hash"),
+            row(
+                    "AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
+                            + "|SCAN|SEEK|SET)",
+                    "arrays are not supported. Use a list or a hash"),
             row("FT[.](HYBRID|PROFILE|EXPLAIN|EXPLAINCLI|CONFIG)", "it is not supported. Use FT.SEARCH and FT.INFO"),
-            row("FT[.](SUG(ADD|DEL|GET|LEN)|SPELLCHECK|DICT(ADD|DEL|DUMP)|SYN(ADD|DUMP|UPDATE))",
+            row(
+                    "FT[.](SUG(ADD|DEL|GET|LEN)|SPELLCHECK|DICT(ADD|DEL|DUMP)|SYN(ADD|DUMP|UPDATE))",
                     "suggestions, spelling and synonyms are not supported. Use prefix, fuzzy and OR queries"),
             row("FT[.](ADD|DEL|DROP|GET|MGET)", "it is not supported. Use the commands of hashes, and FT.DROPINDEX"),
             row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
@@ -38,7 +41,10 @@ public final class UnsupportedCommands {
     /** Returns the reason and the alternative, or null if the name is not one of these. */
     public static @Nullable String advice(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
-        return ADVICE.entrySet().stream().filter(row -> row.getKey().matcher(upper).matches())
-                .map(Map.Entry::getValue).findFirst().orElse(null);
+        return ADVICE.entrySet().stream()
+                .filter(row -> row.getKey().matcher(upper).matches())
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -28,7 +28,10 @@ final class Console {
     static final String SOCKET = "/resp";
     private static final int FRAME_MAX_BYTES = 1 << 20;
     private static final WebSocketDecoderConfig FRAMES = WebSocketDecoderConfig.newBuilder()
-            .maxFramePayloadLength(FRAME_MAX_BYTES).allowExtensions(false).withUTF8Validator(false).build();
+            .maxFramePayloadLength(FRAME_MAX_BYTES)
+            .allowExtensions(false)
+            .withUTF8Validator(false)
+            .build();
 
     private final ConsoleGuard guard;
     private final ConsoleFiles files = new ConsoleFiles();
@@ -41,34 +44,44 @@ final class Console {
     }
 
     /** Returns the console file at a path, or null if there is none. */
-    @Nullable Answer file(String path, HttpHeaders headers) {
+    @Nullable
+    Answer file(String path, HttpHeaders headers) {
         Answer file = files.get(path, headers.containsValue(HttpHeaderNames.ACCEPT_ENCODING, "gzip", true));
         Answer foreign = file == null ? null : guard.page(headers);
         return foreign == null ? file : foreign;
     }
 
     /** Returns the error response if a browser requests metrics under a host name that is not allowed, or null. */
-    @Nullable Answer foreignHost(HttpHeaders headers) {
+    @Nullable
+    Answer foreignHost(HttpHeaders headers) {
         return guard.monitoring(headers);
     }
 
     /** Returns the error response if the request cannot be upgraded to a WebSocket, otherwise null. */
-    @Nullable Answer refusal(HttpRequest request, Channel client, Frontend frontend) {
+    @Nullable
+    Answer refusal(HttpRequest request, Channel client, Frontend frontend) {
         HttpHeaders headers = request.headers();
         boolean asks = request.method().equals(HttpMethod.GET)
                 && headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
                 && headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)
                 && headers.contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)
-                && WebSocketVersion.V13.toHttpHeaderValue()
+                && WebSocketVersion.V13
+                        .toHttpHeaderValue()
                         .contentEquals(headers.get(HttpHeaderNames.SEC_WEBSOCKET_VERSION, ""));
-        return asks ? guard.commands(headers, ClientIdentity.isLocal(client), frontend)
+        return asks
+                ? guard.commands(headers, ClientIdentity.isLocal(client), frontend)
                 : Answer.of(426, "this path is the console's WebSocket; an upgrade is required");
     }
 
     /** Upgrades the connection to RESP over WebSocket. The whole request must have been read. */
     void open(HttpRequest request, Channel client, Frontend frontend) {
-        var whole = new DefaultFullHttpRequest(request.protocolVersion(), request.method(), request.uri(),
-                Unpooled.EMPTY_BUFFER, request.headers(), EmptyHttpHeaders.INSTANCE);
+        var whole = new DefaultFullHttpRequest(
+                request.protocolVersion(),
+                request.method(),
+                request.uri(),
+                Unpooled.EMPTY_BUFFER,
+                request.headers(),
+                EmptyHttpHeaders.INSTANCE);
         var _ = new WebSocketServerHandshaker13("", null, FRAMES)
                 .handshake(client, whole, new DefaultHttpHeaders(), client.newPromise())
                 .addListener((ChannelFutureListener) done -> {

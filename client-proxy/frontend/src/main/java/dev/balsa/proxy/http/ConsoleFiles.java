@@ -27,7 +27,8 @@ final class ConsoleFiles {
      *
      * @param packs true if the browser accepts gzip
      */
-    @Nullable Answer get(String path, boolean packs) {
+    @Nullable
+    Answer get(String path, boolean packs) {
         String name = path.equals("/") ? "/index.html" : path;
         if (!NAME.matcher(name).matches()) {
             return null;

@@ -19,8 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsoleGuard {
     /** Headers that only a reverse proxy adds, besides those that begin with X-Forwarded. */
-    private static final Set<String> OF_PROXIES = Set.of("forwarded", "via", "x-real-ip", "x-client-ip",
-            "true-client-ip", "cf-connecting-ip", "x-envoy-external-address");
+    private static final Set<String> OF_PROXIES = Set.of(
+            "forwarded",
+            "via",
+            "x-real-ip",
+            "x-client-ip",
+            "true-client-ip",
+            "cf-connecting-ip",
+            "x-envoy-external-address");
     /** Headers that browsers send and scrapers do not. A page cannot suppress Accept-Language. */
     private static final List<String> OF_BROWSERS = List.of("accept-language", "origin", "referer", "sec-fetch-site");
 
@@ -31,19 +37,22 @@ final class ConsoleGuard {
     }
 
     /** Validates the Host header against DNS rebinding. Returns the error response, or null if it is allowed. */
-    @Nullable Answer page(HttpHeaders headers) {
+    @Nullable
+    Answer page(HttpHeaders headers) {
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
         if (hosts.size() != 1) {
             return Answer.of(400, "a request must have exactly one Host header");
         }
         String name = name(hosts.getFirst());
-        return isAddress(name) || name.equals("localhost") || config.hosts().contains(name) ? null
-                : Answer.of(403,
-                        "this host name is not allowed in a browser: add it to http-hosts, or use an IP address");
+        return isAddress(name) || name.equals("localhost") || config.hosts().contains(name)
+                ? null
+                : Answer.of(
+                        403, "this host name is not allowed in a browser: add it to http-hosts, or use an IP address");
     }
 
     /** Like {@link #page}, for the paths that scrapers and probes request under any host name. */
-    @Nullable Answer monitoring(HttpHeaders headers) {
+    @Nullable
+    Answer monitoring(HttpHeaders headers) {
         // Node.js sends Accept-Language and this header. A browser never sends it alone, and a page cannot set it.
         boolean library = headers.contains("sec-fetch-mode") && !headers.contains("sec-fetch-site");
         boolean browser = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/")
@@ -56,7 +65,8 @@ final class ConsoleGuard {
      *
      * @param local true if the connection comes from this machine, which includes a reverse proxy
      */
-    @Nullable Answer commands(HttpHeaders headers, boolean local, Frontend frontend) {
+    @Nullable
+    Answer commands(HttpHeaders headers, boolean local, Frontend frontend) {
         Answer foreign = page(headers);
         if (foreign != null) {
             return foreign;
@@ -71,18 +81,25 @@ final class ConsoleGuard {
         User user = frontend.users().defaultAccount().user();
         if (user.enabled() && user.noPassword()) {
             if (config.plain()) {
-                return Answer.of(403, "without a password the console is closed, because http-allow-plaintext-auth "
-                        + "declares a reverse proxy: set requirepass");
+                return Answer.of(
+                        403,
+                        "without a password the console is closed, because http-allow-plaintext-auth "
+                                + "declares a reverse proxy: set requirepass");
             }
             if (!direct) {
-                return Answer.of(403, "without a password the console opens only on this machine, as localhost or "
-                        + "127.0.0.1: set requirepass, or open it through ssh -L");
+                return Answer.of(
+                        403,
+                        "without a password the console opens only on this machine, as localhost or "
+                                + "127.0.0.1: set requirepass, or open it through ssh -L");
             }
         }
         boolean localTls = local && headers.get(HttpHeaderNames.ORIGIN, "").startsWith("https://");
-        return direct || localTls || config.tls() || config.plain() ? null
-                : Answer.of(403, "a password would cross the network in plaintext: set http-tls yes, "
-                        + "or http-allow-plaintext-auth yes if a reverse proxy terminates TLS");
+        return direct || localTls || config.tls() || config.plain()
+                ? null
+                : Answer.of(
+                        403,
+                        "a password would cross the network in plaintext: set http-tls yes, "
+                                + "or http-allow-plaintext-auth yes if a reverse proxy terminates TLS");
     }
 
     /**
@@ -93,8 +110,10 @@ final class ConsoleGuard {
         String name = name(headers.get(HttpHeaderNames.HOST, ""));
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(name);
         boolean loopback = name.equals("localhost") || address != null && address.isLoopbackAddress();
-        return loopback && headers.names().stream().map(header -> header.toLowerCase(Locale.ROOT))
-                .noneMatch(header -> header.startsWith("x-forwarded") || OF_PROXIES.contains(header));
+        return loopback
+                && headers.names().stream()
+                        .map(header -> header.toLowerCase(Locale.ROOT))
+                        .noneMatch(header -> header.startsWith("x-forwarded") || OF_PROXIES.contains(header));
     }
 
     /** The browser sets the Origin header, and a page cannot forge it. */

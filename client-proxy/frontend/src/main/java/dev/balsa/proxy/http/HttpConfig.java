@@ -17,8 +17,10 @@ import java.util.function.UnaryOperator;
 public record HttpConfig(int port, List<String> bind, boolean tls, boolean plain, Set<String> hosts) {
     /** @param values looks up the {@code http-} directives */
     public static HttpConfig of(UnaryOperator<String> values) {
-        return new HttpConfig(Integer.parseInt(values.apply("http-port")),
-                List.of(values.apply("http-bind").split(" +", -1)), values.apply("http-tls").equals("yes"),
+        return new HttpConfig(
+                Integer.parseInt(values.apply("http-port")),
+                List.of(values.apply("http-bind").split(" +", -1)),
+                values.apply("http-tls").equals("yes"),
                 values.apply("http-allow-plaintext-auth").equals("yes"),
                 Set.of(values.apply("http-hosts").toLowerCase(Locale.ROOT).split(" +", -1)));
     }

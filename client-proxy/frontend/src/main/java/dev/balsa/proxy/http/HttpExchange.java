@@ -57,9 +57,13 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     private void closeAfter(ChannelHandlerContext ctx, int seconds) {
         stopWaiting();
-        deadline = ctx.executor().schedule(() -> {
-            var _ = ctx.close();
-        }, seconds, TimeUnit.SECONDS);
+        deadline = ctx.executor()
+                .schedule(
+                        () -> {
+                            var _ = ctx.close();
+                        },
+                        seconds,
+                        TimeUnit.SECONDS);
     }
 
     private void stopWaiting() {
@@ -105,18 +109,24 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         } else if (path.equals(Console.SOCKET)) {
             socket = request;
         } else {
-            Pages.Visitor visitor = new Pages.Visitor(request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                    address(ctx), console.foreignHost(request.headers()));
+            Pages.Visitor visitor = new Pages.Visitor(
+                    request.headers().get(HttpHeaderNames.AUTHORIZATION),
+                    address(ctx),
+                    console.foreignHost(request.headers()));
             var _ = pages.get(path, visitor)
-                    .copy().completeOnTimeout(LATE, LATE_SECONDS, TimeUnit.SECONDS)
-                    .whenCompleteAsync((answer, failure) -> answer(ctx, request,
-                            failure == null ? answer : Answer.of(500, "internal error"), lasting), ctx.executor());
+                    .copy()
+                    .completeOnTimeout(LATE, LATE_SECONDS, TimeUnit.SECONDS)
+                    .whenCompleteAsync(
+                            (answer, failure) -> answer(
+                                    ctx, request, failure == null ? answer : Answer.of(500, "internal error"), lasting),
+                            ctx.executor());
         }
     }
 
     private void openSocket(ChannelHandlerContext ctx, HttpRequest request) {
         Frontend frontend = pages.frontend();
-        Answer refusal = frontend == null ? Answer.of(503, "this process is not serving clients")
+        Answer refusal = frontend == null
+                ? Answer.of(503, "this process is not serving clients")
                 : console.refusal(request, ctx.channel(), frontend);
         if (refusal != null || frontend == null) {
             answer(ctx, request, Objects.requireNonNull(refusal), false);
@@ -126,9 +136,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private static Answer malformed(Throwable wrong) {
-        return wrong instanceof TooLongHttpLineException ? Answer.of(414, "the URL is too long")
-                : wrong instanceof TooLongHttpHeaderException ? Answer.of(431, "the headers are too long")
-                : Answer.of(400, "malformed HTTP request");
+        return wrong instanceof TooLongHttpLineException
+                ? Answer.of(414, "the URL is too long")
+                : wrong instanceof TooLongHttpHeaderException
+                        ? Answer.of(431, "the headers are too long")
+                        : Answer.of(400, "malformed HTTP request");
     }
 
     private static boolean hasBody(HttpRequest request) {
@@ -137,12 +149,15 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     private static String address(ChannelHandlerContext ctx) {
         return ctx.channel().remoteAddress() instanceof InetSocketAddress inet
-                ? inet.getAddress().getHostAddress() + ":" + inet.getPort() : "?:0";
+                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
+                : "?:0";
     }
 
     private void answer(ChannelHandlerContext ctx, HttpRequest request, Answer answer, boolean lasting) {
-        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(answer.body()));
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(answer.status()),
+                Unpooled.wrappedBuffer(answer.body()));
         HttpHeaders headers = response.headers();
         headers.set(HttpHeaderNames.CONTENT_TYPE, answer.type());
         headers.set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);

@@ -45,8 +45,8 @@ public final class HttpPort implements AutoCloseable {
 
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("balsa-http", true), NioIoHandler.newFactory());
-    private final ExecutorService maker =
-            Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("balsa-figures").factory());
+    private final ExecutorService maker = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("balsa-figures").factory());
     private final LoopWatch watch;
     private final Pages pages;
     private final Console console;
@@ -105,7 +105,9 @@ public final class HttpPort implements AutoCloseable {
         } else if (Bind.isOptional(name)) {
             log.debug("not listening for HTTP on {}: {}", address, bound.cause().getMessage());
         } else {
-            throw new IOException("http-port: cannot listen on " + address + ": " + bound.cause().getMessage(),
+            throw new IOException(
+                    "http-port: cannot listen on " + address + ": "
+                            + bound.cause().getMessage(),
                     bound.cause());
         }
     }
@@ -120,10 +122,12 @@ public final class HttpPort implements AutoCloseable {
         if (tls != null) {
             client.pipeline().addLast(tls.handler(client));
         }
-        client.pipeline().addLast(
-                new HttpServerCodec(new HttpDecoderConfig()
-                        .setMaxInitialLineLength(LINE_MAX_BYTES).setMaxHeaderSize(HEADERS_MAX_BYTES)),
-                new HttpExchange(pages, console));
+        client.pipeline()
+                .addLast(
+                        new HttpServerCodec(new HttpDecoderConfig()
+                                .setMaxInitialLineLength(LINE_MAX_BYTES)
+                                .setMaxHeaderSize(HEADERS_MAX_BYTES)),
+                        new HttpExchange(pages, console));
     }
 
     /** Called when the process starts to serve clients. */

@@ -68,12 +68,13 @@ final class LoopWatch implements AutoCloseable {
     LoopWatch(EventExecutorGroup loops, EventExecutor watching, LongSupplier nanos) {
         this.nanos = nanos;
         loops.forEach(loop -> beats.add(new Beat(loop)));
-        timer = watching.scheduleWithFixedDelay(() -> beats.forEach(Beat::send), 0, PERIOD_MILLIS,
-                TimeUnit.MILLISECONDS);
+        timer = watching.scheduleWithFixedDelay(
+                () -> beats.forEach(Beat::send), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns a one-sentence description of a stalled event loop, or null if all are running. */
-    @Nullable String stuck() {
+    @Nullable
+    String stuck() {
         for (int i = 0; i < beats.size(); i++) {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(beats.get(i).heldNanos());
             if (seconds >= STUCK_SECONDS) {

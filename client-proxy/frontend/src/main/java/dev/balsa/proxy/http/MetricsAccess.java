@@ -30,7 +30,8 @@ final class MetricsAccess {
         }
         if (authorization == null) {
             User user = frontend.users().defaultAccount().user();
-            return user.enabled() && user.noPassword() ? refusal(frontend, user)
+            return user.enabled() && user.noPassword()
+                    ? refusal(frontend, user)
                     : who("a user and a password are required");
         }
         String[] words = words(authorization);
@@ -48,7 +49,8 @@ final class MetricsAccess {
 
     private static @Nullable Answer refusal(Frontend frontend, User user) {
         CommandEntry info = frontend.commands().find("info");
-        return info != null && user.check(info, INFO) == null ? null
+        return info != null && user.check(info, INFO) == null
+                ? null
                 : Answer.of(403, "user " + user.name() + " may not run INFO: ACL SETUSER " + user.name() + " +info");
     }
 
@@ -62,7 +64,8 @@ final class MetricsAccess {
             return null;
         }
         try {
-            byte[] bytes = Base64.getDecoder().decode(authorization.substring(SCHEME.length()).strip());
+            byte[] bytes = Base64.getDecoder()
+                    .decode(authorization.substring(SCHEME.length()).strip());
             String[] words = new String(bytes, StandardCharsets.ISO_8859_1).split(":", 2);
             return words.length == 2 ? words : null;
         } catch (IllegalArgumentException _) {

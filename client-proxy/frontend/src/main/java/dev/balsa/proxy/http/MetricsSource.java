@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** The metrics and readiness of a process. Thread-safe; called one call at a time, on a thread that may block. */
 public interface MetricsSource {
     /** Returns one sentence on why the process is not ready for clients, or null if it is ready. */
-    @Nullable String unready();
+    @Nullable
+    String unready();
 
     /** Writes all Prometheus metrics. */
     void write(MetricsText text);

@@ -19,10 +19,12 @@ public final class Pages {
 
     /** The metrics of the process that only the HTTP port reports. */
     public static final List<Metric<Pages>> OWN = List.of(
-            Metric.histogram("balsa_loop_delay_seconds",
+            Metric.histogram(
+                    "balsa_loop_delay_seconds",
                     "Queueing delay of a task in an event loop, sampled every second.",
                     pages -> pages.loops.delays()),
-            Metric.gauge("balsa_certificate_expiry_timestamp_seconds",
+            Metric.gauge(
+                    "balsa_certificate_expiry_timestamp_seconds",
                     "Expiry time of the TLS certificate, in Unix seconds.",
                     Pages::certificateExpirySeconds));
 
@@ -32,9 +34,13 @@ public final class Pages {
      * @param authorization the header, or null
      * @param foreignHost the error response if it is a browser that uses a host name that is not allowed
      */
-    record Visitor(@Nullable String authorization, String address, @Nullable Answer foreignHost) {
+    record Visitor(
+            @Nullable String authorization,
+            String address,
+            @Nullable Answer foreignHost) {
         /** Returns the error response, or null if the sender may read metrics. */
-        @Nullable Answer refusal(Frontend frontend) {
+        @Nullable
+        Answer refusal(Frontend frontend) {
             return foreignHost != null ? foreignHost : MetricsAccess.refusal(frontend, authorization, address);
         }
     }
@@ -69,7 +75,8 @@ public final class Pages {
     }
 
     /** The frontend, or null while the process does not serve clients. */
-    @Nullable Frontend frontend() {
+    @Nullable
+    Frontend frontend() {
         Served now = served;
         return now == null ? null : now.frontend;
     }
@@ -80,8 +87,8 @@ public final class Pages {
             case "/livez" -> CompletableFuture.completedFuture(alive());
             case "/readyz" -> readiness.get().thenApply(answer -> redactedFor(answer, visitor));
             case "/metrics" -> metrics(visitor);
-            default -> CompletableFuture.completedFuture(
-                    Answer.of(404, "not found: try /, /livez, /readyz or /metrics"));
+            default ->
+                CompletableFuture.completedFuture(Answer.of(404, "not found: try /, /livez, /readyz or /metrics"));
         };
     }
 
@@ -103,8 +110,9 @@ public final class Pages {
     private Answer redactedFor(Answer answer, Visitor visitor) {
         Served now = served;
         boolean told = answer.status() == 200 || now == null || visitor.refusal(now.frontend) == null;
-        return told ? answer : Answer.of(answer.status(),
-                "not ready: log in as a user that may run INFO to see the reason");
+        return told
+                ? answer
+                : Answer.of(answer.status(), "not ready: log in as a user that may run INFO to see the reason");
     }
 
     private CompletableFuture<Answer> metrics(Visitor visitor) {

@@ -34,8 +34,7 @@ public record InfoName<S>(String section, String field, String status) {
 
     /** @param format such as {@code %.2f} */
     public Metric<S> decimal(String format, Function<S, ? extends @Nullable Number> value) {
-        return written(value,
-                (now, text) -> text.field(field, String.format(Locale.ROOT, format, now.doubleValue())));
+        return written(value, (now, text) -> text.field(field, String.format(Locale.ROOT, format, now.doubleValue())));
     }
 
     /** Formats true as 1 and false as 0. */
@@ -54,12 +53,17 @@ public record InfoName<S>(String section, String field, String status) {
 
     /** Formats the value with {@code form}, which may write several lines. */
     public <V> Metric<S> written(Function<S, ? extends @Nullable V> value, BiConsumer<V, InfoText> form) {
-        return new Metric<>(this, value, (source, text) -> {
-            V now = value.apply(source);
-            if (now != null) {
-                form.accept(now, text);
-            }
-        }, List.of(), (source, text) -> {});
+        return new Metric<>(
+                this,
+                value,
+                (source, text) -> {
+                    V now = value.apply(source);
+                    if (now != null) {
+                        form.accept(now, text);
+                    }
+                },
+                List.of(),
+                (source, text) -> {});
     }
 
     Metric<S> read(Function<S, ? extends @Nullable Object> value) {
@@ -72,17 +76,24 @@ public record InfoName<S>(String section, String field, String status) {
      *
      * @param name returns an item's name, which is the suffix of the line's name and the value of the label
      */
-    public <T> Metric<S> each(Function<S, List<T>> all, String label, Function<T, String> name,
-            List<Metric<T>> figures) {
+    public <T> Metric<S> each(
+            Function<S, List<T>> all, String label, Function<T, String> name, List<Metric<T>> figures) {
         return each(all, label, name, figures, figures);
     }
 
     /** @param line the metrics in the order in which they appear in the line */
-    public <T> Metric<S> each(Function<S, List<T>> all, String label, Function<T, String> name,
-            List<Metric<T>> figures, List<Metric<T>> line) {
-        return new Metric<>(this, all,
-                (source, text) -> all.apply(source).forEach(one -> text.line(field + name.apply(one),
-                        parts -> line.forEach(figure -> figure.info(one, parts)))),
+    public <T> Metric<S> each(
+            Function<S, List<T>> all,
+            String label,
+            Function<T, String> name,
+            List<Metric<T>> figures,
+            List<Metric<T>> line) {
+        return new Metric<>(
+                this,
+                all,
+                (source, text) -> all.apply(source)
+                        .forEach(one -> text.line(
+                                field + name.apply(one), parts -> line.forEach(figure -> figure.info(one, parts)))),
                 figures.stream().flatMap(figure -> figure.families().stream()).toList(),
                 (source, text) -> text.each(figures, all.apply(source), one -> new String[] {label, name.apply(one)}));
     }

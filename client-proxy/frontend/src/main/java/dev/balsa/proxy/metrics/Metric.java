@@ -22,8 +22,12 @@ public final class Metric<S> {
     /** The metadata that precedes the samples of a Prometheus metric family. */
     public record Family(String type, String name, String help) {}
 
-    Metric(InfoName<S> name, Function<S, ? extends @Nullable Object> value, BiConsumer<S, InfoText> info,
-            List<Family> families, BiConsumer<S, MetricsText> metrics) {
+    Metric(
+            InfoName<S> name,
+            Function<S, ? extends @Nullable Object> value,
+            BiConsumer<S, InfoText> info,
+            List<Family> families,
+            BiConsumer<S, MetricsText> metrics) {
         this.name = name;
         this.value = value;
         this.info = info;
@@ -62,7 +66,11 @@ public final class Metric<S> {
     }
 
     private static <S> Metric<S> labelled(Family family, BiConsumer<S, MetricsText> samples) {
-        return new Metric<>(InfoName.none(), source -> null, (source, text) -> {}, List.of(family),
+        return new Metric<>(
+                InfoName.none(),
+                source -> null,
+                (source, text) -> {},
+                List.of(family),
                 (source, text) -> samples.accept(source, text.begin(family)));
     }
 
@@ -87,9 +95,11 @@ public final class Metric<S> {
 
     /** Adapts this metric to another type of source. */
     public <R> Metric<R> from(Function<R, S> source) {
-        return new Metric<>(new InfoName<>(name.section(), name.field(), name.status()),
+        return new Metric<>(
+                new InfoName<>(name.section(), name.field(), name.status()),
                 other -> value.apply(source.apply(other)),
-                (other, text) -> info.accept(source.apply(other), text), families,
+                (other, text) -> info.accept(source.apply(other), text),
+                families,
                 (other, text) -> metrics.accept(source.apply(other), text));
     }
 

@@ -13,8 +13,18 @@ import java.util.function.Function;
  */
 public final class MetricsText {
     private static final long[] BOUNDS_NANOS = {
-        50_000, 100_000, 500_000, 1_000_000, 5_000_000, 10_000_000, 50_000_000, 100_000_000, 500_000_000,
-        1_000_000_000, 5_000_000_000L, 10_000_000_000L
+        50_000,
+        100_000,
+        500_000,
+        1_000_000,
+        5_000_000,
+        10_000_000,
+        50_000_000,
+        100_000_000,
+        500_000_000,
+        1_000_000_000,
+        5_000_000_000L,
+        10_000_000_000L
     };
 
     private final StringBuilder text = new StringBuilder(16_384);
@@ -106,7 +116,8 @@ public final class MetricsText {
         StringBuilder escaped = new StringBuilder();
         for (byte b : bytes) {
             boolean printable = b >= ' ' && b < 127 && b != '\\';
-            escaped.append(printable ? Character.toString(b) : "\\x" + HexFormat.of().toHexDigits(b));
+            escaped.append(
+                    printable ? Character.toString(b) : "\\x" + HexFormat.of().toHexDigits(b));
         }
         return escaped.toString();
     }

@@ -61,6 +61,7 @@ public final class Broker {
     private final List<Peer> peers = new ArrayList<>();
     /** The replies that wait for the end of {@link #START_NANOS}. */
     private final List<Peer.Unconfirmed> early = new ArrayList<>();
+
     private long end;
     /** The position of the last message that was not retained, because it had no subscribers in other processes. */
     private long skipped;
@@ -70,6 +71,7 @@ public final class Broker {
     private volatile boolean idle;
     /** True if {@link #trySkip} has skipped messages that {@link #skipped} does not cover yet. */
     private volatile boolean skips;
+
     private long startedNanos;
     private boolean starting;
     private boolean mayBurst = true;
@@ -218,7 +220,8 @@ public final class Broker {
         if (leads) {
             long from = resumePosition(stream, inbox.positions());
             inbox.leads(null, stream.group, from);
-            stream.log.after(from)
+            stream.log
+                    .after(from)
                     .forEach(entry -> inbox.applied(null, stream.group, entry.position(), entry.messages(), true));
             peers.stream().filter(peer -> peer.linked).forEach(peer -> resume(stream, peer));
         }
@@ -295,7 +298,8 @@ public final class Broker {
         boolean complete = from >= log.start() && (from >= skipped || known);
         peer.send(Event.OPENED, 0, own.id, own.previous, own.tlsPort, own.sentinelPort, PeerProtocol.flag(complete));
         for (MessageLog.Entry entry : log.after(from)) {
-            if (entry.messages().isEmpty() || peer.interest.wants(entry.messages().getFirst())) {
+            if (entry.messages().isEmpty()
+                    || peer.interest.wants(entry.messages().getFirst())) {
                 peer.published(entry, false);
             }
         }
@@ -319,7 +323,8 @@ public final class Broker {
 
     private void synced(Peer peer) {
         numberSkipped();
-        List<GroupStream> led = groups.values().stream().filter(stream -> stream.leads).toList();
+        List<GroupStream> led =
+                groups.values().stream().filter(stream -> stream.leads).toList();
         RespWriter event = peer.send(Event.SYNCED, 3L * led.size(), end, PeerProtocol.flag(peer.isInBurst()));
         for (GroupStream stream : led) {
             event.bulk(stream.group);
@@ -406,7 +411,9 @@ public final class Broker {
                 }
                 peer.recountIfPossible();
             }
-            peers.stream().filter(peer -> !peer.linked && peer.silentNanos(now) > RETURN_NANOS).toList()
+            peers.stream()
+                    .filter(peer -> !peer.linked && peer.silentNanos(now) > RETURN_NANOS)
+                    .toList()
                     .forEach(this::remove);
             retainsAll = now - startedNanos < RETURN_NANOS
                     || peers.stream().anyMatch(peer -> !peer.linked || !peer.hasLease(now));
@@ -448,14 +455,18 @@ public final class Broker {
 
     /** Returns the number of subscribers of a name in each linked process. */
     public synchronized IntStream subscribers(ChannelKind kind, ChannelName name) {
-        return IntStream.of(peers.stream().filter(peer -> peer.linked)
-                .mapToInt(peer -> peer.interest.of(kind).getOrDefault(name, 0)).toArray());
+        return IntStream.of(peers.stream()
+                .filter(peer -> peer.linked)
+                .mapToInt(peer -> peer.interest.of(kind).getOrDefault(name, 0))
+                .toArray());
     }
 
     /** Returns the names that have subscribers in this process or a linked one. */
     public synchronized Set<ChannelName> names(ChannelKind kind) {
         Set<ChannelName> names = new LinkedHashSet<>(channels.subscribed(kind));
-        peers.stream().filter(peer -> peer.linked).forEach(peer -> names.addAll(peer.interest.of(kind).keySet()));
+        peers.stream()
+                .filter(peer -> peer.linked)
+                .forEach(peer -> names.addAll(peer.interest.of(kind).keySet()));
         return names;
     }
 }

@@ -28,6 +28,7 @@ public final class Channels {
     private static final int SUBSCRIPTION_BYTES = 340;
     /** A link that reconnects copies all names into buffers, so a long name counts this many times. */
     private static final int NAME_COPIES = 8;
+
     private static final Count NOBODY = new Count(0, 0);
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
@@ -65,7 +66,9 @@ public final class Channels {
 
     /** Returns the error for subscriptions that exceed the limit of the process or the free heap, or "". */
     public String refusal(Collection<ChannelName> names) {
-        return names.isEmpty() || heap.fits(names.stream().mapToLong(Channels::bytesOf).sum()) ? ""
+        return names.isEmpty()
+                        || heap.fits(names.stream().mapToLong(Channels::bytesOf).sum())
+                ? ""
                 : heap.refusal("subscriptions", "unsubscribe");
     }
 
@@ -94,7 +97,8 @@ public final class Channels {
             if (!frontend) {
                 source.counted(kind, name, count.clients - 1);
             }
-            Count now = frontend ? new Count(count.clients, count.frontends - 1)
+            Count now = frontend
+                    ? new Count(count.clients, count.frontends - 1)
                     : new Count(count.clients - 1, count.frontends);
             return now.all() == 0 ? null : now;
         });
@@ -142,7 +146,9 @@ public final class Channels {
     /** Returns the number of subscriptions that {@link #deliver(Publication, boolean)} would reach. */
     int receivers(Publication message) {
         return subscribers(message.kind(), message.channel())
-                + matching(message).stream().mapToInt(pattern -> subscribers(ChannelKind.PATTERN, pattern)).sum();
+                + matching(message).stream()
+                        .mapToInt(pattern -> subscribers(ChannelKind.PATTERN, pattern))
+                        .sum();
     }
 
     /** Returns the subscribed patterns that match the message. */
@@ -178,7 +184,8 @@ public final class Channels {
     }
 
     public boolean hasClients() {
-        return counts.values().stream().anyMatch(names -> names.values().stream().anyMatch(count -> count.clients > 0));
+        return counts.values().stream()
+                .anyMatch(names -> names.values().stream().anyMatch(count -> count.clients > 0));
     }
 
     /** Number of names with at least one subscriber. */

@@ -15,6 +15,7 @@ public final class GroupStream {
     volatile long end;
     /** False if other replicas may assign some expiry events to other indexes than this one. */
     volatile boolean exact = true;
+
     boolean leads;
 
     GroupStream(Broker broker, int group) {

@@ -25,10 +25,12 @@ public final class Inbox {
     private final Map<Integer, Position> groups = new HashMap<>();
     /** The last sequence number of each proxy, the most recently active one last. */
     private final LinkedHashMap<Long, Long> publishers = new LinkedHashMap<>();
+
     private final Set<NodeStream> nodes = new HashSet<>();
 
     /** @param exact false if the source's expiry events cannot be continued by another replica */
-    private record Position(long index, boolean exact, @Nullable NodeStream source) {}
+    private record Position(
+            long index, boolean exact, @Nullable NodeStream source) {}
 
     Inbox(Channels channels) {
         this.channels = channels;
@@ -42,7 +44,9 @@ public final class Inbox {
         synchronized (this) {
             if (messages.isEmpty()) {
                 // The proxy has changed nodes. Its earlier messages must have arrived, or the next would overtake them.
-                nodes.stream().filter(node -> !node.equals(source) && node.mayLag()).findAny()
+                nodes.stream()
+                        .filter(node -> !node.equals(source) && node.mayLag())
+                        .findAny()
                         .ifPresent(node -> gap("a proxy has changed nodes while " + node + " was unconfirmed"));
                 return 0;
             }
@@ -69,8 +73,8 @@ public final class Inbox {
     }
 
     /** Delivers the messages of a group's entry. Without messages, it only advances the position. */
-    synchronized void applied(@Nullable NodeStream source, int group, long index, List<Publication> messages,
-            boolean exact) {
+    synchronized void applied(
+            @Nullable NodeStream source, int group, long index, List<Publication> messages, boolean exact) {
         Position at = groups.get(group);
         if (at == null || index > at.index) {
             groups.put(group, new Position(index, exact, source));

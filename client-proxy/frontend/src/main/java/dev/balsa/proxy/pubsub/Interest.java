@@ -67,8 +67,11 @@ final class Interest {
 
     /** Returns whether this {@link #wants} every message that the other does. */
     boolean covers(Interest other) {
-        return isPartial() || !other.isPartial() && Arrays.stream(ChannelKind.values())
-                .allMatch(kind -> of(kind).keySet().containsAll(other.of(kind).keySet()));
+        return isPartial()
+                || !other.isPartial()
+                        && Arrays.stream(ChannelKind.values())
+                                .allMatch(kind -> of(kind).keySet()
+                                        .containsAll(other.of(kind).keySet()));
     }
 
     void clear() {

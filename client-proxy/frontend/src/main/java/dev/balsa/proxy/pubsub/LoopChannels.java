@@ -63,8 +63,13 @@ final class LoopChannels {
     }
 
     void disconnectClients() {
-        tables.values().stream().flatMap(table -> table.values().stream()).flatMap(Set::stream).distinct()
-                .filter(subscriber -> !subscriber.isFrontend()).toList().forEach(Subscriber::disconnect);
+        tables.values().stream()
+                .flatMap(table -> table.values().stream())
+                .flatMap(Set::stream)
+                .distinct()
+                .filter(subscriber -> !subscriber.isFrontend())
+                .toList()
+                .forEach(Subscriber::disconnect);
     }
 
     /** Delivers a message to the subscribers of {@code name}. */

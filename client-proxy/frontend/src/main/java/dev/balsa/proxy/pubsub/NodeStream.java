@@ -23,6 +23,7 @@ public final class NodeStream {
     private long acknowledged;
     /** Until this time, the node answers no PUBLISH whose message has not arrived here, except in a burst. */
     private volatile long leaseEndNanos;
+
     private volatile boolean burst;
     private boolean burstAcknowledged;
     /** True if the node does not know of a subscription, and therefore does not wait for its messages to arrive. */
@@ -94,9 +95,10 @@ public final class NodeStream {
     /** Handles one of the events that concern the streams. */
     public void receive(Event event, Args args) {
         switch (event) {
-            case OPENED -> opened(
-                    new Broker.Run(args.number(1), args.number(2), (int) args.number(3), (int) args.number(4)),
-                    args.number(5) != 0);
+            case OPENED ->
+                opened(
+                        new Broker.Run(args.number(1), args.number(2), (int) args.number(3), (int) args.number(4)),
+                        args.number(5) != 0);
             case PUBLISHED -> {
                 advance(args.number(1), args.number(2) != 0);
                 if (abandoned) {

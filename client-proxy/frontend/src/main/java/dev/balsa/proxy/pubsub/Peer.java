@@ -23,6 +23,7 @@ public final class Peer {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
     /** The number of messages between two ticks of the broker that starts a burst: 1,000 per second. */
     private static final int BURST_MESSAGES = Broker.TICK_MILLIS;
+
     private static final int BUFFER_BYTES = 1024;
     private static final int BUFFER_MAX_BYTES = 256 << 10;
 
@@ -57,9 +58,11 @@ public final class Peer {
     final Interest interest;
     /** The index that the process has last reported for each group. */
     Map<Integer, Long> positions = Map.of();
+
     long process;
     /** True from OPEN until the connection is closed. */
     boolean linked;
+
     private final Broker broker;
     private final Link link;
     private final ArrayDeque<Unconfirmed> unconfirmed = new ArrayDeque<>();
@@ -157,8 +160,13 @@ public final class Peer {
             if (++recent > BURST_MESSAGES && burstFrom == 0 && mayBurst) {
                 burstFrom = entry.position();
             }
-            RespWriter event = send(Event.PUBLISHED, (long) Publication.WORDS * entry.messages().size(),
-                    entry.position(), PeerProtocol.flag(isInBurst()), entry.publisher(), entry.sequence());
+            RespWriter event = send(
+                    Event.PUBLISHED,
+                    (long) Publication.WORDS * entry.messages().size(),
+                    entry.position(),
+                    PeerProtocol.flag(isInBurst()),
+                    entry.publisher(),
+                    entry.sequence());
             for (int i = 0; i < entry.messages().size(); i++) {
                 entry.messages().get(i).write(event);
             }
@@ -167,7 +175,8 @@ public final class Peer {
 
     /** Sends those messages of a group's entry that have subscribers in the process. */
     void applied(int group, long index, List<Publication> messages, boolean exact) {
-        List<Publication> wanted = interest.isEmpty() ? List.of()
+        List<Publication> wanted = interest.isEmpty()
+                ? List.of()
                 : messages.stream().filter(interest::wants).toList();
         if (linked && (!wanted.isEmpty() || !exact)) {
             long words = (long) Publication.WORDS * wanted.size();

@@ -43,7 +43,14 @@ public final class PeerProtocol {
 
     /** A message to the node. */
     public enum Verb {
-        COUNT, OPEN, SYNC, ACK, RELAY, ASK, ANSWER, CLOSE;
+        COUNT,
+        OPEN,
+        SYNC,
+        ACK,
+        RELAY,
+        ASK,
+        ANSWER,
+        CLOSE;
 
         /** Starts the message; its arguments follow as bulk strings. */
         public RespWriter begin(RespWriter out, long arguments) {
@@ -57,7 +64,15 @@ public final class PeerProtocol {
 
     /** A message from the node. */
     public enum Event {
-        PUBLISHED, APPLIED, SYNCED, RELAYED, OPENED, LEADS, QUERY, ANSWERS, STOPPED;
+        PUBLISHED,
+        APPLIED,
+        SYNCED,
+        RELAYED,
+        OPENED,
+        LEADS,
+        QUERY,
+        ANSWERS,
+        STOPPED;
 
         /** Writes the message with these leading arguments; {@code more} bulk strings must follow. */
         RespWriter begin(RespWriter out, long more, long... numbers) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Queries {
     /** The answer of a process that has a link but does not respond in time. */
     public static final byte[] NO_ANSWER = ReplyBytes.error("ERR a node or proxy did not answer; try again");
+
     public static final int TIMEOUT_MILLIS = 1_000;
 
     private final Broker broker;
@@ -76,8 +77,11 @@ public final class Queries {
     }
 
     private static CompletableFuture<List<byte[]>> gather(List<CompletableFuture<byte[]>> answers) {
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenApply(
-                _ -> answers.stream().map(CompletableFuture::join).filter(answer -> answer.length > 0).toList());
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> answers.stream()
+                        .map(CompletableFuture::join)
+                        .filter(answer -> answer.length > 0)
+                        .toList());
     }
 
     /** Answers the ASK of a proxy. */

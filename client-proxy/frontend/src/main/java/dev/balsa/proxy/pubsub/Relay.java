@@ -29,6 +29,7 @@ public final class Relay {
     private boolean connected;
     /** The highest sequence number that has been sent to any node. */
     private long sent;
+
     private long disconnectedNanos;
 
     /** @param sinceNanos the time of arrival, or 0 if there was a link */
@@ -58,7 +59,8 @@ public final class Relay {
         while (to < messages.size()) {
             int from = to;
             long bytes = messages.get(to++).bytes();
-            while (to < messages.size() && to - from < BATCH_MESSAGES
+            while (to < messages.size()
+                    && to - from < BATCH_MESSAGES
                     && bytes + messages.get(to).bytes() <= BATCH_BYTES) {
                 bytes += messages.get(to++).bytes();
             }

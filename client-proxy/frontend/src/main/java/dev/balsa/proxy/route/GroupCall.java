@@ -23,8 +23,8 @@ public final class GroupCall extends GroupRequests {
     /**
      * Sends the command. {@code replied} receives any reply but an error, or an empty array if the keys have migrated.
      */
-    public static void send(Router router, Pending whole, int group, CommandEntry entry, Args args,
-            Consumer<byte[]> replied) {
+    public static void send(
+            Router router, Pending whole, int group, CommandEntry entry, Args args, Consumer<byte[]> replied) {
         new GroupCall(router, whole, replied).submit(entry, new int[] {group}, args);
     }
 

@@ -87,8 +87,10 @@ public abstract class GroupRequests implements ReplySink {
         part.keepRefused(refusal, args);
         if (refusal instanceof Refusal.Migrating) {
             var _ = whole.loop()
-                    .schedule(() -> router.submitPart(part.target(reroute(part), SlotMap.NONE), part.resubmit()),
-                    delay, TimeUnit.MILLISECONDS);
+                    .schedule(
+                            () -> router.submitPart(part.target(reroute(part), SlotMap.NONE), part.resubmit()),
+                            delay,
+                            TimeUnit.MILLISECONDS);
             return;
         }
         var _ = whole.loop().schedule(() -> router.submitPart(part, part.resubmit()), delay, TimeUnit.MILLISECONDS);

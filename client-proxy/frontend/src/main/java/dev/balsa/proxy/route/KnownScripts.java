@@ -12,8 +12,11 @@ import java.util.function.IntSupplier;
 public final class KnownScripts {
     /** The cached knowledge about a script in a group. */
     public enum What {
-
-        NOTHING, MAY_WRITE, ONLY_READS, MAY_WRITE_ANY_KEY, ONLY_READS_ANY_KEY;
+        NOTHING,
+        MAY_WRITE,
+        ONLY_READS,
+        MAY_WRITE_ANY_KEY,
+        ONLY_READS_ANY_KEY;
 
         public static What of(boolean onlyReads, boolean buildsKeys) {
             if (buildsKeys) {
@@ -42,10 +45,12 @@ public final class KnownScripts {
     private static final long WHAT = 7;
     /** Distinguishes the name of a function from a source with the same text. */
     private static final long FUNCTION = 8;
+
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
     private final IntSupplier allFlushes;
     /** Keys, with the {@link What} value in the lowest bits. */
     private long[] places = {};
+
     private int flushes;
 
     /** @param allFlushes supplies the number of script flushes by clients of this process */

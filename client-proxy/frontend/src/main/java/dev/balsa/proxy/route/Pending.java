@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by its event loop; the reply methods may be called on any thread and dispatch to the loop.
  */
 public final class Pending implements Request {
-    public enum State { FREE, SUBMITTED, REPLIED, REFUSED, UNKNOWN }
+    public enum State {
+        FREE,
+        SUBMITTED,
+        REPLIED,
+        REFUSED,
+        UNKNOWN
+    }
 
     /** A reply or a refused request longer than this does not stay allocated with the pooled object. */
     private static final int KEPT_BYTES = 4 << 10;
@@ -71,6 +77,7 @@ public final class Pending implements Request {
     private int requestLength;
     /** If not 0, the reply is discarded, and the request is retried with this timeout. */
     private long repeatNanos;
+
     private boolean reservesSlots;
     private @Nullable Args keptArgs;
     private @Nullable Rest rest;

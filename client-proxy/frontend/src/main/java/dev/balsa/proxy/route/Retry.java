@@ -7,6 +7,7 @@ import dev.balsa.proxy.backend.RouteLimits;
 public final class Retry {
     /** The retry delay while no leader is known. */
     private static final long NO_LEADER_MILLIS = 10;
+
     private static final long SOON_MILLIS = 1;
 
     private final RouteLimits limits;

@@ -98,8 +98,10 @@ public final class Router {
         SlotMap slots = view.slots();
         return switch (entry.kind()) {
             case KEYED, SPLIT -> slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots) && !killsOnFollower(entry, slots.single())
-                    ? slots.single() : KEYLESS;
+            case ALL_GROUPS ->
+                mode == Mode.PLAIN && isAlone(slots) && !killsOnFollower(entry, slots.single())
+                        ? slots.single()
+                        : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
             case ONLY_GROUP -> onlyGroup(slots);
             case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH -> KEYLESS;
@@ -108,7 +110,8 @@ public final class Router {
 
     /** For SCRIPT KILL or FUNCTION KILL, returns the groups whose local followers run a script that no leader knows. */
     public IntStream busyFollowers(CommandEntry entry) {
-        return view.map().groups().stream().mapToInt(ClusterMap.Group::id)
+        return view.map().groups().stream()
+                .mapToInt(ClusterMap.Group::id)
                 .filter(group -> killsOnFollower(entry, group));
     }
 
@@ -158,7 +161,9 @@ public final class Router {
         if (group == SlotMap.NONE) {
             return SlotMap.NOT_SERVED;
         }
-        boolean here = mode == Mode.PLAIN || view.leadsHere(group) || readOnly && entry.spec().isReadOnly()
+        boolean here = mode == Mode.PLAIN
+                || view.leadsHere(group)
+                || readOnly && entry.spec().isReadOnly()
                 || slot != SlotMap.NONE && view.passesOn(slot);
         if (here) {
             return "";
@@ -253,7 +258,9 @@ public final class Router {
      * command, to obtain concrete IDs with which it can resume at the next leader.
      */
     public boolean needsIds(CommandEntry entry, Args args) {
-        if (!entry.spec().mayWait(args) || !entry.name().equals("xread") || !spansGroups()
+        if (!entry.spec().mayWait(args)
+                || !entry.name().equals("xread")
+                || !spansGroups()
                 || view.map().nodes().size() == 1 && slots().count() == 1) {
             return false;
         }
@@ -372,7 +379,8 @@ public final class Router {
      * negative value means that the request spans several groups.
      */
     public int reroute(Pending pending, Args args, Refusal.Migrating why) {
-        CommandEntry entry = args.count() > 1 && args.is(0, InternalCommand.CONTAINER) ? commands().find(args)
+        CommandEntry entry = args.count() > 1 && args.is(0, InternalCommand.CONTAINER)
+                ? commands().find(args)
                 : pending.entry();
         int group = entry == null ? KEYLESS : groupOf(entry, args);
         if (entry != null && CrossGroupCommand.isTransaction(entry) && spansGroups()) {
@@ -395,7 +403,9 @@ public final class Router {
 
     /** Redirects a READONLY client to the leader if the local follower stays busy, as under a series of slot locks. */
     public boolean tryRedirectFromFollower(Pending pending, Refusal refusal, Args args) {
-        boolean atFollower = mode == Mode.CLUSTER && refusal instanceof Refusal.Busy && pending.followerMayServe()
+        boolean atFollower = mode == Mode.CLUSTER
+                && refusal instanceof Refusal.Busy
+                && pending.followerMayServe()
                 && !view.leadsHere(pending.group());
         if (atFollower) {
             moved(pending, view.leaderAddress(pending.group()), args);
@@ -488,7 +498,9 @@ public final class Router {
 
     /** Returns whether the local follower can serve a non-cluster client's command under its lease. */
     public boolean isLeasable(CommandEntry entry, int group) {
-        return mode == Mode.PLAIN && !entry.writes() && readQuorum(group).hasReplicaLease()
+        return mode == Mode.PLAIN
+                && !entry.writes()
+                && readQuorum(group).hasReplicaLease()
                 && entry.spec().isLeasable();
     }
 

@@ -27,7 +27,9 @@ public final class SlowLogs {
                 entries.add(new Entry(ReplyBytes.at(reply, at), --left));
             }
         }
-        entries.sort(Comparator.comparingLong(Entry::second).thenComparingLong(Entry::older).reversed());
+        entries.sort(Comparator.comparingLong(Entry::second)
+                .thenComparingLong(Entry::older)
+                .reversed());
         long wanted = args.count() > 2 ? args.number(2) : COUNT_DEFAULT;
         int count = wanted < 0 ? entries.size() : (int) Math.min(wanted, entries.size());
         out.array(count);

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Split implements ReplySink {
     /** The way in which the parts' replies are merged. */
-    enum Merge { VALUES, SUM, OK }
+    enum Merge {
+        VALUES,
+        SUM,
+        OK
+    }
 
     /** The submitter of the parts. */
     public interface Owner {

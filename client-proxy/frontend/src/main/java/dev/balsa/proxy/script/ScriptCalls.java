@@ -27,6 +27,7 @@ public final class ScriptCalls {
     private boolean searching;
     /** The key of a script that was just searched for without success. It is let through, so that the group replies. */
     private long passes = KnownScripts.NONE;
+
     private long sent = KnownScripts.NONE;
 
     /** @param mayFetchKeys whether the undeclared keys of a request would be fetched from other groups */
@@ -107,7 +108,8 @@ public final class ScriptCalls {
     /** Called when a command for all groups is submitted. */
     public void executed(CommandEntry entry) {
         switch (entry.name()) {
-            case "script|flush", "function|load", "function|restore" -> client.frontend().scriptsFlushed();
+            case "script|flush", "function|load", "function|restore" ->
+                client.frontend().scriptsFlushed();
             default -> {}
         }
     }
@@ -143,9 +145,16 @@ public final class ScriptCalls {
             end++;
         }
         String[] words = new String(array, from, end - from, StandardCharsets.ISO_8859_1).split("[ \t\r]+", -1);
-        List<String> options = Arrays.stream(words).skip(1).filter(word -> !word.isEmpty()).toList();
-        return end < to && words[0].equals("#!lua") && options.size() == 1 && options.getFirst().startsWith("flags=")
-                && List.of(options.getFirst().substring("flags=".length()).toLowerCase(Locale.ROOT).split(",", -1))
+        List<String> options =
+                Arrays.stream(words).skip(1).filter(word -> !word.isEmpty()).toList();
+        return end < to
+                && words[0].equals("#!lua")
+                && options.size() == 1
+                && options.getFirst().startsWith("flags=")
+                && List.of(options.getFirst()
+                                .substring("flags=".length())
+                                .toLowerCase(Locale.ROOT)
+                                .split(",", -1))
                         .contains("no-writes");
     }
 }

@@ -34,8 +34,9 @@ public final class ScriptReplies extends ForwardingReplySink {
     /** Returns whether a reply shows that a script is missing, or that a replaced function now builds key names. */
     public static boolean outdates(byte[] bytes, int offset, int length) {
         for (int i = offset; i < offset + length; i++) {
-            if (bytes[i] == '-' && (startsWith(bytes, i, offset + length, MISSING)
-                    || startsWith(bytes, i, offset + length, NON_LOCAL))) {
+            if (bytes[i] == '-'
+                    && (startsWith(bytes, i, offset + length, MISSING)
+                            || startsWith(bytes, i, offset + length, NON_LOCAL))) {
                 return true;
             }
         }

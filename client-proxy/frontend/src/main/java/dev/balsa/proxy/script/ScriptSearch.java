@@ -36,7 +36,13 @@ import java.util.function.Consumer;
 
 /** Ensures that a group has a script, if any group has it. Single use; owned by an event loop. */
 final class ScriptSearch implements ReplySink {
-    private enum Step { HERE, ELSEWHERE, FETCH, GIVE, DONE }
+    private enum Step {
+        HERE,
+        ELSEWHERE,
+        FETCH,
+        GIVE,
+        DONE
+    }
 
     private final Frontend frontend;
     private final LoopState loop;

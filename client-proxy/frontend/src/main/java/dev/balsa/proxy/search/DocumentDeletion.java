@@ -34,7 +34,8 @@ final class DocumentDeletion {
     }
 
     private void delete(List<Partial> parts) {
-        List<Partial.Rows> found = parts.stream().map(part -> (Partial.Rows) part.outcome()).toList();
+        List<Partial.Rows> found =
+                parts.stream().map(part -> (Partial.Rows) part.outcome()).toList();
         long total = found.stream().mapToLong(Partial.Rows::total).sum();
         if (total == 0) {
             then.run();
@@ -42,12 +43,15 @@ final class DocumentDeletion {
         }
         rounds = Math.min(rounds - 1, 100 + 2 * total / BATCH_KEYS);
         SearchException.require(rounds > 0, "TRYAGAIN documents are added or migrated faster than they are deleted");
-        Stream<String> keys = found.stream().flatMap(part -> part.rows().stream()).map(ResultRow::key);
+        Stream<String> keys =
+                found.stream().flatMap(part -> part.rows().stream()).map(ResultRow::key);
         Map<Integer, Args> requests = call.router()
-                .parts(RequestBytes.request(SearchCall.bytes(Stream.concat(Stream.of("UNLINK"), keys).toList())));
+                .parts(RequestBytes.request(SearchCall.bytes(
+                        Stream.concat(Stream.of("UNLINK"), keys).toList())));
         int[] unanswered = {requests.size()};
         // The next search finds the keys of a request that has failed.
-        requests.forEach((group, request) -> new RoutedClient(call.router(), call.whole()).in(0)
+        requests.forEach((group, request) -> new RoutedClient(call.router(), call.whole())
+                .in(0)
                 .send(group, RequestBytes.words(request), _ -> {
                     if (--unanswered[0] == 0) {
                         call.guarded(this::start);

@@ -62,7 +62,8 @@ final class Scatter {
     }
 
     private void startTimeout() {
-        deadlineNanos = timeoutMillis == 0 ? router.deadlineNanos()
+        deadlineNanos = timeoutMillis == 0
+                ? router.deadlineNanos()
                 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
@@ -78,6 +79,7 @@ final class Scatter {
         final int[] groups = call.groups();
         /** Read before the requests, because a later map may show a migration that followed an answer. */
         private final SlotMap map = router.slots();
+
         private final List<byte[]> request = InternalCommand.SEARCH.words(
                 Long.toHexString(ThreadLocalRandom.current().nextLong()), statistics, SearchCall.bytes(command));
         private final Partial[] parts = new Partial[groups.length];
@@ -89,18 +91,18 @@ final class Scatter {
                 start();
                 return;
             }
-            new RoutedClient(router, call.whole()).send(groups[at], request,
-                    response -> guarded(() -> onResponse(at, response)));
+            new RoutedClient(router, call.whole())
+                    .send(groups[at], request, response -> guarded(() -> onResponse(at, response)));
         }
 
         private void onResponse(int at, Response response) {
             switch (response) {
-                case Response.Reply(byte[] reply) when reply[0] == '-' ->
-                        throw new SearchException(ReplyBytes.errorLine(reply));
+                case Response.Reply(byte[] reply)
+                when reply[0] == '-' -> throw new SearchException(ReplyBytes.errorLine(reply));
                 case Response.Reply(byte[] reply) -> onPart(at, Partial.of(reply, ReplyBytes.lineEnd(reply, 0)));
-                case Response.Refused(Request.Refusal why, _) -> retry(why.errorLine(), () -> ask(at));
+                case Response.Refused(Request.Refusal why, var _) -> retry(why.errorLine(), () -> ask(at));
                 case Response.Unknown(String reason) ->
-                        retry("TRYAGAIN a group has not answered: " + reason, () -> ask(at));
+                    retry("TRYAGAIN a group has not answered: " + reason, () -> ask(at));
             }
         }
 
@@ -109,7 +111,8 @@ final class Scatter {
                 startTimeout();
                 later(POLL_MILLIS, () -> ask(at));
             } else if (part.outcome() instanceof Partial.Building) {
-                retry("TRYAGAIN the index is being built, or waits for a long search: FT.INFO shows the progress",
+                retry(
+                        "TRYAGAIN the index is being built, or waits for a long search: FT.INFO shows the progress",
                         () -> ask(at));
             } else {
                 budget.spend(part.heapBytes());
@@ -122,9 +125,12 @@ final class Scatter {
 
         private void checkCatalogs() {
             int[] behind = IntStream.range(0, groups.length)
-                    .filter(i -> !parts[i].catalog().equals(parts[0].catalog())).map(i -> groups[i]).toArray();
+                    .filter(i -> !parts[i].catalog().equals(parts[0].catalog()))
+                    .map(i -> groups[i])
+                    .toArray();
             if (behind.length > 0) {
-                call.copyCatalog(behind,
+                call.copyCatalog(
+                        behind,
                         () -> retry("TRYAGAIN the definitions of the indexes are changing", Scatter.this::start));
             } else {
                 onAnswers();
@@ -170,12 +176,15 @@ final class Scatter {
 
     /** A group that holds all slots has used its own statistics, and the other groups then have no documents. */
     private void rank(List<Partial> parts) {
-        List<Partial> ranked = parts.stream().filter(part -> part.outcome() instanceof Partial.Rows).toList();
+        List<Partial> ranked = parts.stream()
+                .filter(part -> part.outcome() instanceof Partial.Rows)
+                .toList();
         if (!ranked.isEmpty()) {
             then.accept(ranked);
             return;
         }
-        Partial.Counts sums = Partial.Counts.sum(parts.stream().map(part -> (Partial.Counts) part.outcome()).toList());
+        Partial.Counts sums = Partial.Counts.sum(
+                parts.stream().map(part -> (Partial.Counts) part.outcome()).toList());
         statistics = new Partial("", null, List.of(), sums).toBytes();
         start();
     }

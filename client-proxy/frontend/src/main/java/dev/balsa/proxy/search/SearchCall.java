@@ -59,8 +59,12 @@ public final class SearchCall {
     private void start() {
         switch (whole.entry().name()) {
             case "ft.search", "ft.aggregate" -> search(new SearchRequest(words));
-            case "ft.info" -> query(words, 0,
-                    parts -> reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
+            case "ft.info" ->
+                query(
+                        words,
+                        0,
+                        parts ->
+                                reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
             case "ft.tagvals" -> query(words, 0, parts -> reply(out -> IndexInfo.replyTags(counts(parts), out)));
             case "ft.cursor" -> reply(out -> cursors.execute(words, account.user(), out));
             case "ft._list" -> send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));
@@ -86,7 +90,10 @@ public final class SearchCall {
             SearchResult result = merge(request, parts);
             reply(out -> {
                 if (request.has(SearchRequest.Flag.WITHCURSOR)) {
-                    cursors.open(result, new Cursors.Owner(account.name(), permission(parts.getFirst().prefixes())),
+                    cursors.open(
+                            result,
+                            new Cursors.Owner(
+                                    account.name(), permission(parts.getFirst().prefixes())),
                             out);
                 } else {
                     result.reply(out);
@@ -96,7 +103,9 @@ public final class SearchCall {
     }
 
     private static SearchResult merge(SearchRequest request, List<Partial> parts) {
-        return SearchResult.merge(request, parts.stream().map(part -> (Partial.Rows) part.outcome()).toList(),
+        return SearchResult.merge(
+                request,
+                parts.stream().map(part -> (Partial.Rows) part.outcome()).toList(),
                 new HeapBudget(HeapLimits.WORKING_BYTES));
     }
 
@@ -122,9 +131,14 @@ public final class SearchCall {
     }
 
     private void change(List<String> command) {
-        send(Catalog.GROUP, bytes(command), reply -> copyCatalog(
-                Arrays.stream(groups()).filter(group -> group != Catalog.GROUP).toArray(),
-                () -> whole.reply(reply, 0, reply.length)));
+        send(
+                Catalog.GROUP,
+                bytes(command),
+                reply -> copyCatalog(
+                        Arrays.stream(groups())
+                                .filter(group -> group != Catalog.GROUP)
+                                .toArray(),
+                        () -> whole.reply(reply, 0, reply.length)));
     }
 
     /** Copies the definitions to groups. A group that fails gets them from the next query, which notices the lack. */
@@ -152,7 +166,10 @@ public final class SearchCall {
 
     private void drop() {
         boolean deletes = words.size() == 3 && words.getLast().equalsIgnoreCase("DD");
-        SearchException.require(deletes || words.size() == 2 || words.size() == 3 && words.getLast().isEmpty(),
+        SearchException.require(
+                deletes
+                        || words.size() == 2
+                        || words.size() == 3 && words.getLast().isEmpty(),
                 "Unknown argument: FT.DROPINDEX accepts only DD");
         List<String> drop = words.subList(0, 2);
         query(List.of("FT.INFO", words.get(1)), 0, _ -> {
@@ -176,7 +193,10 @@ public final class SearchCall {
 
     /** Returns all groups, the metadata group first. A group without slots may receive some at any time. */
     int[] groups() {
-        return router.map().groups().stream().mapToInt(ClusterMap.Group::id).sorted().toArray();
+        return router.map().groups().stream()
+                .mapToInt(ClusterMap.Group::id)
+                .sorted()
+                .toArray();
     }
 
     static List<byte[]> bytes(List<String> words) {
@@ -189,7 +209,7 @@ public final class SearchCall {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' -> whole.reply(reply, 0, reply.length);
                 case Response.Reply(byte[] reply) -> guarded(() -> then.accept(reply));
-                case Response.Refused(Request.Refusal why, _) -> router.giveUp(whole, why, args);
+                case Response.Refused(Request.Refusal why, var _) -> router.giveUp(whole, why, args);
                 case Response.Unknown(String reason) -> whole.outcomeUnknown(reason);
             }
         });

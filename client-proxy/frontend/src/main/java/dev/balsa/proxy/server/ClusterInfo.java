@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 record ClusterInfo(Frontend frontend) {
     /** The sections that contain sums over all processes. */
     private static final List<String> SUMMED = List.of("Clients", "Stats", "Commandstats", "Errorstats");
+
     private static final Pattern OF_REPLICAS = Pattern.compile(
             "master_(host|port|link_.*|last_io_seconds_ago|sync_in_progress)|slave_.*|replica_announced");
 
@@ -28,7 +29,8 @@ record ClusterInfo(Frontend frontend) {
 
     private boolean hasPartialNodes() {
         ClusterMap map = frontend.view().map();
-        return map.groups().stream().anyMatch(group -> group.members().size() < map.nodes().size());
+        return map.groups().stream()
+                .anyMatch(group -> group.members().size() < map.nodes().size());
     }
 
     /** Returns this process's part of the sums, as an INFO text. It counts applications, not links. */
@@ -38,20 +40,35 @@ record ClusterInfo(Frontend frontend) {
         InfoText text = new InfoText();
         text.section("Clients");
         text.field("connected_clients", clients.size());
-        text.field("blocked_clients", clients.stream().filter(client -> client.waiting() != null).count());
-        text.field("pubsub_clients", clients.stream().filter(client -> client.session().listens()).count());
-        text.field("watching_clients", clients.stream().filter(client -> client.watchedKeys() > 0).count());
+        text.field(
+                "blocked_clients",
+                clients.stream().filter(client -> client.waiting() != null).count());
+        text.field(
+                "pubsub_clients",
+                clients.stream().filter(client -> client.session().listens()).count());
+        text.field(
+                "watching_clients",
+                clients.stream().filter(client -> client.watchedKeys() > 0).count());
         text.field("tracking_clients", frontend.invalidations().clients());
         text.section("Stats");
         text.field("total_connections_received", stats.applicationConnections());
         text.field("rejected_connections", stats.connectionsRejected());
         text.field("total_commands_processed", stats.applicationCommands());
         text.field("evicted_clients", stats.evictedClients());
-        text.field("total_error_replies", stats.errorStats(false).values().stream().mapToLong(count -> count).sum());
+        text.field(
+                "total_error_replies",
+                stats.errorStats(false).values().stream()
+                        .mapToLong(count -> count)
+                        .sum());
         text.section("Commandstats");
-        stats.commandStats(false).forEach(command -> text.line("cmdstat_" + command.name(), line -> line
-                .field("calls", command.calls()).field("usec", command.nanos() / 1000).field("usec_per_call", 0)
-                .field("rejected_calls", command.rejected()).field("failed_calls", command.failed())));
+        stats.commandStats(false)
+                .forEach(command -> text.line(
+                        "cmdstat_" + command.name(),
+                        line -> line.field("calls", command.calls())
+                                .field("usec", command.nanos() / 1000)
+                                .field("usec_per_call", 0)
+                                .field("rejected_calls", command.rejected())
+                                .field("failed_calls", command.failed())));
         text.section("Errorstats");
         stats.errorStats(false)
                 .forEach((code, count) -> text.line("errorstat_" + code, line -> line.field("count", count)));
@@ -70,7 +87,8 @@ record ClusterInfo(Frontend frontend) {
             parts.put("usec_per_call", String.format(Locale.ROOT, "%.2f", each));
             return InfoFields.line(parts);
         });
-        for (String title : hasPartialNodes() ? List.of("Commandstats", "Errorstats", "Keyspace")
+        for (String title : hasPartialNodes()
+                ? List.of("Commandstats", "Errorstats", "Keyspace")
                 : List.of("Commandstats", "Errorstats")) {
             info.section(title).clear();
             info.section(title).putAll(sums.section(title));
@@ -97,15 +115,18 @@ record ClusterInfo(Frontend frontend) {
         replication.put("role", "master");
         replication.put("connected_slaves", Integer.toString(replicas.size()));
         for (ClusterMap.Node node : replicas) {
-            replication.put("slave" + replicas.indexOf(node), "ip=" + node.host() + ",port=" + node.port()
-                    + ",state=online,offset=" + rest.getOrDefault("master_repl_offset", "0") + ",lag=0");
+            replication.put(
+                    "slave" + replicas.indexOf(node),
+                    "ip=" + node.host() + ",port=" + node.port() + ",state=online,offset="
+                            + rest.getOrDefault("master_repl_offset", "0") + ",lag=0");
         }
         rest.forEach(replication::putIfAbsent);
     }
 
     /** Converts the reply of a follower to ROLE. */
     byte[] role(byte[] reply) {
-        if (!(RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items)) || items.size() != 5
+        if (!(RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items))
+                || items.size() != 5
                 || !(items.getLast() instanceof RespReply.Int(long offset))) {
             return reply;
         }
@@ -126,8 +147,10 @@ record ClusterInfo(Frontend frontend) {
 
     /** A follower presents the other running nodes as its replicas, as a leader does. */
     private List<ClusterMap.Node> replicas() {
-        List<ClusterMap.Node> nodes = frontend.sentinel().members().stream().map(Sentinel.Member::node)
-                .filter(node -> !frontend.view().isHere(node.clusterAddress())).toList();
+        List<ClusterMap.Node> nodes = frontend.sentinel().members().stream()
+                .map(Sentinel.Member::node)
+                .filter(node -> !frontend.view().isHere(node.clusterAddress()))
+                .toList();
         return frontend.view().isNode() || nodes.isEmpty() ? nodes : nodes.subList(1, nodes.size());
     }
 }

@@ -46,8 +46,10 @@ final class InfoFields {
         Map<String, String> more = parts(right);
         double ttls = sumOfTtls(parts) + sumOfTtls(more);
         more.forEach((name, value) -> parts.merge(name, value, InfoFields::sum));
-        parts.computeIfPresent("avg_ttl", (_, _) ->
-                Long.toString(Math.round(ttls / Math.max(1, Double.parseDouble(parts.getOrDefault("expires", "0"))))));
+        parts.computeIfPresent(
+                "avg_ttl",
+                (_, _) -> Long.toString(
+                        Math.round(ttls / Math.max(1, Double.parseDouble(parts.getOrDefault("expires", "0"))))));
         return line(parts);
     }
 
@@ -65,7 +67,8 @@ final class InfoFields {
     }
 
     static String line(Map<String, String> parts) {
-        return parts.entrySet().stream().map(part -> part.getKey() + "=" + part.getValue())
+        return parts.entrySet().stream()
+                .map(part -> part.getKey() + "=" + part.getValue())
                 .collect(Collectors.joining(","));
     }
 

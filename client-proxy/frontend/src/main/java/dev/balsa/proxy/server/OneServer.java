@@ -41,6 +41,7 @@ public final class OneServer implements Backend {
 
     /** The query for a process's {@link ClusterInfo#share}. */
     private static final String SHARE = "INFO";
+
     private static final byte[] NOTHING = {};
 
     private final Frontend frontend;
@@ -65,7 +66,8 @@ public final class OneServer implements Backend {
     public void submit(Request request, Args args) {
         String name = request.spec().name();
         Client client = frontend.clients().find(request.clientId());
-        if (client != null && name.equals("config|get")
+        if (client != null
+                && name.equals("config|get")
                 && (args.is(2, "SLAVE-READ-ONLY") || args.is(2, "REPLICA-READ-ONLY"))) {
             client.session().probesReplicaMode();
         }
@@ -73,7 +75,9 @@ public final class OneServer implements Backend {
             sentinel(client, request, RequestBytes.copy(args));
         } else if (!frontend.isClustered()) {
             frontend.admin().submit(request, args);
-        } else if (client != null && name.startsWith("cluster|") && client.session().detectsClusters()) {
+        } else if (client != null
+                && name.startsWith("cluster|")
+                && client.session().detectsClusters()) {
             reply(request, ReplyBytes.error(SessionCommands.NO_CLUSTER));
         } else {
             submitInCluster(name, request, args);
@@ -113,8 +117,8 @@ public final class OneServer implements Backend {
     /** Returns the reply of this process's backend. */
     private CompletableFuture<byte[]> local(Request request, Args args) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        frontend.admin().submit(
-                InternalRequest.intercepting(request, response -> reply.complete(bytes(response))), args);
+        frontend.admin()
+                .submit(InternalRequest.intercepting(request, response -> reply.complete(bytes(response))), args);
         return reply;
     }
 
@@ -125,9 +129,13 @@ public final class OneServer implements Backend {
     /** Merges the successful replies of all processes, this one first. */
     private CompletableFuture<byte[]> everywhere(Request request, Args args, Function<List<byte[]>, byte[]> merge) {
         int protocol = request.protocol();
-        return local(request, args).thenCompose(own -> own[0] == '-' ? CompletableFuture.completedFuture(own)
-                : frontend.askOthers(protocol, RequestBytes.words(args), true).thenApply(others -> merge.apply(
-                        Stream.concat(Stream.of(own), others.stream().filter(reply -> reply[0] != '-')).toList())));
+        return local(request, args)
+                .thenCompose(own -> own[0] == '-'
+                        ? CompletableFuture.completedFuture(own)
+                        : frontend.askOthers(protocol, RequestBytes.words(args), true)
+                                .thenApply(others -> merge.apply(Stream.concat(
+                                                Stream.of(own), others.stream().filter(reply -> reply[0] != '-'))
+                                        .toList())));
     }
 
     private CompletableFuture<byte[]> info(int protocol, byte[] own) {
@@ -136,10 +144,12 @@ public final class OneServer implements Backend {
         }
         InfoFields fields = new InfoFields(AllClients.text(own));
         info.identify(fields);
-        CompletableFuture<?> summed = !info.needsShares(fields) ? CompletableFuture.completedFuture(own)
+        CompletableFuture<?> summed = !info.needsShares(fields)
+                ? CompletableFuture.completedFuture(own)
                 : frontend.askOthers(2, RequestBytes.words(SHARE), true).thenAccept(others -> {
                     InfoFields sums = share();
-                    others.stream().filter(reply -> reply[0] != '-')
+                    others.stream()
+                            .filter(reply -> reply[0] != '-')
                             .forEach(reply -> sums.plus(new InfoFields(AllClients.text(reply))));
                     info.total(fields, sums);
                 });
@@ -162,9 +172,12 @@ public final class OneServer implements Backend {
         if (!frontend.view().isNode()) {
             return local(request, args);
         }
-        return local(request, InternalCommand.CONFIG.args(words.subList(1, words.size()))).thenComposeAsync(
-                reply -> cannotReplicate(reply) ? local(request, args) : CompletableFuture.completedFuture(reply),
-                request.loop());
+        return local(request, InternalCommand.CONFIG.args(words.subList(1, words.size())))
+                .thenComposeAsync(
+                        reply -> cannotReplicate(reply)
+                                ? local(request, args)
+                                : CompletableFuture.completedFuture(reply),
+                        request.loop());
     }
 
     /** Returns whether a reply to BALSA CONFIG says that the cluster is too old to replicate settings. */
@@ -174,10 +187,14 @@ public final class OneServer implements Backend {
 
     /** Only a leader can transfer its leadership. */
     private CompletableFuture<byte[]> failover(Request request, Args args) {
-        return local(request, args).thenCompose(own -> own[0] != '-'
-                || !ReplyBytes.errorLine(own).equals(NOT_A_PRIMARY) ? CompletableFuture.completedFuture(own)
-                : frontend.askOthers(2, RequestBytes.words(args), true).thenApply(
-                        others -> others.stream().filter(reply -> reply[0] != '-').findAny().orElse(own)));
+        return local(request, args)
+                .thenCompose(own -> own[0] != '-' || !ReplyBytes.errorLine(own).equals(NOT_A_PRIMARY)
+                        ? CompletableFuture.completedFuture(own)
+                        : frontend.askOthers(2, RequestBytes.words(args), true)
+                                .thenApply(others -> others.stream()
+                                        .filter(reply -> reply[0] != '-')
+                                        .findAny()
+                                        .orElse(own)));
     }
 
     // -- Sentinel ---------------------------------------------------------------------------------------------------
@@ -194,11 +211,15 @@ public final class OneServer implements Backend {
 
     /** Applications subscribe to all channels by pattern, so only patterns that name the events receive them. */
     private void switched(Sentinel.Member from, Sentinel.Member to) {
-        boolean tls = frontend.clients().select(client -> client.session().listens()
-                && client.session().mode() == Mode.PLAIN).stream().allMatch(client -> client.peer().hasTls());
+        boolean tls = frontend
+                .clients()
+                .select(client -> client.session().listens() && client.session().mode() == Mode.PLAIN)
+                .stream()
+                .allMatch(client -> client.peer().hasTls());
         for (Publication event : frontend.sentinel().events(from, to, tls)) {
             frontend.channels().deliver(ChannelKind.CHANNEL, event.channel(), event, false);
-            frontend.channels().matching(event).stream().filter(pattern -> pattern.toString().matches(".*[a-z].*"))
+            frontend.channels().matching(event).stream()
+                    .filter(pattern -> pattern.toString().matches(".*[a-z].*"))
                     .forEach(pattern -> frontend.channels().deliver(ChannelKind.PATTERN, pattern, event, false));
         }
     }
@@ -221,8 +242,11 @@ public final class OneServer implements Backend {
             return AllClients.answer(frontend, entry.name(), args, protocol);
         } else if (entry != null && frontend.view().isNode()) {
             CompletableFuture<byte[]> reply = new CompletableFuture<>();
-            frontend.admin().submit(new InternalRequest(entry.spec(), null, response -> reply.complete(bytes(response)))
-                    .protocol(protocol), args);
+            frontend.admin()
+                    .submit(
+                            new InternalRequest(entry.spec(), null, response -> reply.complete(bytes(response)))
+                                    .protocol(protocol),
+                            args);
             return reply;
         } else if (entry != null && entry.name().equals("config|resetstat")) {
             frontend.stats().reset();

@@ -27,8 +27,16 @@ public record SentinelCommands(Frontend frontend, SocketAddress local, boolean t
     public void run(Args args, RespWriter reply) {
         String verb = args.count() < 2 ? "" : args.text(1).toLowerCase(Locale.ROOT);
         List<String> names = frontend.settings().sentinelNames();
-        boolean named = Set.of("get-master-addr-by-name", "get-primary-addr-by-name", "master", "primary", "replicas",
-                "slaves", "sentinels", "ckquorum").contains(verb);
+        boolean named = Set.of(
+                        "get-master-addr-by-name",
+                        "get-primary-addr-by-name",
+                        "master",
+                        "primary",
+                        "replicas",
+                        "slaves",
+                        "sentinels",
+                        "ckquorum")
+                .contains(verb);
         Address master = master();
         if (!named && !Set.of("masters", "primaries", "myid").contains(verb)) {
             reply.error("ERR unknown subcommand '" + verb.replaceAll("[^ -~]", " ") + "'. Balsa elects its leaders"
@@ -61,9 +69,12 @@ public record SentinelCommands(Frontend frontend, SocketAddress local, boolean t
                 sentinels.forEach(sentinel -> instance(sentinel.id, sentinel, "sentinel", List.of(), reply));
             }
             case "ckquorum" -> reply.simple("OK " + (sentinels.size() + 1) + " usable Sentinels");
-            case "myid" -> reply.bulk(frontend.view().map().nodes().stream()
-                    .filter(node -> frontend.view().isHere(node.clusterAddress())).map(ClusterMap.Node::id)
-                    .findAny().orElse("0".repeat(40)));
+            case "myid" ->
+                reply.bulk(frontend.view().map().nodes().stream()
+                        .filter(node -> frontend.view().isHere(node.clusterAddress()))
+                        .map(ClusterMap.Node::id)
+                        .findAny()
+                        .orElse("0".repeat(40)));
             default -> {
                 reply.array(2);
                 reply.bulk(master.host);
@@ -78,30 +89,72 @@ public record SentinelCommands(Frontend frontend, SocketAddress local, boolean t
             ClusterMap.Node self = nodes.getFirst();
             return new Address(self.id(), here.getAddress().getHostAddress(), ownPort ? self.port() : here.getPort());
         }
-        return frontend.sentinel().members().stream().findFirst()
-                .map(member -> new Address(member.node().id(), member.node().host(), member.port(tls))).orElse(null);
+        return frontend.sentinel().members().stream()
+                .findFirst()
+                .map(member -> new Address(member.node().id(), member.node().host(), member.port(tls)))
+                .orElse(null);
     }
 
     /** Returns the other nodes, with the kind of port that the client uses. */
     private List<Address> sentinels() {
         return frontend.sentinel().members().stream()
                 .filter(member -> !frontend.view().isHere(member.node().clusterAddress()))
-                .map(member -> new Address(member.node().id(), member.node().host(),
+                .map(member -> new Address(
+                        member.node().id(),
+                        member.node().host(),
                         ownPort ? member.run().sentinelPort() : member.port(tls)))
-                .filter(address -> address.port != 0).toList();
+                .filter(address -> address.port != 0)
+                .toList();
     }
 
     private static void master(String name, Address master, int sentinels, RespWriter reply) {
-        instance(name, master, "master", List.of("role-reported", "master", "config-epoch", "0", "num-slaves", "0",
-                "num-other-sentinels", Integer.toString(sentinels), "quorum", Integer.toString((sentinels + 1) / 2 + 1),
-                "failover-timeout", "180000", "parallel-syncs", "1"), reply);
+        instance(
+                name,
+                master,
+                "master",
+                List.of(
+                        "role-reported",
+                        "master",
+                        "config-epoch",
+                        "0",
+                        "num-slaves",
+                        "0",
+                        "num-other-sentinels",
+                        Integer.toString(sentinels),
+                        "quorum",
+                        Integer.toString((sentinels + 1) / 2 + 1),
+                        "failover-timeout",
+                        "180000",
+                        "parallel-syncs",
+                        "1"),
+                reply);
     }
 
     /** Some clients read the first fields by position. */
     private static void instance(String name, Address at, String flags, List<String> more, RespWriter reply) {
-        List<String> fields = List.of("name", name, "ip", at.host, "port", Integer.toString(at.port), "runid", at.id,
-                "flags", flags, "link-pending-commands", "0", "link-refcount", "1", "last-ping-sent", "0",
-                "last-ok-ping-reply", "0", "last-ping-reply", "0", "down-after-milliseconds", "3000");
+        List<String> fields = List.of(
+                "name",
+                name,
+                "ip",
+                at.host,
+                "port",
+                Integer.toString(at.port),
+                "runid",
+                at.id,
+                "flags",
+                flags,
+                "link-pending-commands",
+                "0",
+                "link-refcount",
+                "1",
+                "last-ping-sent",
+                "0",
+                "last-ok-ping-reply",
+                "0",
+                "last-ping-reply",
+                "0",
+                "down-after-milliseconds",
+                "3000");
         reply.map((fields.size() + more.size()) / 2);
         fields.forEach(reply::bulk);
         more.forEach(reply::bulk);

@@ -36,12 +36,14 @@ public final class Invalidations {
     private static final byte[] EVERYTHING = {};
     /** With more prefixes, or longer ones, a process asks the nodes for all changes. */
     private static final int SENT_PREFIXES_MAX = 100;
+
     private static final int SENT_PREFIX_BYTES_MAX = 1024;
 
     private final ClientHeap.Account heap;
     private final ConcurrentHashMap<EventLoop, LoopTable> loops = new ConcurrentHashMap<>();
     /** The number of local clients that track each prefix. */
     private final Map<byte[], Integer> prefixes = new TreeMap<>(Arrays::compareUnsigned);
+
     private final AtomicInteger clients = new AtomicInteger();
     private final AtomicInteger listeners = new AtomicInteger();
     private final LongAdder sentToFrontends = new LongAdder();
@@ -127,7 +129,8 @@ public final class Invalidations {
     }
 
     private void notifySource() {
-        boolean all = prefixes.containsKey(EVERYTHING) || prefixes.size() > SENT_PREFIXES_MAX
+        boolean all = prefixes.containsKey(EVERYTHING)
+                || prefixes.size() > SENT_PREFIXES_MAX
                 || prefixes.keySet().stream().anyMatch(prefix -> prefix.length > SENT_PREFIX_BYTES_MAX);
         source.wanted(all ? List.of(EVERYTHING) : List.copyOf(prefixes.keySet()));
     }

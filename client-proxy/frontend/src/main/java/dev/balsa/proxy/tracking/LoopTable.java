@@ -19,6 +19,7 @@ import java.util.TreeMap;
 public final class LoopTable {
     /** The heap of a tracked key without its name, and of each of its readers. */
     private static final int KEY_BYTES = 160;
+
     private static final int READER_BYTES = 16;
 
     private final EventLoop loop;
@@ -26,9 +27,11 @@ public final class LoopTable {
     private final Map<Long, Tracker> trackers = new HashMap<>();
     /** In order of first read. The oldest keys are evicted when there are too many. */
     private final LinkedHashMap<ByteBuffer, Readers> readers = new LinkedHashMap<>();
+
     private final Map<byte[], Broadcast> broadcasts = new TreeMap<>(Arrays::compareUnsigned);
     /** Copy-on-write, because notifying a link may close its connection. */
     private List<Frontend> frontends = List.of();
+
     private final Set<Tracker> told = new LinkedHashSet<>();
     private long bytes;
     private volatile int prefixes;
@@ -99,8 +102,7 @@ public final class LoopTable {
     }
 
     private static boolean begins(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length
-                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     // -- subscriptions ------------------------------------------------------------------------------------------
@@ -355,7 +357,9 @@ public final class LoopTable {
         for (Tracker tracker : List.copyOf(broadcast.members)) {
             List<byte[]> others = all;
             if (broadcast.changed.values().stream().anyMatch(tracker::ignores)) {
-                others = all.stream().filter(key -> !tracker.ignores(broadcast.changed.getOrDefault(key, 0L))).toList();
+                others = all.stream()
+                        .filter(key -> !tracker.ignores(broadcast.changed.getOrDefault(key, 0L)))
+                        .toList();
             }
             if (!others.isEmpty()) {
                 tracker.invalid(others, 0);

@@ -57,7 +57,8 @@ final class InTransaction implements ReplySink {
         return switch (entry.kind()) {
             case SESSION, USERS, PUBSUB, ADMIN -> true;
             // Commands that only report on scripts and functions neither read nor write data.
-            case ALL_GROUPS, ANY_GROUP -> !entry.spec().isWrite() && !entry.spec().isReadOnly();
+            case ALL_GROUPS, ANY_GROUP ->
+                !entry.spec().isWrite() && !entry.spec().isReadOnly();
             case TRANSACTION, KEYED, SPLIT, ONLY_GROUP, SEARCH -> false;
         };
     }
@@ -98,10 +99,12 @@ final class InTransaction implements ReplySink {
             case "unwatch" -> take(ok());
             case "monitor" -> take(ReplyBytes.error(NO_MONITOR));
             // Commands do not block within a transaction, so WAIT reports the current state immediately.
-            case "wait" -> requests.within(entry, Args.of("WAIT", command.args.text(1), shortest(command, 2)),
-                    this);
-            case "waitaof" -> requests.within(
-                    entry, Args.of("WAITAOF", command.args.text(1), command.args.text(2), shortest(command, 3)), this);
+            case "wait" -> requests.within(entry, Args.of("WAIT", command.args.text(1), shortest(command, 2)), this);
+            case "waitaof" ->
+                requests.within(
+                        entry,
+                        Args.of("WAITAOF", command.args.text(1), command.args.text(2), shortest(command, 3)),
+                        this);
             default -> requests.within(entry, command.args, this);
         }
     }

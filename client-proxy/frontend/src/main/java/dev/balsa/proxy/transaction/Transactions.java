@@ -61,11 +61,16 @@ public final class Transactions implements ReplySink {
     private static final int EACH_BYTES = 64;
     /** During EXEC, a short command takes about 600 bytes of the heap. */
     private static final long COMMANDS_MAX = HeapLimits.AVAILABLE_BYTES / 1000;
+
     private static final long ARGUMENTS_MAX = 2L * HeapLimits.ARGUMENTS_MAX;
     /** The whole queue must fit into one array. */
     private static final long QUEUED_MAX_BYTES = 1 << 30;
 
-    private enum Awaited { NOTHING, WATCHED, REPLIES }
+    private enum Awaited {
+        NOTHING,
+        WATCHED,
+        REPLIES
+    }
 
     private final Caller client;
     private final Session session;
@@ -76,12 +81,15 @@ public final class Transactions implements ReplySink {
     private final List<Queued> queue = new ArrayList<>();
     /** Scripts that the group is assumed to have. */
     private final List<Long> scripts = new ArrayList<>();
+
     private final WatchedKeys watched;
     /** The number of queued commands whose scripts EXEC has searched for. EXEC is retried after each search. */
     private int searched;
+
     private boolean aborted;
     /** True if the transaction's keys belong to several groups, or a script may build such keys. */
     private boolean crossGroup;
+
     private boolean closed;
     private int database;
     private int group = SlotMap.NONE;
@@ -260,8 +268,11 @@ public final class Transactions implements ReplySink {
     private String target(CommandEntry entry, Args args) {
         boolean runs = entry.spec().isWrite() || entry.spec().isReadOnly();
         int found = runs ? router.groupInTransaction(entry, args) : Router.KEYLESS;
-        if (found == Router.KEYLESS && !(runs && router.spansGroups() && entry.kind() != CommandEntry.Kind.ADMIN
-                && entry.kind() != CommandEntry.Kind.SEARCH)) {
+        if (found == Router.KEYLESS
+                && !(runs
+                        && router.spansGroups()
+                        && entry.kind() != CommandEntry.Kind.ADMIN
+                        && entry.kind() != CommandEntry.Kind.SEARCH)) {
             return "ERR " + entry.name().toUpperCase(Locale.ROOT).replace('|', ' ')
                     + " is not supported inside a transaction";
         }
@@ -367,7 +378,9 @@ public final class Transactions implements ReplySink {
     }
 
     private ReplySink sink() {
-        return scripts.isEmpty() ? this : new ScriptReplies(this, scripts, client.loop().scripts());
+        return scripts.isEmpty()
+                ? this
+                : new ScriptReplies(this, scripts, client.loop().scripts());
     }
 
     private void notifyMonitors() {
@@ -382,7 +395,8 @@ public final class Transactions implements ReplySink {
         for (int i = 0; i < queue.size(); i++) {
             Queued one = queue.get(i);
             String denied = one.denied().isEmpty()
-                    ? AccessCheck.deniedAtExec(client, as.user(), one.entry(), one.args()) : null;
+                    ? AccessCheck.deniedAtExec(client, as.user(), one.entry(), one.args())
+                    : null;
             queue.set(i, denied == null ? one.as(as.user()) : one.deny(denied));
             as = InTransaction.accountAfter(one.args(), as, client.frontend().users());
         }
@@ -392,11 +406,12 @@ public final class Transactions implements ReplySink {
     private Args toOne() {
         RequestBuilder words = new RequestBuilder();
         boolean reads = watched.isEmpty()
-                && queue.stream().allMatch(one -> one.own() || one.entry().spec().isReadOnly());
+                && queue.stream()
+                        .allMatch(one -> one.own() || one.entry().spec().isReadOnly());
         watched.appendTo(words);
         boolean denied = Queued.append(queue, words);
-        return words.request(reads ? InternalCommand.EXEC_READ : denied ? InternalCommand.EXEC
-                : InternalCommand.EXEC_FREE);
+        return words.request(
+                reads ? InternalCommand.EXEC_READ : denied ? InternalCommand.EXEC : InternalCommand.EXEC_FREE);
     }
 
     /**
@@ -411,20 +426,21 @@ public final class Transactions implements ReplySink {
                 .map(one -> new InTransaction.Command(one.entry(), one.args()))
                 .toList();
         new InTransaction(client, requests, own, () -> {
-            awaited = Awaited.NOTHING;
-            RespWriter reply = new RespWriter(256).protocol(protocol);
-            weave(replies, own.iterator(), reply);
-            List<byte[]> untracked = readAfterTracking();
-            forget();
-            if (closed) {
-                end();
-            }
-            client.outbox().replied(pending, reply.array(), 0, reply.length());
-            Tracking tracking = client.trackingOrNull();
-            if (tracking != null) {
-                tracking.readUntracked(untracked);
-            }
-        }).start();
+                    awaited = Awaited.NOTHING;
+                    RespWriter reply = new RespWriter(256).protocol(protocol);
+                    weave(replies, own.iterator(), reply);
+                    List<byte[]> untracked = readAfterTracking();
+                    forget();
+                    if (closed) {
+                        end();
+                    }
+                    client.outbox().replied(pending, reply.array(), 0, reply.length());
+                    Tracking tracking = client.trackingOrNull();
+                    if (tracking != null) {
+                        tracking.readUntracked(untracked);
+                    }
+                })
+                .start();
     }
 
     /** The keys read after a queued CLIENT TRACKING or CACHING. The group read them before that command took effect. */
@@ -473,7 +489,8 @@ public final class Transactions implements ReplySink {
         }
         int found = router.groupInTransaction(entry, args);
         boolean apart = found < 0 || others(found);
-        String refusal = found == SlotMap.NONE ? SlotMap.NOT_SERVED
+        String refusal = found == SlotMap.NONE
+                ? SlotMap.NOT_SERVED
                 : apart && !router.spansGroups() ? Router.CROSSSLOT : watched.refusal(args);
         if (!refusal.isEmpty()) {
             refuse(entry, refusal);
@@ -482,7 +499,8 @@ public final class Transactions implements ReplySink {
         if (found < 0 || args.count() > 2 && router.spansGroups()) {
             // A slot migration may move some of the keys in the meantime.
             awaited = Awaited.WATCHED;
-            watched.askEach(router, requests.exec(entry, this), client.frontend().commands(), router.parts(args));
+            watched.askEach(
+                    router, requests.exec(entry, this), client.frontend().commands(), router.parts(args));
             return true;
         }
         Args inner = watched.ask(session.database(), args, found);
@@ -508,7 +526,8 @@ public final class Transactions implements ReplySink {
         CommandEntry entry = client.frontend().commands().find(args);
         Backend backend = router.backendOf(to);
         if (entry != null && backend != null) {
-            Pending pending = new Pending().begin(ReplySink.NOBODY, client.loop().loop(), entry);
+            Pending pending =
+                    new Pending().begin(ReplySink.NOBODY, client.loop().loop(), entry);
             backend.submit(pending.session(database, 2, client.id()).target(to, SlotMap.NONE), args);
         }
     }

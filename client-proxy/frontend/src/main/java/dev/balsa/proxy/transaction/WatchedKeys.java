@@ -25,6 +25,7 @@ final class WatchedKeys {
     private static final int MAX = 65_536;
     /** The heap of a mark without its key. */
     private static final int MARK_BYTES = 120;
+
     private static final Comparator<Mark> BY_KEY =
             Comparator.comparingInt(Mark::database).thenComparing(Mark::key, Arrays::compare);
 
@@ -71,7 +72,8 @@ final class WatchedKeys {
         if (marks.size() + watch.count() > MAX) {
             return "ERR too many keys are watched";
         }
-        return heap.fits((long) MARK_BYTES * watch.count() + watch.end() - watch.start()) ? ""
+        return heap.fits((long) MARK_BYTES * watch.count() + watch.end() - watch.start())
+                ? ""
                 : heap.refusal("watched keys", "watch fewer");
     }
 
@@ -97,7 +99,8 @@ final class WatchedKeys {
     }
 
     /** Returns the request that makes a group mark the keys of WATCH, or null if all are already watched. */
-    @Nullable Args ask(int database, Args watch, int ofGroup) {
+    @Nullable
+    Args ask(int database, Args watch, int ofGroup) {
         List<Mark> wanted = new ArrayList<>();
         Set<Mark> seen = new TreeSet<>(BY_KEY);
         for (int i = 1; i < watch.count(); i++) {

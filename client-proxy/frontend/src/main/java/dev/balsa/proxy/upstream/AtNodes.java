@@ -45,7 +45,8 @@ public final class AtNodes {
     public void answer(Request request, Args args, ClusterMap map, CommandIndex commands) {
         Args inner = GroupEnvelope.inner(args);
         String wanted = args.text(2);
-        List<ClusterMap.Node> nodes = map.nodes().stream().filter(node -> isMeant(node, wanted)).toList();
+        List<ClusterMap.Node> nodes =
+                map.nodes().stream().filter(node -> isMeant(node, wanted)).toList();
         CommandEntry entry = commands.find(inner);
         String problem = problem(entry, nodes, wanted);
         if (!problem.isEmpty()) {
@@ -63,12 +64,15 @@ public final class AtNodes {
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
         for (ClusterMap.Node node : nodes) {
             String late = "ERR " + address(node) + " did not answer within " + ANSWER_MILLIS + " ms";
-            answers.add(upstreams.command(request.loop(), node.clusterAddress(), inner, request.protocol())
+            answers.add(upstreams
+                    .command(request.loop(), node.clusterAddress(), inner, request.protocol())
                     .completeOnTimeout(ReplyBytes.error(late), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                     .exceptionally(_ -> ReplyBytes.error("ERR " + address(node) + " cannot be reached")));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenApply(_ ->
-                all ? all(request.protocol(), nodes, answers) : answers.getFirst().join());
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> all
+                        ? all(request.protocol(), nodes, answers)
+                        : answers.getFirst().join());
     }
 
     private static boolean isMeant(ClusterMap.Node node, String wanted) {
@@ -87,18 +91,34 @@ public final class AtNodes {
             return "ERR unknown node '" + (wanted.length() > 128 ? wanted.substring(0, 128) : wanted)
                     + "': specify a node id or address, or * for all";
         }
-        return nodes.stream().allMatch(node -> node.clusterPort() != 0) ? ""
+        return nodes.stream().allMatch(node -> node.clusterPort() != 0)
+                ? ""
                 : "ERR this server is standalone: omit BALSA AT";
     }
 
     private static boolean isAboutNode(String name) {
         return switch (name) {
-            case "info", "role", "time", "lastsave", "bgsave", "client|list", "client|kill", "acl|log", "config|get",
-                    "config|set", "config|rewrite",
-                    "memory|stats", "memory|doctor",
-                    "slowlog|get", "slowlog|len", "slowlog|reset", "latency|doctor", "latency|histogram",
-                    "latency|history", "latency|latest", "latency|reset" ->
-                true;
+            case "info",
+                    "role",
+                    "time",
+                    "lastsave",
+                    "bgsave",
+                    "client|list",
+                    "client|kill",
+                    "acl|log",
+                    "config|get",
+                    "config|set",
+                    "config|rewrite",
+                    "memory|stats",
+                    "memory|doctor",
+                    "slowlog|get",
+                    "slowlog|len",
+                    "slowlog|reset",
+                    "latency|doctor",
+                    "latency|histogram",
+                    "latency|history",
+                    "latency|latest",
+                    "latency|reset" -> true;
             default -> isPolled(name) || InternalCommand.BACKUP.is(name) || InternalCommand.DIGEST.is(name);
         };
     }

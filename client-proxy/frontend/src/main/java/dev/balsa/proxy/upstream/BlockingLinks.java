@@ -45,8 +45,8 @@ final class BlockingLinks {
 
     /** @param enveloped true to send the group ID with the request */
     void submit(String address, Request request, Args args, int group, boolean enveloped) {
-        LinkKey key = new LinkKey(address, request.database(), request.protocol(), Lane.BLOCKING,
-                links.sessionGroup(request, group));
+        LinkKey key = new LinkKey(
+                address, request.database(), request.protocol(), Lane.BLOCKING, links.sessionGroup(request, group));
         ArrayDeque<NodeLink> idle = free.get(key);
         NodeLink link = idle == null ? null : idle.pollLast();
         if (link == null) {

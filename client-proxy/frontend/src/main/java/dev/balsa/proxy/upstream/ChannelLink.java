@@ -45,11 +45,13 @@ final class ChannelLink {
     private static final int BACKOFF_FIRST_MILLIS = 20;
     /** The maximum number of names in one command. */
     private static final int NAMES_MAX = 1_000;
+
     private static final int BUFFER_BYTES = 1024;
     private static final int BUFFER_MAX_BYTES = 256 << 10;
     private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(3);
     /** The interval of heartbeats while the process has no subscribers. Otherwise every tick sends one. */
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
+
     private static final Event[] EVENTS = Event.values();
 
     private final ChannelLinks owner;
@@ -59,6 +61,7 @@ final class ChannelLink {
     private final NodeStream stream;
     /** The callbacks of {@link #whenCaughtUp} that wait for the next connection. */
     private final List<Runnable> deferred = new ArrayList<>();
+
     private @Nullable Attempt attempt;
     private int backoffMillis;
     private long notBeforeNanos;
@@ -126,7 +129,8 @@ final class ChannelLink {
 
     /** Returns whether a host has answered that nothing listens on the port. Timeouts have the same exception type. */
     private static boolean isRefusal(Throwable cause) {
-        return cause instanceof ConnectException && String.valueOf(cause.getMessage()).contains("refused");
+        return cause instanceof ConnectException
+                && String.valueOf(cause.getMessage()).contains("refused");
     }
 
     /** Does nothing while disconnected: connecting sends all counts. */
@@ -207,16 +211,20 @@ final class ChannelLink {
         private final RespReplyDecoder decoder = new RespReplyDecoder();
         /** The PINGs that await their PONG, in order. */
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
+
         private final long sinceNanos = System.nanoTime();
         /** A lower bound on the send time of everything that the node sends from now on. */
         private long confirmedNanos = sinceNanos;
+
         private boolean changesSinceConfirmed;
         /** True once the node has confirmed the subscription to changes. */
         private boolean tracks;
+
         private final Args args = new Args();
         private final Runnable send = this::send;
         /** True if the connection uses the commands of an older release. */
         private final boolean subscribes;
+
         private RespWriter out = new RespWriter(BUFFER_BYTES);
         private @Nullable Channel channel;
         private boolean greeted;
@@ -238,7 +246,8 @@ final class ChannelLink {
             }
             words("CLIENT", "SETINFO", "LIB-NAME", InternalCommand.PROXY_LIBRARY);
             for (ChannelKind kind : ChannelKind.values()) {
-                List<Map.Entry<ChannelName, Integer>> counts = List.copyOf(owner.counts(kind).entrySet());
+                List<Map.Entry<ChannelName, Integer>> counts =
+                        List.copyOf(owner.counts(kind).entrySet());
                 for (int from = 0; from < counts.size(); from += NAMES_MAX) {
                     count(kind, counts.subList(from, Math.min(counts.size(), from + NAMES_MAX)));
                 }
@@ -322,7 +331,8 @@ final class ChannelLink {
 
         /** Returns whether the node has read more of a long message since the last call. */
         private boolean pollUploadProgress() {
-            ChannelOutboundBuffer unsent = channel == null ? null : channel.unsafe().outboundBuffer();
+            ChannelOutboundBuffer unsent =
+                    channel == null ? null : channel.unsafe().outboundBuffer();
             long before = uploadedBytes;
             uploadedBytes = unsent == null ? 0 : unsent.currentProgress();
             return before > 0 && uploadedBytes != before;
@@ -333,11 +343,12 @@ final class ChannelLink {
             activeNanos = pollUploadProgress() ? nowNanos : activeNanos;
             if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(settings.connectTimeoutMillis())) {
                 lost("connect timeout after " + settings.connectTimeoutMillis() + " ms");
-            } else if (nowNanos - activeNanos > SILENCE_MAX_NANOS && !waiting.isEmpty()
+            } else if (nowNanos - activeNanos > SILENCE_MAX_NANOS
+                    && !waiting.isEmpty()
                     && nowNanos - waiting.getFirst().nanos > SILENCE_MAX_NANOS - IDLE_NANOS) {
-                lost("timeout: no data received for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - activeNanos)
-                        + " s");
-            } else if (greeted && waiting.isEmpty()
+                lost("timeout: no data received for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - activeNanos) + " s");
+            } else if (greeted
+                    && waiting.isEmpty()
                     && (owner.hasSubscribers() || changesSinceConfirmed || nowNanos - confirmedNanos > IDLE_NANOS)) {
                 ask(() -> {});
             }
@@ -417,7 +428,8 @@ final class ChannelLink {
             }
             switch (reply) {
                 case RespReply.Push(List<RespReply> items) -> message(items);
-                case RespReply.Error(String line) when !subscribes && line.startsWith("ERR unknown subcommand") -> {
+                case RespReply.Error(String line)
+                when !subscribes && line.startsWith("ERR unknown subcommand") -> {
                     legacy = true;
                     end(line);
                     connect(true);
@@ -427,7 +439,8 @@ final class ChannelLink {
                     log.atLevel(down ? Level.DEBUG : Level.WARN).log("{} rejected the Pub/Sub link: {}", address, line);
                     lost(line);
                 }
-                case RespReply.Simple(String text) when text.equals("PONG") -> {
+                case RespReply.Simple(String text)
+                when text.equals("PONG") -> {
                     backoffMillis = 0;
                     if (subscribes && !opened) {
                         opened = true;
@@ -459,9 +472,14 @@ final class ChannelLink {
                     int last = items.size() - 1;
                     // The message may be an event, which a later leader must not repeat.
                     owner.broker().inbox().retainGroups(_ -> false);
-                    owner.broker().channels().deliver(kind, new ChannelName(bytes(items, 1)),
-                            new Publication(kind == ChannelKind.SHARD, bytes(items, last - 1), bytes(items, last)),
-                            false);
+                    owner.broker()
+                            .channels()
+                            .deliver(
+                                    kind,
+                                    new ChannelName(bytes(items, 1)),
+                                    new Publication(
+                                            kind == ChannelKind.SHARD, bytes(items, last - 1), bytes(items, last)),
+                                    false);
                 }
             }
         }
@@ -518,8 +536,8 @@ final class ChannelLink {
             backoffMillis = Math.clamp(backoffMillis * 2L, BACKOFF_FIRST_MILLIS, ChannelLinks.TICK_MILLIS);
             notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
             if (!loop.isShuttingDown()) {
-                var _ = loop.schedule(() -> ChannelLink.this.tick(System.nanoTime()), backoffMillis,
-                        TimeUnit.MILLISECONDS);
+                var _ = loop.schedule(
+                        () -> ChannelLink.this.tick(System.nanoTime()), backoffMillis, TimeUnit.MILLISECONDS);
             }
         }
 

@@ -61,6 +61,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     private final PeriodicTask looking;
     /** The link through which a proxy publishes and asks. */
     private @Nullable ChannelLink relayLink;
+
     private volatile boolean allLegacy;
     private long lastAsked;
     private List<byte[]> trackedPrefixes = List.of();
@@ -69,6 +70,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
     /** True once a subscription has been confirmed to its client. */
     private boolean established;
+
     private boolean closed;
 
     /** @param nodes supplies the cluster addresses of the other nodes; polled periodically */
@@ -111,8 +113,8 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         onLoop(() -> {
             follow();
             Set<ChannelLink> left = new HashSet<>(links.values());
-            Future<?> timeout = loop.schedule(() -> List.copyOf(left).forEach(ChannelLink::overdue),
-                    ESTABLISH_MAX_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> timeout = loop.schedule(
+                    () -> List.copyOf(left).forEach(ChannelLink::overdue), ESTABLISH_MAX_MILLIS, TimeUnit.MILLISECONDS);
             Runnable done = () -> {
                 timeout.cancel(false);
                 established = true;
@@ -170,8 +172,9 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
                 out.bulk(id);
                 RequestBytes.appendArguments(query, out);
                 asked.put(id, answers);
-                var _ = answers.completeOnTimeout(List.of(Queries.NO_ANSWER), 2L * Queries.TIMEOUT_MILLIS,
-                        TimeUnit.MILLISECONDS).whenComplete((_, _) -> asked.remove(id));
+                var _ = answers.completeOnTimeout(
+                                List.of(Queries.NO_ANSWER), 2L * Queries.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .whenComplete((_, _) -> asked.remove(id));
             }
         });
         return answers;
@@ -188,13 +191,17 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             asked.getOrDefault(id, new CompletableFuture<>())
                     .complete(RequestBytes.words(RequestBytes.slice(args, 2, args.count())));
         } else {
-            var _ = broker().queries().answer(RequestBytes.tail(args, 2)).thenAcceptAsync(answer -> {
-                if (id != 0 && link.isOpen()) {
-                    RespWriter out = Verb.ANSWER.begin(link.output(), 2);
-                    out.bulk(id);
-                    out.bulk(answer);
-                }
-            }, this::onLoop);
+            var _ = broker().queries()
+                    .answer(RequestBytes.tail(args, 2))
+                    .thenAcceptAsync(
+                            answer -> {
+                                if (id != 0 && link.isOpen()) {
+                                    RespWriter out = Verb.ANSWER.begin(link.output(), 2);
+                                    out.bulk(id);
+                                    out.bulk(answer);
+                                }
+                            },
+                            this::onLoop);
         }
     }
 
@@ -206,7 +213,10 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             asked.values().forEach(answers -> answers.complete(List.of(Queries.NO_ANSWER)));
         }
         if (relayLink == null && frontend.publishesElsewhere()) {
-            relayLink = nodes.get().stream().map(links::get).filter(each -> each != null && each.isOpen()).findFirst()
+            relayLink = nodes.get().stream()
+                    .map(links::get)
+                    .filter(each -> each != null && each.isOpen())
+                    .findFirst()
                     .orElse(null);
             if (relayLink != null) {
                 relay.connected(relayLink.output());

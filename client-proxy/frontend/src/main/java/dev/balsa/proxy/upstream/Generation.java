@@ -37,7 +37,8 @@ public final class Generation {
     }
 
     /** Takes a node's reply to BALSA GENERATION. Returns null if the link may be used, or else the reason. */
-    @Nullable String check(String address, RespReply reply) {
+    @Nullable
+    String check(String address, RespReply reply) {
         if (reply instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown")) {
             return line;
         }
@@ -52,8 +53,8 @@ public final class Generation {
         }
         String reason = "it has recovery generation " + theirs + ", and this process has " + ours;
         if (reported.add(address)) {
-            log.warn("refusing links to {}: {}. If the cluster was created again, restart its proxies", address,
-                    reason);
+            log.warn(
+                    "refusing links to {}: {}. If the cluster was created again, restart its proxies", address, reason);
         }
         if (theirs > ours) {
             later.complete(new Later(theirs, address));

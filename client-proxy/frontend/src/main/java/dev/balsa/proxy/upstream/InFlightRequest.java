@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A request on a link that has no reply yet. Reused; owned by the link's loop. */
 final class InFlightRequest {
-    @Nullable Request request;
+    @Nullable
+    Request request;
+
     int group;
     /** The number of its bytes in the link's queue. */
     int bytes;
     /** The arguments of a long request, which are sent without copying; otherwise null. */
-    @Nullable Args kept;
+    @Nullable
+    Args kept;
     /** The number of envelope arguments that precede the request. */
     int envelopeWords;
     /** The offset of the request's end in the link's total output stream. */
@@ -21,6 +24,7 @@ final class InFlightRequest {
     boolean begun;
     /** True for a blocking read that can be resumed at the next leader. */
     boolean waitsAnywhere;
+
     boolean seen;
 
     /** False the first time that it is called for a request. */

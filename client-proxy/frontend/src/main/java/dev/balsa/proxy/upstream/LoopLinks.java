@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class LoopLinks {
     private static final int TIMEOUT = 5;
     /** A placeholder spec for every query that the process itself sends to a node. */
-    private static final CommandSpec CONTROL = new CommandSpec("control", -1, CommandFlag.READONLY.bit(), 0, 0, 0,
-            List.of(), List.of(), List.of(), CommandSpec.Doc.NONE);
+    private static final CommandSpec CONTROL = new CommandSpec(
+            "control", -1, CommandFlag.READONLY.bit(), 0, 0, 0, List.of(), List.of(), List.of(), CommandSpec.Doc.NONE);
 
     private final EventLoop loop;
     private final UpstreamSettings settings;
@@ -41,6 +41,7 @@ final class LoopLinks {
     private final Map<LinkKey, NodeLink> links = new HashMap<>();
     /** Links that are or were dedicated to a long reply. */
     private final List<NodeLink> ofLongReplies = new ArrayList<>();
+
     private final Map<String, Long> pinged = new HashMap<>();
     private final Map<String, Long> failing = new HashMap<>();
     private final BlockingLinks blocking;
@@ -48,6 +49,7 @@ final class LoopLinks {
     private final SessionRecovery sessionRecovery;
     /** For each group, the node that receives its writes with sequence numbers. */
     private final Map<Integer, String> writersAt = new HashMap<>();
+
     private @Nullable NodeLink last;
 
     LoopLinks(EventLoop loop, UpstreamSettings settings, LeaderSource leaders, Upstreams upstreams) {
@@ -66,7 +68,8 @@ final class LoopLinks {
             return;
         }
         boolean ordered = !request.spec().isReadOnly() || request.followsWrite();
-        boolean keyless = request.spec().firstKey() == 0 && request.spec().keySpecs().isEmpty();
+        boolean keyless =
+                request.spec().firstKey() == 0 && request.spec().keySpecs().isEmpty();
         int numbered = ordered ? sessionGroup(request, group) : LinkKey.NO_GROUP;
         if (numbered != LinkKey.NO_GROUP && mustWait(address, group)) {
             request.notExecuted(new Refusal.NotLeader(""), args);
@@ -88,7 +91,8 @@ final class LoopLinks {
     /** Returns the request's group if it needs a link with a session, otherwise {@link LinkKey#NO_GROUP}. */
     int sessionGroup(Request request, int group) {
         // Messages are not logged: session recovery would report one as not executed, and it would be delivered twice.
-        if (group < 0 || request.spec().isReadOnly() && !request.followsWrite()
+        if (group < 0
+                || request.spec().isReadOnly() && !request.followsWrite()
                 || request.spec().has(CommandFlag.PUBSUB)) {
             return LinkKey.NO_GROUP;
         }
@@ -156,12 +160,14 @@ final class LoopLinks {
     CompletableFuture<byte[]> ask(String address, Args args, int protocol, Lane lane) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         Request call = new InternalRequest(CONTROL, loop, response -> {
-            switch (response) {
-                case Response.Reply(byte[] bytes) -> answer.complete(bytes);
-                case Response.Refused(Refusal why, _) -> answer.completeExceptionally(new IOException(why.toString()));
-                case Response.Unknown(String reason) -> answer.completeExceptionally(new IOException(reason));
-            }
-        }).protocol(protocol);
+                    switch (response) {
+                        case Response.Reply(byte[] bytes) -> answer.complete(bytes);
+                        case Response.Refused(Refusal why, var _) ->
+                            answer.completeExceptionally(new IOException(why.toString()));
+                        case Response.Unknown(String reason) -> answer.completeExceptionally(new IOException(reason));
+                    }
+                })
+                .protocol(protocol);
         link(address, 0, protocol, lane, LinkKey.NO_GROUP).submit(call, args, -1, false);
         return answer;
     }
@@ -170,8 +176,11 @@ final class LoopLinks {
         NodeLink recent = last;
         if (recent != null) {
             LinkKey key = recent.key();
-            if (key.lane() == lane && key.database() == database && key.protocol() == protocol
-                    && key.group() == group && key.address().equals(address)) {
+            if (key.lane() == lane
+                    && key.database() == database
+                    && key.protocol() == protocol
+                    && key.group() == group
+                    && key.address().equals(address)) {
                 return recent;
             }
         }

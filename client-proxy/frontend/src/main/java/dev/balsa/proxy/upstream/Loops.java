@@ -52,11 +52,14 @@ final class Loops {
                 .resolver(HostNames.INSTANCE)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
-                .handler(tls == null ? link : new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(tls.connect(channel), link);
-                    }
-                });
+                .handler(
+                        tls == null
+                                ? link
+                                : new ChannelInitializer<>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {
+                                        channel.pipeline().addLast(tls.connect(channel), link);
+                                    }
+                                });
     }
 }

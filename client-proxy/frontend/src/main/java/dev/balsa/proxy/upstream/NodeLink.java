@@ -49,7 +49,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** A reply that is still incomplete at this size is forwarded in parts. */
     private static final int PART_BYTES = 64 << 10;
 
-    private enum State { IDLE, CONNECTING, GREETING, READY }
+    private enum State {
+        IDLE,
+        CONNECTING,
+        GREETING,
+        READY
+    }
 
     private final LinkKey key;
     private final UpstreamSettings settings;
@@ -73,6 +78,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
      * True if the peer redirected to this link's own address, which means that the name now resolves to another host.
      */
     private boolean astray;
+
     private int greetings;
     private int greetingsReceived;
     private int backoffMillis;
@@ -87,7 +93,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** True if replies will arrive for requests that were moved to another link. */
     private boolean owesReplies;
 
-    NodeLink(LinkKey key, UpstreamSettings settings, LeaderSource leaders, EventLoop loop,
+    NodeLink(
+            LinkKey key,
+            UpstreamSettings settings,
+            LeaderSource leaders,
+            EventLoop loop,
             SessionRecovery sessionRecovery) {
         this.numbers = new OutboundSession(key, sessionRecovery);
         this.key = key;
@@ -178,7 +188,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         flushScheduled = false;
         Channel open = channel;
         long left = requests.unsent();
-        if (state != State.READY || open == null || left == 0
+        if (state != State.READY
+                || open == null
+                || left == 0
                 || left > RequestQueue.WRITE_BYTES && !open.isWritable()) {
             return;
         }
@@ -288,8 +300,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (length == RespReplyDecoder.ERROR || (state == State.READY && inFlight.isEmpty())) {
-                lost(attempt, length < 0 ? "malformed reply: " + replyDecoder.error()
-                        : "unexpected reply without a request");
+                lost(
+                        attempt,
+                        length < 0 ? "malformed reply: " + replyDecoder.error() : "unexpected reply without a request");
                 return;
             }
             // Consume before forwarding, because the link may be closed meanwhile; the bytes stay in place.
@@ -492,7 +505,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             leaders.suspect(group, key.address());
             return new Refusal.NotLeader("");
         }
-        return moving != null || !line.startsWith("TRYAGAIN ") ? moving
+        return moving != null || !line.startsWith("TRYAGAIN ")
+                ? moving
                 : new Refusal.Busy(line.substring("TRYAGAIN ".length()));
     }
 
@@ -567,7 +581,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             Request request = entry.request();
             int group = entry.group;
             // A blocking read for new entries is not retried, because it could miss entries added in between.
-            boolean lostForGood = !request.spec().isReadOnly() || entry.begun
+            boolean lostForGood = !request.spec().isReadOnly()
+                    || entry.begun
                     || key.lane() == Lane.BLOCKING && !(entry.waitsAnywhere && group >= 0);
             boolean unknown = entry.end <= sent && lostForGood;
             release(request, entry.end <= sent);

@@ -17,6 +17,7 @@ final class OutboundSession {
 
     /** Replies are acknowledged to the group once it has cached this many bytes of them. */
     private static final int HEARD_BYTES = 64 << 10;
+
     private static final int EACH_BYTES = 16;
     /** Replies this short usually repeat the previous one, and then take no space in the cache. */
     private static final int OK_BYTES = 5;

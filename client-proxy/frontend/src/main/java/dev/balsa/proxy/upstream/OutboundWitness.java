@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
  * itself. Owned by the link's event loop.
  */
 final class OutboundWitness {
-    private static final CommandSpec SPEC = new CommandSpec("witness", -1, CommandFlag.READONLY.bit(), 0, 0, 0,
-            List.of(), List.of(), List.of(), CommandSpec.Doc.NONE);
+    private static final CommandSpec SPEC = new CommandSpec(
+            "witness", -1, CommandFlag.READONLY.bit(), 0, 0, 0, List.of(), List.of(), List.of(), CommandSpec.Doc.NONE);
 
     private final LeaderSource leaders;
     private final EventLoop loop;
@@ -62,7 +62,8 @@ final class OutboundWitness {
     }
 
     private void send(Object group, Witness witness) {
-        link.accept(new InternalRequest(SPEC, loop, _ -> {}),
+        link.accept(
+                new InternalRequest(SPEC, loop, _ -> {}),
                 InternalCommand.WITNESS.args(group, witness.member(), witness.term()));
     }
 

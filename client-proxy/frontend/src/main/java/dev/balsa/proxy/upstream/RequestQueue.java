@@ -29,6 +29,7 @@ final class RequestQueue {
     private RespWriter frame = new RespWriter(256);
     /** The total numbers of bytes added and sent. */
     private long added;
+
     private long sent;
 
     /** The number of bytes stored. */

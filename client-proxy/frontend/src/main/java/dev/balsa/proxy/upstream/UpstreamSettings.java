@@ -51,17 +51,41 @@ public record UpstreamSettings(
 
     /** @param ofCluster called for each new link */
     public UpstreamSettings withSecret(Supplier<String> ofCluster) {
-        return new UpstreamSettings(ofCluster, tls, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
-                pingTimeoutMillis, idleMillis, backoffMaxMillis, generation);
+        return new UpstreamSettings(
+                ofCluster,
+                tls,
+                inFlightMaxBytes,
+                connectTimeoutMillis,
+                pingMillis,
+                pingTimeoutMillis,
+                idleMillis,
+                backoffMaxMillis,
+                generation);
     }
 
     public UpstreamSettings withTls(@Nullable TlsLinks ofLinks) {
-        return new UpstreamSettings(secret, ofLinks, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
-                pingTimeoutMillis, idleMillis, backoffMaxMillis, generation);
+        return new UpstreamSettings(
+                secret,
+                ofLinks,
+                inFlightMaxBytes,
+                connectTimeoutMillis,
+                pingMillis,
+                pingTimeoutMillis,
+                idleMillis,
+                backoffMaxMillis,
+                generation);
     }
 
     public UpstreamSettings withGeneration(Generation ofProcess) {
-        return new UpstreamSettings(secret, tls, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
-                pingTimeoutMillis, idleMillis, backoffMaxMillis, ofProcess);
+        return new UpstreamSettings(
+                secret,
+                tls,
+                inFlightMaxBytes,
+                connectTimeoutMillis,
+                pingMillis,
+                pingTimeoutMillis,
+                idleMillis,
+                backoffMaxMillis,
+                ofProcess);
     }
 }

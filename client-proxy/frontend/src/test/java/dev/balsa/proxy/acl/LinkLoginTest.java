@@ -36,13 +36,19 @@ class LinkLoginTest {
                    | old | on >old ~* &* +@read        |          |        | old
                    | old | off >old ~* &* +@all        |          |        | old
             """)
-    void a_link_needs_a_credential_that_has_all_rights_now(String secret, String requirepass, String change,
-            String ofClient, String inProtectedMode, String ofMember) {
+    void a_link_needs_a_credential_that_has_all_rights_now(
+            String secret,
+            String requirepass,
+            String change,
+            String ofClient,
+            String inProtectedMode,
+            String ofMember) {
         start(Objects.requireNonNullElse(secret, ""), Objects.requireNonNullElse(requirepass, ""));
         if (change != null && change.startsWith("requirepass ")) {
             assertThat(users.requirepass(change.split(" ", -1)[1])).isNull();
         } else if (change != null) {
-            assertThat(users.configure(List.of(("default " + change).split(" ", -1)))).isNull();
+            assertThat(users.configure(List.of(("default " + change).split(" ", -1))))
+                    .isNull();
         }
         assertThat(accepted(false, false)).isEqualTo(Objects.requireNonNullElse(ofClient, ""));
         assertThat(accepted(false, users.defaultAccount().user().noPassword()))
@@ -59,9 +65,16 @@ class LinkLoginTest {
     }
 
     private String accepted(boolean fromMember, boolean keptOut) {
-        return String.join(" ", Stream.of("none", "old", "new", "secret", "wrong").filter(known -> users.links()
-                .authenticate(LinkSecret.proof(known.equals("none") ? "" : known), () -> fromMember, keptOut) != null)
-                .toList());
+        return String.join(
+                " ",
+                Stream.of("none", "old", "new", "secret", "wrong")
+                        .filter(known -> users.links()
+                                        .authenticate(
+                                                LinkSecret.proof(known.equals("none") ? "" : known),
+                                                () -> fromMember,
+                                                keptOut)
+                                != null)
+                        .toList());
     }
 
     @Test

@@ -74,20 +74,27 @@ class UsersTest {
     @ValueSource(strings = {"~key%d:*", "&channel%d", "#%064x", "+select|%d"})
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void many_rules_keep_their_order_and_repeated_ones_are_merged(String form) {
-        List<String> rules = IntStream.range(0, 200_000).mapToObj(i -> String.format(Locale.ROOT, form, i)).toList();
+        List<String> rules = IntStream.range(0, 200_000)
+                .mapToObj(i -> String.format(Locale.ROOT, form, i))
+                .toList();
         set("alice", rules.toArray(String[]::new));
 
         String shown = set("alice", rules.getLast()).rules();
 
-        assertThat(Stream.of(shown.split(" ")).filter(rule -> rule.charAt(0) == form.charAt(0)).toList())
+        assertThat(Stream.of(shown.split(" "))
+                        .filter(rule -> rule.charAt(0) == form.charAt(0))
+                        .toList())
                 .isEqualTo(rules);
     }
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void a_command_rule_visits_only_the_rules_that_it_supersedes() {
-        set("alice", IntStream.range(0, 400_000).mapToObj(i -> i % 2 == 0 ? "+select|" + i : "+get")
-                .toArray(String[]::new));
+        set(
+                "alice",
+                IntStream.range(0, 400_000)
+                        .mapToObj(i -> i % 2 == 0 ? "+select|" + i : "+get")
+                        .toArray(String[]::new));
 
         assertThat(set("alice", "+config|get", "-select").rules()).endsWith(" -@all +get +config|get -select");
     }
@@ -95,11 +102,14 @@ class UsersTest {
     @Test
     void a_password_is_kept_as_its_hash_alone() {
         User user = set("alice", "on", ">secret");
-        assertThat(user.rules()).contains("#2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b")
+        assertThat(user.rules())
+                .contains("#2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b")
                 .doesNotContain("secret");
         assertThat(user.toString()).doesNotContain("2bb80d");
-        assertThat(users.authenticate("alice", "secret".getBytes(StandardCharsets.US_ASCII))).isNotNull();
-        assertThat(users.authenticate("alice", "Secret".getBytes(StandardCharsets.US_ASCII))).isNull();
+        assertThat(users.authenticate("alice", "secret".getBytes(StandardCharsets.US_ASCII)))
+                .isNotNull();
+        assertThat(users.authenticate("alice", "Secret".getBytes(StandardCharsets.US_ASCII)))
+                .isNull();
     }
 
     @Test
@@ -150,8 +160,10 @@ class UsersTest {
     @Test
     void a_link_proves_the_secret() {
         users.links().secret("s", true);
-        assertThat(users.links().authenticate(LinkSecret.proof("s"), () -> false, false)).isNotNull();
-        assertThat(users.links().authenticate(LinkSecret.proof("t"), () -> false, false)).isNull();
+        assertThat(users.links().authenticate(LinkSecret.proof("s"), () -> false, false))
+                .isNotNull();
+        assertThat(users.links().authenticate(LinkSecret.proof("t"), () -> false, false))
+                .isNull();
         assertThat(users.authenticate(LinkSecret.USER, LinkSecret.proof("s"))).isNull();
         assertThat(users.planSet(LinkSecret.USER, List.of("on"))).isInstanceOf(Plan.Refused.class);
     }
@@ -179,10 +191,12 @@ class UsersTest {
                 for (String key : KEYS) {
                     String[] words = request(command, key);
                     boolean expected = allowed.stream().anyMatch(m -> m.contains(command + " " + key));
-                    assertThat(may(user, words)).as("seed %d, %s: %s", seed, rules, List.of(words))
+                    assertThat(may(user, words))
+                            .as("seed %d, %s: %s", seed, rules, List.of(words))
                             .isEqualTo(expected);
-                    assertThat(copy != null && may(copy.user(), words)).as("seed %d, read again: %s: %s", seed,
-                            user.rules(), List.of(words)).isEqualTo(expected);
+                    assertThat(copy != null && may(copy.user(), words))
+                            .as("seed %d, read again: %s: %s", seed, user.rules(), List.of(words))
+                            .isEqualTo(expected);
                 }
             }
         }

@@ -56,8 +56,10 @@ class IdleClientsTest {
     @Test
     void who_waits_for_messages_or_commands_of_others_is_not_idle() throws IOException {
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient channel = new RawClient(port); RawClient pattern = new RawClient(port);
-                RawClient monitor = new RawClient(port); RawClient other = new RawClient(port)) {
+        try (RawClient channel = new RawClient(port);
+                RawClient pattern = new RawClient(port);
+                RawClient monitor = new RawClient(port);
+                RawClient other = new RawClient(port)) {
             assertThat(channel.call("SUBSCRIBE news")).contains("subscribe");
             assertThat(pattern.call("PSUBSCRIBE n*")).contains("psubscribe");
             assertThat(monitor.call("MONITOR")).isEqualTo("+OK");
@@ -104,7 +106,8 @@ class IdleClientsTest {
     @Test
     void a_slow_reader_gets_everything_before_it_is_closed() throws IOException {
         int port = cluster.listen(Mode.PLAIN);
-        try (Socket slow = new Socket(); RawClient writer = new RawClient(port, LARGE_BYTES * 2)) {
+        try (Socket slow = new Socket();
+                RawClient writer = new RawClient(port, LARGE_BYTES * 2)) {
             assertThat(writer.call("SET large " + "x".repeat(LARGE_BYTES))).isEqualTo("+OK");
             slow.setReceiveBufferSize(64 << 10);
             slow.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

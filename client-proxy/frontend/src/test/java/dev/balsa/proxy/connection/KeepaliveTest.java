@@ -42,15 +42,19 @@ class KeepaliveTest {
     private List<Object> ofNewClient(int port, List<ChannelOption<?>> names) throws IOException {
         try (RawClient client = new RawClient(port)) {
             long id = Long.parseLong(client.call("CLIENT ID").substring(1));
-            return options(cluster.frontend.clients().select(any -> any.id() == id).getFirst(), names);
+            return options(
+                    cluster.frontend.clients().select(any -> any.id() == id).getFirst(), names);
         }
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
     void a_silent_client_is_asked_three_times_whether_it_is_there() throws IOException {
-        List<ChannelOption<?>> names = List.of(ChannelOption.SO_KEEPALIVE, EpollChannelOption.TCP_KEEPIDLE,
-                EpollChannelOption.TCP_KEEPINTVL, EpollChannelOption.TCP_KEEPCNT);
+        List<ChannelOption<?>> names = List.of(
+                ChannelOption.SO_KEEPALIVE,
+                EpollChannelOption.TCP_KEEPIDLE,
+                EpollChannelOption.TCP_KEEPINTVL,
+                EpollChannelOption.TCP_KEEPCNT);
         int port = cluster.listen(Mode.PLAIN);
         assertThat(ofNewClient(port, names)).containsExactly(true, 300, 100, 3);
         cluster.settings.keepaliveSeconds(2);
@@ -65,9 +69,10 @@ class KeepaliveTest {
     void so_it_is_without_epoll() throws IOException {
         EventLoopGroup loops = RespServer.newLoops(1, IoTransport.NIO);
         cluster.settings.keepaliveSeconds(60);
-        try (RespServer server = RespServer.listen(cluster.frontend, Mode.PLAIN,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loops)) {
-            List<ChannelOption<?>> names = List.of(ChannelOption.SO_KEEPALIVE,
+        try (RespServer server = RespServer.listen(
+                cluster.frontend, Mode.PLAIN, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loops)) {
+            List<ChannelOption<?>> names = List.of(
+                    ChannelOption.SO_KEEPALIVE,
                     NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
                     NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
                     NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT));

@@ -47,7 +47,8 @@ class LimitsTest {
     void one_client_too_many_gets_an_error() throws IOException {
         cluster.settings.maxclients(2);
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient first = new RawClient(port); RawClient second = new RawClient(port)) {
+        try (RawClient first = new RawClient(port);
+                RawClient second = new RawClient(port)) {
             first.call("PING");
             second.call("PING");
             try (RawClient third = new RawClient(port)) {
@@ -57,7 +58,8 @@ class LimitsTest {
             assertThat(first.call("PING")).isEqualTo("+PONG");
             assertThat(cluster.frontend.stats().connectionsRejected()).isEqualTo(1);
         }
-        await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().count() == 0);
+        await().atMost(20, TimeUnit.SECONDS)
+                .until(() -> cluster.frontend.clients().count() == 0);
         try (RawClient again = new RawClient(port)) {
             assertThat(again.call("PING")).isEqualTo("+PONG");
         }
@@ -69,7 +71,8 @@ class LimitsTest {
         int port = cluster.listen(Mode.CLUSTER);
         try (RawClient client = connect()) {
             assertThat(client.call("PING")).isEqualTo("+PONG");
-            try (RawClient link = new RawClient(port); RawClient other = new RawClient(port)) {
+            try (RawClient link = new RawClient(port);
+                    RawClient other = new RawClient(port)) {
                 link.send("AUTH", LinkSecret.USER, new String(LinkSecret.proof(""), StandardCharsets.US_ASCII));
                 assertThat(link.reply()).isEqualTo("+OK");
                 assertThat(link.call("SET a 1")).isEqualTo("+OK");
@@ -83,15 +86,17 @@ class LimitsTest {
     void what_waits_for_exec_counts_as_a_clients_memory() throws IOException {
         cluster.settings.clientsMaxBytes(1_000_000);
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient client = new RawClient(port); RawClient small = new RawClient(port)) {
+        try (RawClient client = new RawClient(port);
+                RawClient small = new RawClient(port)) {
             assertThat(small.call("PING")).isEqualTo("+PONG");
             assertThat(client.call("MULTI")).isEqualTo("+OK");
             String set = "SET a " + "x".repeat(10_000);
             assertThatThrownBy(() -> {
-                for (int i = 0; i < 200; i++) {
-                    assertThat(client.call(set)).isEqualTo("+QUEUED");
-                }
-            }).isInstanceOf(IOException.class);
+                        for (int i = 0; i < 200; i++) {
+                            assertThat(client.call(set)).isEqualTo("+QUEUED");
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
             assertThat(small.call("PING")).isEqualTo("+PONG");
             assertThat(cluster.frontend.stats().evictedClients()).isEqualTo(1);
         }
@@ -103,7 +108,8 @@ class LimitsTest {
         cluster.settings.clientsMaxBytes(1_900_000);
         int port = cluster.listen(Mode.PLAIN);
         String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5000000\r\n";
-        try (RawClient staying = new RawClient(port); RawClient large = new RawClient(port);
+        try (RawClient staying = new RawClient(port);
+                RawClient large = new RawClient(port);
                 RawClient small = new RawClient(port)) {
             assertThat(staying.call("CLIENT NO-EVICT ON")).isEqualTo("+OK");
             assertThat(small.call("PING")).isEqualTo("+PONG");
@@ -116,7 +122,8 @@ class LimitsTest {
             assertThat(large.isClosedByServer()).isTrue();
             assertThat(small.call("PING")).isEqualTo("+PONG");
             assertThat(cluster.frontend.stats().evictedClients()).isEqualTo(1);
-            assertThat(small.call("CLIENT LIST").lines().filter(line -> line.contains("flags=e"))).hasSize(1);
+            assertThat(small.call("CLIENT LIST").lines().filter(line -> line.contains("flags=e")))
+                    .hasSize(1);
         }
     }
 
@@ -156,7 +163,8 @@ class LimitsTest {
             asked.countDown();
             return true;
         };
-        try (RawClient idle = connect(); RawClient busy = connect()) {
+        try (RawClient idle = connect();
+                RawClient busy = connect()) {
             idle.call("PING");
             busy.send("GET", "a");
             asked.await();
@@ -170,16 +178,19 @@ class LimitsTest {
     @Test
     void a_reader_that_never_reads_is_cut_and_the_others_are_unhurt() throws IOException {
         cluster.settings.outputLimit(8 << 20, 0, 0);
-        try (RawClient good = connect(); RawClient bad = connect()) {
+        try (RawClient good = connect();
+                RawClient bad = connect()) {
             good.call("SET big " + "v".repeat(1 << 20));
             ByteArrayOutputStream gets = new ByteArrayOutputStream();
             for (int i = 0; i < 100; i++) {
                 gets.writeBytes(RawClient.frame("GET", "big"));
             }
             bad.send(gets.toByteArray());
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
             assertThat(good.call("PING")).isEqualTo("+PONG");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().count() == 1);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.clients().count() == 1);
         }
     }
 
@@ -193,7 +204,8 @@ class LimitsTest {
                 gets.writeBytes(RawClient.frame("GET", "big"));
             }
             bad.send(gets.toByteArray());
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
         }
     }
 
@@ -228,7 +240,8 @@ class LimitsTest {
             }
             return taken.add(request);
         };
-        try (RawClient bad = connect(); RawClient good = connect()) {
+        try (RawClient bad = connect();
+                RawClient good = connect()) {
             bad.send(bytes("SET a 1\r\nSET bad 1\r\n"));
             await().atMost(20, TimeUnit.SECONDS).until(() -> taken.size() == 1);
             good.send("SET", "a", "2");
@@ -244,8 +257,10 @@ class LimitsTest {
     @Integration
     @Test
     void two_thousand_idle_connections_cost_little() throws IOException {
-        assumeThat(ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class).getMaxFileDescriptorCount())
-                .as("files that this process may open").isGreaterThan(5_000);
+        assumeThat(ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class)
+                        .getMaxFileDescriptorCount())
+                .as("files that this process may open")
+                .isGreaterThan(5_000);
         int port = cluster.listen(Mode.PLAIN);
         List<RawClient> clients = new ArrayList<>();
         try {
@@ -267,7 +282,8 @@ class LimitsTest {
                 client.close();
             }
         }
-        await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().count() == 0);
+        await().atMost(20, TimeUnit.SECONDS)
+                .until(() -> cluster.frontend.clients().count() == 0);
     }
 
     private static long used() {
@@ -287,7 +303,8 @@ class LimitsTest {
 
     @Test
     void a_node_that_tries_the_client_port_is_not_logged_as_a_failed_login() throws IOException {
-        try (RawClient node = connect(); RawClient intruder = new RawClient(cluster.listen(Mode.CLUSTER))) {
+        try (RawClient node = connect();
+                RawClient intruder = new RawClient(cluster.listen(Mode.CLUSTER))) {
             node.send("AUTH", LinkSecret.USER, new String(LinkSecret.proof(""), StandardCharsets.US_ASCII));
             assertThat(node.reply()).startsWith("-WRONGPASS");
             assertThat(cluster.frontend.aclLog().newest(1)).isEmpty();

@@ -81,10 +81,13 @@ class LongPipelineTest {
     @Test
     void reads_are_all_answered() throws IOException {
         try (RawClient client = connect()) {
-            writeThenRead(client.socket(), repeated(REQUESTS, RawClient.frame("GET", KEY)),
+            writeThenRead(
+                    client.socket(),
+                    repeated(REQUESTS, RawClient.frame("GET", KEY)),
                     repeated(REQUESTS, bytes("$400\r\n" + VALUE + "\r\n")));
             assertThat(client.call("PING")).isEqualTo("+PONG");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.replyMemory().bytes() < 1 << 20);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.replyMemory().bytes() < 1 << 20);
         }
     }
 
@@ -101,9 +104,10 @@ class LongPipelineTest {
     @Test
     void reads_of_several_groups_between_writes_are_all_answered() throws IOException {
         try (RawClient client = connect()) {
-            writeThenRead(client.socket(),
-                    repeated(REQUESTS, RawClient.frame("MGET", KEY, "a", "b"),
-                            RawClient.frame("SET", KEY + "2", VALUE)),
+            writeThenRead(
+                    client.socket(),
+                    repeated(
+                            REQUESTS, RawClient.frame("MGET", KEY, "a", "b"), RawClient.frame("SET", KEY + "2", VALUE)),
                     repeated(REQUESTS, bytes("*3\r\n$400\r\n" + VALUE + "\r\n$-1\r\n$-1\r\n"), bytes("+OK\r\n")));
             assertThat(client.call("PING")).isEqualTo("+PONG");
         }
@@ -128,7 +132,8 @@ class LongPipelineTest {
     @Test
     void one_that_never_reads_is_cut_off_when_the_memory_for_replies_is_used_up() throws Exception {
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient good = new RawClient(port); Socket bad = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        try (RawClient good = new RawClient(port);
+                Socket bad = new Socket(InetAddress.getLoopbackAddress(), port)) {
             assertThat(good.call("SET " + KEY + " " + VALUE)).isEqualTo("+OK");
             byte[] gets = repeated(10_000, RawClient.frame("GET", KEY));
             Thread writer = Thread.ofVirtual().start(() -> {
@@ -140,10 +145,12 @@ class LongPipelineTest {
                     // The client was disconnected.
                 }
             });
-            await().atMost(40, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
+            await().atMost(40, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
             writer.join();
             assertThat(good.call("PING")).isEqualTo("+PONG");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.replyMemory().bytes() < 1 << 20);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.replyMemory().bytes() < 1 << 20);
         }
     }
 }

@@ -82,13 +82,15 @@ class LongRequestsTest {
     @Test
     void who_waits_for_other_clients_keeps_no_memory_from_them() throws IOException {
         try (RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
-            cluster.groups.getFirst().refuse = (request, _) -> request.spec().name().equals("blpop");
+            cluster.groups.getFirst().refuse =
+                    (request, _) -> request.spec().name().equals("blpop");
             ByteArrayOutputStream requests = new ByteArrayOutputStream();
             requests.writeBytes(set("a"));
             requests.writeBytes(RawClient.frame("BLPOP", "jobs", "0"));
             client.send(requests.toByteArray());
             assertThat(client.reply()).isEqualTo("+OK");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().blocked() == 1);
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.frontend.clients().blocked() == 1);
             await().atMost(20, TimeUnit.SECONDS).until(() -> memory().bytes() == 0);
         }
     }

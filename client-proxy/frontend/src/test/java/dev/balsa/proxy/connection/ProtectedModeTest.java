@@ -26,9 +26,11 @@ class ProtectedModeTest {
     private final InetAddress outside;
 
     ProtectedModeTest() throws IOException {
-        InetAddress found = NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)
+        InetAddress found = NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
-                .findFirst().orElse(null);
+                .findFirst()
+                .orElse(null);
         if (found == null) {
             System.out.println("skipped: this machine has no address but loopback");
         }
@@ -48,7 +50,8 @@ class ProtectedModeTest {
     }
 
     private int listen(Mode mode) throws IOException {
-        return RespServer.listen(cluster.frontend, mode, new InetSocketAddress("0.0.0.0", 0), cluster.loops()).port();
+        return RespServer.listen(cluster.frontend, mode, new InetSocketAddress("0.0.0.0", 0), cluster.loops())
+                .port();
     }
 
     private RawClient stranger(int port) throws IOException {
@@ -58,7 +61,8 @@ class ProtectedModeTest {
     @Test
     void others_are_kept_out_while_there_is_no_password() throws IOException {
         int port = listen(Mode.PLAIN);
-        try (RawClient client = stranger(port); RawClient local = new RawClient(port)) {
+        try (RawClient client = stranger(port);
+                RawClient local = new RawClient(port)) {
             assertThat(client.reply())
                     .startsWith("-DENIED Redis is running in protected mode because protected mode is enabled")
                     .endsWith("in order for the server to start accepting connections from the outside.");

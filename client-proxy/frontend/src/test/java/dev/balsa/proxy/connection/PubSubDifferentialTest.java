@@ -76,7 +76,8 @@ class PubSubDifferentialTest {
             // Redis 7.2 sends a client's own message after the reply to PUBLISH, 7.0 before; hash tables are unordered.
             Collections.sort(here);
             Collections.sort(there);
-            assertThat(here).as("step %d, connection %d after %s", tokens, at, String.join(" ", words))
+            assertThat(here)
+                    .as("step %d, connection %d after %s", tokens, at, String.join(" ", words))
                     .isEqualTo(there);
         }
     }
@@ -110,16 +111,17 @@ class PubSubDifferentialTest {
             case 18 -> some("PUBSUB SHARDNUMSUB", CHANNELS);
             case 19 -> new String[] {"PUBSUB", "NUMPAT"};
             case 20 -> new String[] {"PUBSUB", random.nextBoolean() ? "CHANNELS" : "SHARDCHANNELS", "shop"};
-            default -> switch (random.nextInt(8)) {
-                case 0 -> new String[] {"HELLO", "3", "extra"};
-                case 1 -> new String[] {"SUBSCRIBE"};
-                case 2 -> new String[] {"PUBLISH", "a"};
-                case 3 -> new String[] {"PUBSUB", "NUMPAT", "x"};
-                case 4 -> new String[] {"PUBSUB", "NOTHING"};
-                case 5 -> new String[] {"PING", "a", "b"};
-                case 6 -> new String[] {"CLIENT", "REPLY", "ON"};
-                default -> new String[] {"ECHO", "e"};
-            };
+            default ->
+                switch (random.nextInt(8)) {
+                    case 0 -> new String[] {"HELLO", "3", "extra"};
+                    case 1 -> new String[] {"SUBSCRIBE"};
+                    case 2 -> new String[] {"PUBLISH", "a"};
+                    case 3 -> new String[] {"PUBSUB", "NUMPAT", "x"};
+                    case 4 -> new String[] {"PUBSUB", "NOTHING"};
+                    case 5 -> new String[] {"PING", "a", "b"};
+                    case 6 -> new String[] {"CLIENT", "REPLY", "ON"};
+                    default -> new String[] {"ECHO", "e"};
+                };
         };
     }
 

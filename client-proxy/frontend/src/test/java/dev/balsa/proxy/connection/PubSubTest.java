@@ -28,7 +28,8 @@ class PubSubTest {
     void a_client_that_does_not_read_its_messages_is_cut_off_and_others_go_on() throws IOException {
         cluster.settings.messagesLimit(new FrontendSettings.OutputLimit(1 << 20, 0, 0));
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient slow = new RawClient(port); RawClient quick = new RawClient(port);
+        try (RawClient slow = new RawClient(port);
+                RawClient quick = new RawClient(port);
                 RawClient publisher = new RawClient(port)) {
             slow.call("SUBSCRIBE c");
             quick.call("SUBSCRIBE c");
@@ -58,7 +59,8 @@ class PubSubTest {
     @Test
     void a_message_waits_for_the_write_before_it() throws Exception {
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient listener = new RawClient(port); RawClient publisher = new RawClient(port);
+        try (RawClient listener = new RawClient(port);
+                RawClient publisher = new RawClient(port);
                 RawClient reader = new RawClient(port)) {
             listener.call("SUBSCRIBE c");
             BlockingQueue<Request> written = new LinkedBlockingQueue<>();

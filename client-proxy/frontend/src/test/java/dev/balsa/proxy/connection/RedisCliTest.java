@@ -32,8 +32,8 @@ class RedisCliTest {
     }
 
     private String run(String input, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Prerequisites.program("redis-cli"), "-p", Integer.toString(port)));
+        List<String> command =
+                new ArrayList<>(List.of(Prerequisites.program("redis-cli"), "-p", Integer.toString(port)));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var in = process.getOutputStream()) {

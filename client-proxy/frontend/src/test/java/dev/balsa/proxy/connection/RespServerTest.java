@@ -42,13 +42,17 @@ class RespServerTest {
             EventLoop loop = cluster.loops().next();
             CompletableFuture<Integer> afterOneTurn = new CompletableFuture<>();
             loop.submit(() -> {
-                while (clients.size() < 100) {
-                    clients.add(new RawClient(port));
-                }
-                var _ = loop.schedule(
-                        () -> afterOneTurn.complete(cluster.frontend.clients().count()), 0, TimeUnit.NANOSECONDS);
-                return null;
-            }).get();
+                        while (clients.size() < 100) {
+                            clients.add(new RawClient(port));
+                        }
+                        var _ = loop.schedule(
+                                () -> afterOneTurn.complete(
+                                        cluster.frontend.clients().count()),
+                                0,
+                                TimeUnit.NANOSECONDS);
+                        return null;
+                    })
+                    .get();
             assertThat(afterOneTurn.get()).isEqualTo(100);
         } finally {
             for (RawClient client : clients) {

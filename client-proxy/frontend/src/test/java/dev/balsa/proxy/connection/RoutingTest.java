@@ -71,7 +71,8 @@ class RoutingTest {
             assertThat(client.call("SORT a BY {b}*")).isEqualTo(by);
             assertThat(client.call("SORT a BY {a}* GET w_*")).isEqualTo(by.replace("BY", "GET"));
             assertThat(client.call("SORT a STORE b")).isEqualTo(CROSSSLOT);
-            assertThat(client.call("SORT a BY {a}* GET # GET {a}_* LIMIT 0 1 STORE {a}x")).isEqualTo(served);
+            assertThat(client.call("SORT a BY {a}* GET # GET {a}_* LIMIT 0 1 STORE {a}x"))
+                    .isEqualTo(served);
             assertThat(client.call("SORT a BY nosort DESC")).isEqualTo(served);
         }
         try (FakeCluster single = new FakeCluster(1, null);
@@ -104,7 +105,11 @@ class RoutingTest {
             assertThat(client.call("RANDOMKEY")).isEqualTo("$1 b");
             client.call("MSET a 1 c 3");
             assertThat(client.call("DBSIZE")).isEqualTo(":3");
-            assertThat(client.call("KEYS *")).startsWith("*3 ").contains("$1 a").contains("$1 b").contains("$1 c");
+            assertThat(client.call("KEYS *"))
+                    .startsWith("*3 ")
+                    .contains("$1 a")
+                    .contains("$1 b")
+                    .contains("$1 c");
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
             assertThat(client.call("DBSIZE")).isEqualTo(":0");
         }
@@ -151,7 +156,8 @@ class RoutingTest {
 
     @Test
     void a_cursor_of_a_group_that_is_led_elsewhere_now_goes_on_behind_it() throws IOException {
-        try (RawClient plain = connect(Mode.PLAIN); RawClient client = connect(Mode.CLUSTER)) {
+        try (RawClient plain = connect(Mode.PLAIN);
+                RawClient client = connect(Mode.CLUSTER)) {
             plain.call("MSET b 1 c 2 a 3");
             String[] words = client.call("SCAN 0 COUNT 1").split(" ", -1);
             cluster.leaders.set(1, "other:1");
@@ -243,7 +249,8 @@ class RoutingTest {
 
     @Test
     void cluster_clients_see_the_keys_of_the_groups_led_here() throws IOException {
-        try (RawClient plain = connect(Mode.PLAIN); RawClient client = connect(Mode.CLUSTER)) {
+        try (RawClient plain = connect(Mode.PLAIN);
+                RawClient client = connect(Mode.CLUSTER)) {
             plain.call("MSET a 1 b 2 c 3");
             cluster.leaders.set(2, "10.0.0.7:7379");
             assertThat(client.call("DBSIZE")).isEqualTo(":2");
@@ -257,7 +264,8 @@ class RoutingTest {
 
     @Test
     void the_envelope_runs_a_command_in_one_group() throws IOException {
-        try (RawClient plain = connect(Mode.PLAIN); RawClient client = connect(Mode.CLUSTER)) {
+        try (RawClient plain = connect(Mode.PLAIN);
+                RawClient client = connect(Mode.CLUSTER)) {
             plain.call("MSET a 1 {a}x 2 b 3");
             assertThat(client.call("BALSA GROUP 3 DBSIZE")).isEqualTo(":2");
             assertThat(client.call("BALSA GROUP 1 DBSIZE")).isEqualTo(":1");
@@ -401,7 +409,8 @@ class RoutingTest {
             request.outcomeUnknown("the leader is gone");
             return true;
         };
-        try (RawClient client = connect(Mode.PLAIN); RawClient other = connect(Mode.PLAIN)) {
+        try (RawClient client = connect(Mode.PLAIN);
+                RawClient other = connect(Mode.PLAIN)) {
             byte[] first = RawClient.frame("SET", "a", "1");
             byte[] all = Arrays.copyOf(first, first.length + RawClient.frame("SET", "b", "1").length);
             System.arraycopy(RawClient.frame("SET", "b", "1"), 0, all, first.length, all.length - first.length);
@@ -425,9 +434,13 @@ class RoutingTest {
             assertThat(stats.commandsProcessed()).isEqualTo(3);
             assertThat(stats.netInputBytes()).isGreaterThan(80);
             assertThat(stats.errorStats()).containsEntry("ERR", 2L);
-            assertThat(stats.commandStats()).filteredOn(s -> s.name().equals("get"))
-                    .allMatch(s -> s.calls() == 1 && s.rejected() == 1 && s.failed() == 0 && s.nanos() >= 0).hasSize(1);
-            assertThat(stats.commandStats()).filteredOn(s -> s.name().equals("rename")).allMatch(s -> s.failed() == 1);
+            assertThat(stats.commandStats())
+                    .filteredOn(s -> s.name().equals("get"))
+                    .allMatch(s -> s.calls() == 1 && s.rejected() == 1 && s.failed() == 0 && s.nanos() >= 0)
+                    .hasSize(1);
+            assertThat(stats.commandStats())
+                    .filteredOn(s -> s.name().equals("rename"))
+                    .allMatch(s -> s.failed() == 1);
         }
     }
 
@@ -437,7 +450,8 @@ class RoutingTest {
             request.outcomeUnknown("the leader is gone");
             return true;
         };
-        try (RawClient frontend = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
+        try (RawClient frontend = connect(Mode.CLUSTER);
+                RawClient client = connect(Mode.CLUSTER)) {
             assertThat(frontend.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
             assertThat(frontend.call("SET b 1")).startsWith("-UNKNOWN ");
             assertThat(frontend.call("PING")).isEqualTo("+PONG");
@@ -449,7 +463,8 @@ class RoutingTest {
     @Test
     void what_a_client_brings_for_a_slot_that_has_moved_is_passed_on_but_not_what_a_frontend_brings()
             throws IOException {
-        try (RawClient frontend = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
+        try (RawClient frontend = connect(Mode.CLUSTER);
+                RawClient client = connect(Mode.CLUSTER)) {
             assertThat(frontend.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
             assertThat(client.call("SET b here")).isEqualTo("+OK");
             cluster.onward = new FakeGroup(null);

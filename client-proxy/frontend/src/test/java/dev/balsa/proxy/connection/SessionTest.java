@@ -38,7 +38,8 @@ class SessionTest {
     void unknown_commands_and_wrong_arity_have_redis_texts() throws IOException {
         says("foo a b", "-ERR unknown command 'foo', with args beginning with: 'a' 'b' ");
         says("foo", "-ERR unknown command 'foo', with args beginning with: ");
-        says("foo " + "x".repeat(200) + " y",
+        says(
+                "foo " + "x".repeat(200) + " y",
                 "-ERR unknown command 'foo', with args beginning with: '" + "x".repeat(128) + "' ");
         says("x".repeat(300), "-ERR unknown command '" + "x".repeat(128) + "', with args beginning with: ");
         says("get", "-ERR wrong number of arguments for 'get' command");
@@ -57,26 +58,32 @@ class SessionTest {
         says("HELLO 3 foo", "-ERR Syntax error in HELLO option 'foo'");
         says("HELLO 3 AUTH a", "-ERR Syntax error in HELLO option 'AUTH'");
         says("GET a", "$-1");
-        says("HELLO 3 AUTH default any SETNAME me", "%7 $6 server $5 redis $7 version $5 7.4.0 $5 proto :3 $2 id :1"
-                + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
-                + " %4 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
-                + " %4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
-                + " %4 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
-                + " %4 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
+        says(
+                "HELLO 3 AUTH default any SETNAME me",
+                "%7 $6 server $5 redis $7 version $5 7.4.0 $5 proto :3 $2 id :1"
+                        + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
+                        + " %4 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
+                        + " %4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
+                        + " %4 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
+                        + " %4 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
         says("CLIENT GETNAME", "$2 me");
         says("GET a", "_");
-        says("HELLO 2", "*14 $6 server $5 redis $7 version $5 7.4.0 $5 proto :2 $2 id :1"
-                + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
-                + " *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
-                + " *8 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
-                + " *8 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
-                + " *8 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
+        says(
+                "HELLO 2",
+                "*14 $6 server $5 redis $7 version $5 7.4.0 $5 proto :2 $2 id :1"
+                        + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
+                        + " *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
+                        + " *8 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
+                        + " *8 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
+                        + " *8 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
     }
 
     @Test
     void authentication_is_asked_for_and_checked() throws IOException {
-        says("AUTH x", "-ERR AUTH <password> called without any password configured for the default user. Are you sure"
-                + " your configuration is correct?");
+        says(
+                "AUTH x",
+                "-ERR AUTH <password> called without any password configured for the default user. Are you sure"
+                        + " your configuration is correct?");
         says("AUTH default x", "+OK");
         says("AUTH a b c", "-ERR syntax error");
         cluster.settings.requirepass("secret");
@@ -112,8 +119,8 @@ class SessionTest {
             says("DEBUG OBJECT k", "-ERR not in the fake: DEBUG");
             says("DEBUG foo", "-ERR unknown subcommand or wrong number of arguments for 'foo'. Try DEBUG HELP.");
         }
-        assertThat(new Session(Mode.PLAIN, false, cluster.frontend.users()).mayDebug(
-                cluster.settings.debugAccess(DebugAccess.LOCAL)))
+        assertThat(new Session(Mode.PLAIN, false, cluster.frontend.users())
+                        .mayDebug(cluster.settings.debugAccess(DebugAccess.LOCAL)))
                 .isFalse();
     }
 
@@ -173,7 +180,9 @@ class SessionTest {
                 .isEqualTo("-ERR Client names cannot contain spaces, newlines or special characters.");
         says("CLIENT SETINFO lib-name jedis", "+OK");
         says("CLIENT SETINFO foo x", "-ERR Unrecognized option 'foo'");
-        assertThat(client.call("CLIENT INFO")).contains(" name=me ").contains(" lib-name=jedis lib-ver=")
+        assertThat(client.call("CLIENT INFO"))
+                .contains(" name=me ")
+                .contains(" lib-name=jedis lib-ver=")
                 .contains(" cmd=client|info user=default redir=-1 resp=2 ");
         client.send("CLIENT", "SETNAME", "");
         assertThat(client.reply()).isEqualTo("+OK");
@@ -182,12 +191,12 @@ class SessionTest {
 
     @Test
     void client_list_has_the_fields_of_redis_in_their_order() throws IOException {
-        assertThat(client.call("CLIENT LIST")).containsPattern(
-                "id=1 addr=127.0.0.1:\\d+ laddr=127.0.0.1:\\d+ fd=-?\\d+ name="
-                + " age=\\d+ idle=\\d+ flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 watch=0"
-                + " qbuf=\\d+ qbuf-free=\\d+ argv-mem=\\d+"
-                + " multi-mem=0 rbs=\\d+ rbp=\\d+ obl=\\d+ oll=\\d+ omem=\\d+ tot-mem=\\d+ events=r cmd=client\\|list"
-                + " user=default redir=-1 resp=2 lib-name= lib-ver=");
+        assertThat(client.call("CLIENT LIST"))
+                .containsPattern("id=1 addr=127.0.0.1:\\d+ laddr=127.0.0.1:\\d+ fd=-?\\d+ name="
+                        + " age=\\d+ idle=\\d+ flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 watch=0"
+                        + " qbuf=\\d+ qbuf-free=\\d+ argv-mem=\\d+"
+                        + " multi-mem=0 rbs=\\d+ rbp=\\d+ obl=\\d+ oll=\\d+ omem=\\d+ tot-mem=\\d+ events=r cmd=client\\|list"
+                        + " user=default redir=-1 resp=2 lib-name= lib-ver=");
         says("CLIENT LIST TYPE pubsub", "$0 ");
         says("CLIENT LIST TYPE foo", "-ERR Unknown client type 'foo'");
         says("CLIENT LIST ID 1 x", "-ERR Invalid client ID");
@@ -222,7 +231,8 @@ class SessionTest {
         says("CLIENT PAUSE x", "-ERR timeout is not an integer or out of range");
         says("CLIENT PAUSE -1", "-ERR timeout is negative");
         says("CLIENT PAUSE 9223372036854775807", "-ERR timeout is out of range");
-        says("CLIENT PAUSE 1 ALL foo",
+        says(
+                "CLIENT PAUSE 1 ALL foo",
                 "-ERR unknown subcommand or wrong number of arguments for 'PAUSE'. Try CLIENT HELP.");
         says("CLIENT PAUSE 1 foo", "-ERR CLIENT PAUSE mode must be WRITE or ALL");
         says("CLIENT PAUSE 60000 WRITE", "+OK");
@@ -252,20 +262,23 @@ class SessionTest {
         says("CLIENT GETREDIR", ":-1");
         says("CLIENT TRACKINGINFO", "*6 $5 flags *1 $3 off $8 redirect :-1 $8 prefixes *0");
         says("CLIENT TRACKING OFF", "+OK");
-        says("CLIENT CACHING YES",
+        says(
+                "CLIENT CACHING YES",
                 "-ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
-                + " OPTOUT mode enabled");
+                        + " OPTOUT mode enabled");
         says("CLIENT TRACKING ON BCAST PREFIX b PREFIX a NOLOOP", "+OK");
         says("CLIENT TRACKINGINFO", "*6 $5 flags *3 $2 on $5 bcast $6 noloop $8 redirect :0 $8 prefixes *2 $1 a $1 b");
-        says("CLIENT TRACKING ON BCAST PREFIX ab",
+        says(
+                "CLIENT TRACKING ON BCAST PREFIX ab",
                 "-ERR Prefix 'ab' overlaps with an existing prefix 'a'. Prefixes for a"
-                + " single client must not overlap.");
+                        + " single client must not overlap.");
         assertThat(client.call("CLIENT LIST")).contains(" flags=tB ", " redir=0 ");
         says("RESET", "+RESET");
         says("CLIENT GETREDIR", ":-1");
         says("BALSA TRACK a", "-ERR BALSA TRACK is only for nodes and proxies");
         says("CLIENT UNBLOCK 1", ":0");
-        says("CLIENT UNBLOCK 1 ERROR foo",
+        says(
+                "CLIENT UNBLOCK 1 ERROR foo",
                 "-ERR unknown subcommand or wrong number of arguments for 'UNBLOCK'. Try CLIENT HELP.");
         says("CLIENT NO-EVICT on", "+OK");
         says("CLIENT NO-TOUCH maybe", "-ERR syntax error");

@@ -106,8 +106,9 @@ class SlicedRepliesTest {
         CompletableFuture<Runnable> refusal = new CompletableFuture<>();
         cluster.groups.getFirst().refuse = (request, args) -> {
             Args own = args.keep();
-            return inParts(request, args) || args.is(0, "GET")
-                    && refusal.complete(() -> request.notExecuted(new Refusal.Busy("not now"), own));
+            return inParts(request, args)
+                    || args.is(0, "GET")
+                            && refusal.complete(() -> request.notExecuted(new Refusal.Busy("not now"), own));
         };
         try (RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             client.send("GET", "k");
@@ -125,7 +126,8 @@ class SlicedRepliesTest {
     @Test
     void messages_and_lines_of_monitor_come_after_it() throws Exception {
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient listener = new RawClient(port); RawClient monitor = new RawClient(port);
+        try (RawClient listener = new RawClient(port);
+                RawClient monitor = new RawClient(port);
                 RawClient publisher = new RawClient(port)) {
             listener.call("HELLO 3");
             listener.call("SUBSCRIBE c");
@@ -155,7 +157,8 @@ class SlicedRepliesTest {
     @Test
     void a_client_that_wants_no_reply_gets_no_part_and_its_messages_in_their_turn() throws Exception {
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient client = new RawClient(port); RawClient publisher = new RawClient(port)) {
+        try (RawClient client = new RawClient(port);
+                RawClient publisher = new RawClient(port)) {
             client.call("HELLO 3");
             client.call("SUBSCRIBE c");
             client.send("CLIENT", "REPLY", "SKIP");
@@ -173,7 +176,8 @@ class SlicedRepliesTest {
     @Test
     void a_client_that_leaves_or_is_killed_wants_no_more_parts() throws Exception {
         int port = cluster.listen(Mode.PLAIN);
-        try (RawClient client = new RawClient(port); RawClient killer = new RawClient(port)) {
+        try (RawClient client = new RawClient(port);
+                RawClient killer = new RawClient(port)) {
             client.send("STRLEN", "k");
             Begun one = begun();
             assertThat(one.received()).isEqualTo("next");
@@ -185,7 +189,8 @@ class SlicedRepliesTest {
             one.last("b\r\n");
             assertThat(killer.call("PING")).isEqualTo("+PONG");
         }
-        try (RawClient client = new RawClient(port); RawClient other = new RawClient(port)) {
+        try (RawClient client = new RawClient(port);
+                RawClient other = new RawClient(port)) {
             client.send("STRLEN", "k");
             client.send("STRLEN", "k");
             Begun first = begun();

@@ -70,7 +70,8 @@ class ConsoleGuardTest {
         assertThat(reported(guard(false, false), headers, false)).contains("in plaintext");
         assertThat(reported(guard(false, true), headers, false)).isEqualTo("welcome");
         assertThat(reported(guard(false, false), headers, true)).contains("in plaintext");
-        assertThat(reported(guard(false, false), headers("localhost", "http://localhost"), true)).isEqualTo("welcome");
+        assertThat(reported(guard(false, false), headers("localhost", "http://localhost"), true))
+                .isEqualTo("welcome");
         assertThat(reported(guard(false, false), headers("Console.Example", "https://console.example"), true))
                 .isEqualTo("welcome");
     }
@@ -84,11 +85,14 @@ class ConsoleGuardTest {
     @Test
     void a_reverse_proxy_on_this_machine_does_not_make_a_browser_local() {
         ConsoleGuard guard = guard(false, false);
-        assertThat(reported(guard, headers("10.0.0.1", "http://10.0.0.1"), true)).contains("without a password");
-        assertThat(reported(guard, headers("127.0.0.1:6579", "http://10.0.0.1"), true)).contains("own page");
+        assertThat(reported(guard, headers("10.0.0.1", "http://10.0.0.1"), true))
+                .contains("without a password");
+        assertThat(reported(guard, headers("127.0.0.1:6579", "http://10.0.0.1"), true))
+                .contains("own page");
         HttpHeaders local = headers("127.0.0.1:6579", "http://127.0.0.1:6579");
         for (String header : List.of("X-Real-IP", "X-Forwarded-Host", "Forwarded")) {
-            assertThat(reported(guard, local.copy().add(header, "10.0.0.9"), true)).contains("without a password");
+            assertThat(reported(guard, local.copy().add(header, "10.0.0.9"), true))
+                    .contains("without a password");
         }
         assertThat(reported(guard(false, true), local, true)).contains("declares a reverse proxy");
     }

@@ -73,8 +73,9 @@ class ConsoleTest {
         }
 
         void await(String reply) {
-            Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).untilAsserted(
-                    () -> assertThat(text()).isEqualTo(reply));
+            Awaitility.await()
+                    .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .untilAsserted(() -> assertThat(text()).isEqualTo(reply));
         }
     }
 
@@ -93,9 +94,11 @@ class ConsoleTest {
     }
 
     private WebSocket connect(Recorded heard, String origin) {
-        return browser.newWebSocketBuilder().header("Origin", origin)
+        return browser.newWebSocketBuilder()
+                .header("Origin", origin)
                 .buildAsync(URI.create("ws://127.0.0.1:" + http.port() + "/resp"), heard)
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 
     private WebSocket connect(Recorded heard) {
@@ -111,7 +114,8 @@ class ConsoleTest {
     }
 
     private void awaitNobody() {
-        Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        Awaitility.await()
+                .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .until(() -> cluster.frontend.clients().count() == 0);
     }
 
@@ -129,7 +133,10 @@ class ConsoleTest {
         send(socket.sendBinary(bytes(set.substring(60)), false));
         send(socket.sendBinary(bytes("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), true));
         heard.await("+OK\r\n" + value);
-        assertThat(cluster.frontend.clients().select(_ -> true)).map(Client::info).singleElement().asString()
+        assertThat(cluster.frontend.clients().select(_ -> true))
+                .map(Client::info)
+                .singleElement()
+                .asString()
                 .contains(" cmd=get ", " addr=127.0.0.1:");
         send(socket.sendClose(WebSocket.NORMAL_CLOSURE, ""));
         awaitNobody();
@@ -152,8 +159,11 @@ class ConsoleTest {
     void other_pages_long_frames_and_text_are_refused() {
         assertThatThrownBy(() -> connect(new Recorded(), "http://evil.example"))
                 .isInstanceOf(CompletionException.class)
-                .cause().isInstanceOfSatisfying(WebSocketHandshakeException.class,
-                        refused -> assertThat(refused.getResponse().statusCode()).isEqualTo(403));
+                .cause()
+                .isInstanceOfSatisfying(
+                        WebSocketHandshakeException.class,
+                        refused ->
+                                assertThat(refused.getResponse().statusCode()).isEqualTo(403));
         WebSocket tooMuch = connect(new Recorded());
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 1);
         var _ = tooMuch.sendBinary(ByteBuffer.allocate((1 << 20) + 1), true);
@@ -164,16 +174,20 @@ class ConsoleTest {
     }
 
     private HttpResponse<byte[]> get(String path) throws Exception {
-        return browser.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + path))
-                .header("accept-encoding", "gzip, br").build(), HttpResponse.BodyHandlers.ofByteArray());
+        return browser.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + path))
+                        .header("accept-encoding", "gzip, br")
+                        .build(),
+                HttpResponse.BodyHandlers.ofByteArray());
     }
 
     /** Follows the page's references transitively to check that no file is missing or large. */
     @Test
     void the_whole_page_is_there_and_small() throws Exception {
         HttpResponse<byte[]> page = get("/");
-        assertThat(page.headers().firstValue("content-security-policy")).hasValueSatisfying(
-                policy -> assertThat(policy).startsWith("default-src 'none'").doesNotContain("unsafe"));
+        assertThat(page.headers().firstValue("content-security-policy"))
+                .hasValueSatisfying(policy ->
+                        assertThat(policy).startsWith("default-src 'none'").doesNotContain("unsafe"));
         int bytes = page.body().length;
         Pattern imported = Pattern.compile("(?m)^(?:import|\\}) .*from '(.*)';$");
         try (Stream<Path> files = Files.walk(SOURCE)) {
@@ -183,12 +197,14 @@ class ConsoleTest {
                 bytes += answer.body().length;
                 if (file.toString().endsWith(".js")) {
                     // Otherwise the browser discovers the module late, through another module's import.
-                    assertThat(SOURCE.resolve("index.html")).content()
-                            .contains("\"" + SOURCE.relativize(file) + "\"");
+                    assertThat(SOURCE.resolve("index.html")).content().contains("\"" + SOURCE.relativize(file) + "\"");
                 }
                 for (Matcher name = imported.matcher(Files.readString(file)); name.find(); ) {
-                    Path other = SOURCE.relativize(file.resolveSibling(name.group(1)).normalize());
-                    assertThat(get("/" + other).statusCode()).as(file + " imports " + other).isEqualTo(200);
+                    Path other =
+                            SOURCE.relativize(file.resolveSibling(name.group(1)).normalize());
+                    assertThat(get("/" + other).statusCode())
+                            .as(file + " imports " + other)
+                            .isEqualTo(200);
                 }
             }
         }
@@ -202,7 +218,8 @@ class ConsoleTest {
         Pattern html =
                 Pattern.compile("innerHTML|outerHTML|insertAdjacentHTML|document\\.write|dangerouslySet|\\beval\\(");
         try (Stream<Path> files = Files.walk(SOURCE)) {
-            for (Path file : files.filter(file -> file.toString().endsWith(".js")).toList()) {
+            for (Path file :
+                    files.filter(file -> file.toString().endsWith(".js")).toList()) {
                 assertThat(Files.readString(file)).as(file.toString()).doesNotContainPattern(html);
             }
         }

@@ -117,13 +117,14 @@ class HttpPortTest {
                 .isEqualTo("503 not ready: log in as a user that may run INFO to see the reason");
         HttpResponse<String> refused = get("/metrics");
         assertThat(refused.statusCode()).isEqualTo(401);
-        assertThat(refused.headers().firstValue("www-authenticate")).hasValueSatisfying(
-                scheme -> assertThat(scheme).startsWith("Basic "));
+        assertThat(refused.headers().firstValue("www-authenticate"))
+                .hasValueSatisfying(scheme -> assertThat(scheme).startsWith("Basic "));
         assertThat(get("/metrics", "prometheus:secret").body()).contains("redis_connected_clients");
         assertThat(get("/metrics", ":dummy").statusCode()).isEqualTo(200);
         assertThat(reported(get("/metrics", "app:secret"))).startsWith("403 user app may not run INFO");
         assertThat(get("/metrics", "prometheus:wrong").statusCode()).isEqualTo(401);
-        assertThat(cluster.frontend.aclLog().newest(1)).singleElement()
+        assertThat(cluster.frontend.aclLog().newest(1))
+                .singleElement()
                 .satisfies(entry -> assertThat(entry.user()).isEqualTo("prometheus"));
         assertThat(reported(get("/livez"))).isEqualTo("200 alive");
     }
@@ -134,7 +135,8 @@ class HttpPortTest {
         HttpResponse<String> refused = send(request("/metrics").POST(HttpRequest.BodyPublishers.ofString("x")));
         assertThat(refused.statusCode()).isEqualTo(405);
         assertThat(refused.headers().firstValue("allow")).hasValue("GET, HEAD");
-        assertThat(send(request("/livez").header("x", "x".repeat(9_000))).statusCode()).isEqualTo(431);
+        assertThat(send(request("/livez").header("x", "x".repeat(9_000))).statusCode())
+                .isEqualTo(431);
         assertThat(get("/" + "x".repeat(3_000)).statusCode()).isEqualTo(414);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.port())) {
             socket.getOutputStream().write("*1\r\n$4\r\nPING\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -177,19 +179,32 @@ class HttpPortTest {
         CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
         Files.writeString(files.resolve("ca.crt"), authority.certificate());
         authority.issue(files, "node", List.of("localhost"));
-        TlsConfig config = TlsConfig.of(files.resolve("node.crt").toString(), files.resolve("node.key").toString(),
+        TlsConfig config = TlsConfig.of(
+                files.resolve("node.crt").toString(),
+                files.resolve("node.key").toString(),
                 files.resolve("ca.crt").toString());
-        TlsConfig visitor = new TlsConfig(TlsConfig.Identity.NONE, TlsConfig.Identity.NONE, config.caFile(), "",
-                config.authClients(), config.protocols(), 1_000, 0);
+        TlsConfig visitor = new TlsConfig(
+                TlsConfig.Identity.NONE,
+                TlsConfig.Identity.NONE,
+                config.caFile(),
+                "",
+                config.authClients(),
+                config.protocols(),
+                1_000,
+                0);
         try (Tls tls = new Tls()) {
             tls.use(config, false);
             HttpConfig secured = new HttpConfig(0, List.of("127.0.0.1"), true, false, Set.of());
             try (HttpPort secure = HttpPort.listen(secured, tls, cluster.loops());
-                    HttpClient browser = HttpClient.newBuilder().sslContext(Tls.forTools(visitor, false)).build()) {
+                    HttpClient browser = HttpClient.newBuilder()
+                            .sslContext(Tls.forTools(visitor, false))
+                            .build()) {
                 secure.serve(process, cluster.frontend);
                 String body = browser.send(
-                        HttpRequest.newBuilder(URI.create("https://localhost:" + secure.port() + "/metrics")).build(),
-                        HttpResponse.BodyHandlers.ofString()).body();
+                                HttpRequest.newBuilder(URI.create("https://localhost:" + secure.port() + "/metrics"))
+                                        .build(),
+                                HttpResponse.BodyHandlers.ofString())
+                        .body();
                 assertThat(body).contains("\nbalsa_certificate_expiry_timestamp_seconds ");
             }
         }
@@ -197,8 +212,10 @@ class HttpPortTest {
 
     private String raw(String path, String host, String header) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.port())) {
-            socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n" + header
-                    + "\r\nConnection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream()
+                    .write(("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n" + header
+                                    + "\r\nConnection: close\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -208,8 +225,12 @@ class HttpPortTest {
         process.unready = "group 1 has no leader";
         http.serve(process, cluster.frontend);
         for (String browser : List.of("User-Agent: Mozilla/5.0", "Accept-Language: ", "Sec-Fetch-Site: none")) {
-            assertThat(raw("/metrics", "other.example", browser)).startsWith("HTTP/1.1 403").contains("http-hosts");
-            assertThat(raw("/readyz", "other.example", browser)).startsWith("HTTP/1.1 503").doesNotContain("leader");
+            assertThat(raw("/metrics", "other.example", browser))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("http-hosts");
+            assertThat(raw("/readyz", "other.example", browser))
+                    .startsWith("HTTP/1.1 503")
+                    .doesNotContain("leader");
             assertThat(raw("/livez", "other.example", browser)).startsWith("HTTP/1.1 200");
             assertThat(raw("/metrics", "localhost", browser)).startsWith("HTTP/1.1 200");
         }

@@ -34,15 +34,16 @@ class MetricsTextTest {
         durations.record(400_000_000);
         durations.record(60_000_000_000L);
         text.begin(new Metric.Family("histogram", "a_seconds", "Took.")).histogram(durations, "cmd", "get");
-        assertThat(text.toString().lines()).contains(
-                "# TYPE a_seconds histogram",
-                "a_seconds_bucket{cmd=\"get\",le=\"5.0E-5\"} 0",
-                "a_seconds_bucket{cmd=\"get\",le=\"1.0E-4\"} 1",
-                "a_seconds_bucket{cmd=\"get\",le=\"0.1\"} 1",
-                "a_seconds_bucket{cmd=\"get\",le=\"0.5\"} 2",
-                "a_seconds_bucket{cmd=\"get\",le=\"10\"} 2",
-                "a_seconds_bucket{cmd=\"get\",le=\"+Inf\"} 3",
-                "a_seconds_count{cmd=\"get\"} 3");
+        assertThat(text.toString().lines())
+                .contains(
+                        "# TYPE a_seconds histogram",
+                        "a_seconds_bucket{cmd=\"get\",le=\"5.0E-5\"} 0",
+                        "a_seconds_bucket{cmd=\"get\",le=\"1.0E-4\"} 1",
+                        "a_seconds_bucket{cmd=\"get\",le=\"0.1\"} 1",
+                        "a_seconds_bucket{cmd=\"get\",le=\"0.5\"} 2",
+                        "a_seconds_bucket{cmd=\"get\",le=\"10\"} 2",
+                        "a_seconds_bucket{cmd=\"get\",le=\"+Inf\"} 3",
+                        "a_seconds_count{cmd=\"get\"} 3");
         assertThat(durations.seconds()).isBetween(57.0, 64.0);
     }
 
@@ -50,6 +51,7 @@ class MetricsTextTest {
     void a_label_from_bytes_is_encoded_once_and_stays_distinct() {
         assertThat(MetricsText.label("grün:".getBytes(StandardCharsets.UTF_8))).isEqualTo("grün:");
         assertThat(MetricsText.label(new byte[] {'a', (byte) 0xff, ':'})).isEqualTo("a\\xff:");
-        assertThat(MetricsText.label("a\\xff:".getBytes(StandardCharsets.UTF_8))).isEqualTo("a\\x5cxff:");
+        assertThat(MetricsText.label("a\\xff:".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo("a\\x5cxff:");
     }
 }

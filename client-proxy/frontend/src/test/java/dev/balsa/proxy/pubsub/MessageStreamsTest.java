@@ -42,7 +42,9 @@ class MessageStreamsTest {
         process.channels().add(loop.eventLoop(), ChannelKind.CHANNEL, NEWS, new Subscriber() {
             @Override
             public void deliver(Message message) {
-                received.add(((RespReply.Bulk) ((RespReply.Array) RespReply.parse(message.bytes(2))).items().getLast())
+                received.add(((RespReply.Bulk) ((RespReply.Array) RespReply.parse(message.bytes(2)))
+                                .items()
+                                .getLast())
                         .text());
             }
 

@@ -69,16 +69,22 @@ class TlsLinksTest {
         if (server != null) {
             server.close().awaitUninterruptibly();
         }
-        server = new ServerBootstrap().group(loops).channel(IoTransport.of(loops).listening())
+        server = new ServerBootstrap()
+                .group(loops)
+                .channel(IoTransport.of(loops).listening())
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (links != null) {
-                            channel.pipeline().addLast(links.accepting(Tls.Port.REPLICAS).handler(channel));
+                            channel.pipeline()
+                                    .addLast(links.accepting(Tls.Port.REPLICAS).handler(channel));
                         }
                         channel.pipeline().addLast(new Answering());
                     }
-                }).bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)).awaitUninterruptibly().channel();
+                })
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                .awaitUninterruptibly()
+                .channel();
         return ((InetSocketAddress) server.localAddress()).getPort();
     }
 
@@ -106,15 +112,20 @@ class TlsLinksTest {
     /** Makes one connection attempt with these links. Returns the transport used, or that the attempt was refused. */
     private String attempt(@Nullable TlsLinks links, int port) throws Exception {
         CompletableFuture<String> answer = new CompletableFuture<>();
-        new Bootstrap().group(loops).channel(IoTransport.of(loops).connected()).handler(new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel channel) {
-                if (links != null) {
-                    channel.pipeline().addLast(links.connect(channel));
-                }
-                channel.pipeline().addLast(new Asking(answer));
-            }
-        }).connect(InetAddress.getLoopbackAddress(), port).sync();
+        new Bootstrap()
+                .group(loops)
+                .channel(IoTransport.of(loops).connected())
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        if (links != null) {
+                            channel.pipeline().addLast(links.connect(channel));
+                        }
+                        channel.pipeline().addLast(new Asking(answer));
+                    }
+                })
+                .connect(InetAddress.getLoopbackAddress(), port)
+                .sync();
         return answer.get(20, TimeUnit.SECONDS);
     }
 
@@ -190,9 +201,14 @@ class TlsLinksTest {
         CertificateAuthority other = new CertificateAuthority("ca", Duration.ofDays(1));
         other.issue(others, "node", List.of());
         try (Tls stranger = new Tls()) {
-            stranger.use(TlsConfig.of(others.resolve("node.crt").toString(), others.resolve("node.key").toString(),
-                    file("ca.crt")), true);
-            assertThat(attempt(TlsLinks.of("yes", stranger), listen("optional", 0))).isEqualTo(REFUSED);
+            stranger.use(
+                    TlsConfig.of(
+                            others.resolve("node.crt").toString(),
+                            others.resolve("node.key").toString(),
+                            file("ca.crt")),
+                    true);
+            assertThat(attempt(TlsLinks.of("yes", stranger), listen("optional", 0)))
+                    .isEqualTo(REFUSED);
         }
     }
 }

@@ -89,8 +89,15 @@ class TlsTest {
     }
 
     private TlsConfig config(ClientAuth auth) {
-        return new TlsConfig(new Identity(file("node.crt"), file("node.key"), ""), Identity.NONE, file("ca.crt"), "",
-                auth, TlsConfig.PROTOCOLS, handshakeMillis, 20);
+        return new TlsConfig(
+                new Identity(file("node.crt"), file("node.key"), ""),
+                Identity.NONE,
+                file("ca.crt"),
+                "",
+                auth,
+                TlsConfig.PROTOCOLS,
+                handshakeMillis,
+                20);
     }
 
     private int listen(Mode mode, ClientAuth auth) throws IOException {
@@ -100,10 +107,11 @@ class TlsTest {
 
     /** @param identity the path of the certificate, such as {@code strangers/client}, or null to present none */
     private RawClient connect(int port, @Nullable String identity, String trusted) throws IOException {
-        Identity shown = identity == null ? Identity.NONE
-                : new Identity(file(identity + ".crt"), file(identity + ".key"), "");
-        SSLContext context = Tls.forTools(new TlsConfig(shown, Identity.NONE, file(trusted), "", ClientAuth.NONE,
-                TlsConfig.PROTOCOLS, 0, 0), false);
+        Identity shown =
+                identity == null ? Identity.NONE : new Identity(file(identity + ".crt"), file(identity + ".key"), "");
+        SSLContext context = Tls.forTools(
+                new TlsConfig(shown, Identity.NONE, file(trusted), "", ClientAuth.NONE, TlsConfig.PROTOCOLS, 0, 0),
+                false);
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
         RawClient client = new RawClient(socket);
         clients.add(client);
@@ -127,10 +135,21 @@ class TlsTest {
 
     /** Writes the key {@code name}.key and its certificate, which {@code issuer} signs. */
     private void issue(String name, String algorithm, String issuer) throws Exception {
-        TlsConfigTest.openssl(Stream.concat(Stream.of("genpkey", "-out", file(name + ".key"), "-algorithm"),
-                Stream.of(algorithm.split(" ", -1))).toList());
-        List<String> request = new ArrayList<>(List.of("req", "-x509", "-key", file(name + ".key"), "-out",
-                file(name + ".crt"), "-subj", "/CN=" + name, "-days", "2"));
+        TlsConfigTest.openssl(Stream.concat(
+                        Stream.of("genpkey", "-out", file(name + ".key"), "-algorithm"),
+                        Stream.of(algorithm.split(" ", -1)))
+                .toList());
+        List<String> request = new ArrayList<>(List.of(
+                "req",
+                "-x509",
+                "-key",
+                file(name + ".key"),
+                "-out",
+                file(name + ".crt"),
+                "-subj",
+                "/CN=" + name,
+                "-days",
+                "2"));
         if (!issuer.equals(name)) {
             request.addAll(List.of("-CA", file(issuer + ".crt"), "-CAkey", file(issuer + ".key")));
         }
@@ -138,8 +157,16 @@ class TlsTest {
     }
 
     private TlsConfig config(String identity, String trusted, String protocol, boolean jdkOnly) {
-        return new TlsConfig(new Identity(file(identity + ".crt"), file(identity + ".key"), ""), Identity.NONE,
-                file(trusted + ".crt"), "", ClientAuth.REQUIRE, List.of(protocol), List.of(), jdkOnly, handshakeMillis,
+        return new TlsConfig(
+                new Identity(file(identity + ".crt"), file(identity + ".key"), ""),
+                Identity.NONE,
+                file(trusted + ".crt"),
+                "",
+                ClientAuth.REQUIRE,
+                List.of(protocol),
+                List.of(),
+                jdkOnly,
+                handshakeMillis,
                 0);
     }
 
@@ -149,7 +176,9 @@ class TlsTest {
         try (Tls peer = new Tls()) {
             peer.use(config, true);
             CompletableFuture<String> reply = new CompletableFuture<>();
-            Channel channel = new Bootstrap().group(loops).channel(IoTransport.of(loops).connected())
+            Channel channel = new Bootstrap()
+                    .group(loops)
+                    .channel(IoTransport.of(loops).connected())
                     .handler(new SimpleChannelInboundHandler<ByteBuf>() {
                         @Override
                         protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
@@ -160,7 +189,10 @@ class TlsTest {
                         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
                             reply.completeExceptionally(cause);
                         }
-                    }).connect(InetAddress.getLoopbackAddress(), port).sync().channel();
+                    })
+                    .connect(InetAddress.getLoopbackAddress(), port)
+                    .sync()
+                    .channel();
             channel.pipeline().addFirst(peer.connect(channel));
             var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(RawClient.frame("PING")));
             assertThat(reply.get(20, TimeUnit.SECONDS)).isEqualTo("+PONG\r\n");
@@ -231,15 +263,19 @@ class TlsTest {
         }
         byte[] reply = ("$1000\r\n" + word + "\r\n").getBytes(StandardCharsets.US_ASCII);
         for (int i = 0; i < 50_000; i++) {
-            assertThat(client.socket().getInputStream().readNBytes(reply.length)).isEqualTo(reply);
+            assertThat(client.socket().getInputStream().readNBytes(reply.length))
+                    .isEqualTo(reply);
         }
     }
 
     @Test
     void a_client_without_certificate_is_refused_unless_that_is_allowed() throws IOException {
         assertRefused(listen(Mode.PLAIN, ClientAuth.REQUIRE), null);
-        assertThat(connect(listen(Mode.PLAIN, ClientAuth.OPTIONAL), null, "ca.crt").call("PING")).isEqualTo("+PONG");
-        assertThat(connect(listen(Mode.PLAIN, ClientAuth.NONE), null, "ca.crt").call("PING")).isEqualTo("+PONG");
+        assertThat(connect(listen(Mode.PLAIN, ClientAuth.OPTIONAL), null, "ca.crt")
+                        .call("PING"))
+                .isEqualTo("+PONG");
+        assertThat(connect(listen(Mode.PLAIN, ClientAuth.NONE), null, "ca.crt").call("PING"))
+                .isEqualTo("+PONG");
         Awaitility.await().until(() -> cluster.frontend.clients().count() == 2);
     }
 
@@ -331,9 +367,13 @@ class TlsTest {
         RawClient before = connect(port);
         Files.copy(files.resolve("strangers/ca.crt"), files.resolve("ca.crt"), StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(files.resolve("old.crt"), authority.certificate());
-        Awaitility.await().ignoreExceptions()
-                .until(() -> connect(port, "strangers/client", "old.crt").call("PING").equals("+PONG"));
-        assertThatThrownBy(() -> connect(port, "client", "old.crt").call("PING")).isInstanceOf(IOException.class);
+        Awaitility.await()
+                .ignoreExceptions()
+                .until(() -> connect(port, "strangers/client", "old.crt")
+                        .call("PING")
+                        .equals("+PONG"));
+        assertThatThrownBy(() -> connect(port, "client", "old.crt").call("PING"))
+                .isInstanceOf(IOException.class);
         assertThat(before.call("PING")).isEqualTo("+PONG");
     }
 

@@ -35,6 +35,7 @@ class LateNewsTest extends ScriptedNodes {
     private volatile int leader;
     /** A node that does not answer requests on the tracking link. */
     private volatile int silent = -1;
+
     private volatile boolean holdsReads;
 
     LateNewsTest() {
@@ -48,8 +49,10 @@ class LateNewsTest extends ScriptedNodes {
             case "COMMAND" -> TestCommands.reply();
             case "CLUSTER" -> "*1\r\n" + nodes.get(leader).leads(0, 16383);
             case "BALSA" -> words[1].equals("MAP") ? map() : words[1].equals("TRACK") ? "+OK\r\n" : "$0\r\n\r\n";
-            case "GET" -> leader != self ? "-MOVED 0 " + nodes.get(leader).address() + "\r\n"
-                    : holdsReads ? ScriptedNode.SILENCE : "$1\r\nv\r\n";
+            case "GET" ->
+                leader != self
+                        ? "-MOVED 0 " + nodes.get(leader).address() + "\r\n"
+                        : holdsReads ? ScriptedNode.SILENCE : "$1\r\nv\r\n";
             case "PING" -> silent == self && words.length > 1 ? ScriptedNode.SILENCE : "+PONG\r\n";
             default -> "";
         };
@@ -58,10 +61,11 @@ class LateNewsTest extends ScriptedNodes {
     private String map() {
         List<ClusterMap.Node> members = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            members.add(new ClusterMap.Node("n" + i, "127.0.0.1", 0, nodes.get(i).port(), 1));
+            members.add(
+                    new ClusterMap.Node("n" + i, "127.0.0.1", 0, nodes.get(i).port(), 1));
         }
-        return ScriptedNode.reply(new ClusterMap(1, members,
-                List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16383)), List.of("n0", "n1")))));
+        return ScriptedNode.reply(new ClusterMap(
+                1, members, List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16383)), List.of("n0", "n1")))));
     }
 
     private Proxy proxy() throws IOException {
@@ -71,10 +75,12 @@ class LateNewsTest extends ScriptedNodes {
     private RawClient tracking(Proxy proxy, String... options) throws IOException {
         RawClient client = new RawClient(proxy.port());
         assertThat(client.call("HELLO 3")).startsWith("%");
-        assertThat(client.call("CLIENT TRACKING ON" + String.join(" ", options))).isEqualTo("+OK");
+        assertThat(client.call("CLIENT TRACKING ON" + String.join(" ", options)))
+                .isEqualTo("+OK");
         // CLIENT TRACKING waits for the nodes only for a limited time.
-        await().atMost(20, TimeUnit.SECONDS).until(() -> IntStream.range(0, nodes.size())
-                .allMatch(i -> i == silent || nodes.get(i).sendsChanges()));
+        await().atMost(20, TimeUnit.SECONDS)
+                .until(() -> IntStream.range(0, nodes.size())
+                        .allMatch(i -> i == silent || nodes.get(i).sendsChanges()));
         client.send("PING");
         String next = client.reply();
         while (!next.equals("+PONG")) {
@@ -115,7 +121,8 @@ class LateNewsTest extends ScriptedNodes {
 
     @Test
     void however_many_late_changes_come_the_next_one_is_reported() throws Exception {
-        try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
+        try (Proxy proxy = proxy();
+                RawClient client = tracking(proxy)) {
             // The proxy cannot confirm that a change is later than the read.
             silent = 0;
             assertThat(client.call("GET k")).isEqualTo("$1 v");
@@ -128,7 +135,8 @@ class LateNewsTest extends ScriptedNodes {
 
     @Test
     void news_that_must_be_newer_than_the_read_are_the_last() throws Exception {
-        try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
+        try (Proxy proxy = proxy();
+                RawClient client = tracking(proxy)) {
             assertThat(client.call("GET k")).isEqualTo("$1 v");
             await().atMost(20, TimeUnit.SECONDS).until(() -> {
                 nodes.getFirst().changed("k");
@@ -146,7 +154,8 @@ class LateNewsTest extends ScriptedNodes {
     @Test
     void a_node_that_was_never_reached_makes_copies_void_when_it_is() throws Exception {
         silent = 1;
-        try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
+        try (Proxy proxy = proxy();
+                RawClient client = tracking(proxy)) {
             assertThat(client.call("GET k")).isEqualTo("$1 v");
             // The node becomes the leader and changes the key, and the proxy receives no invalidation.
             leader = 1;
@@ -159,10 +168,12 @@ class LateNewsTest extends ScriptedNodes {
     @Test
     void what_is_read_before_the_node_is_reached_and_answered_afterwards_is_void() throws Exception {
         silent = 0;
-        try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
+        try (Proxy proxy = proxy();
+                RawClient client = tracking(proxy)) {
             holdsReads = true;
             client.send("GET", "k");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.getFirst().asked.contains("GET k"));
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> nodes.getFirst().asked.contains("GET k"));
             holdsReads = false;
             silent = -1;
             nodes.getFirst().dropConnections();
@@ -172,13 +183,15 @@ class LateNewsTest extends ScriptedNodes {
 
     @Test
     void a_link_that_breaks_while_other_prefixes_are_asked_for_makes_copies_void() throws Exception {
-        try (Proxy proxy = proxy(); RawClient client = tracking(proxy, " BCAST PREFIX k")) {
+        try (Proxy proxy = proxy();
+                RawClient client = tracking(proxy, " BCAST PREFIX k")) {
             assertThat(client.call("GET k")).isEqualTo("$1 v");
             silent = 0;
             RawClient other = new RawClient(proxy.port());
             other.call("HELLO 3");
             other.send("CLIENT", "TRACKING", "ON");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.getFirst().asked.contains("BALSA TRACK "));
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> nodes.getFirst().asked.contains("BALSA TRACK "));
             nodes.getFirst().dropConnections();
             assertThat(client.reply()).isEqualTo(ALL_CHANGED);
             other.close();
@@ -187,7 +200,8 @@ class LateNewsTest extends ScriptedNodes {
 
     @Test
     void a_leader_that_steps_down_makes_copies_void() throws Exception {
-        try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
+        try (Proxy proxy = proxy();
+                RawClient client = tracking(proxy)) {
             assertThat(client.call("GET k")).isEqualTo("$1 v");
             nodes.getFirst().changed(null);
             assertThat(client.replies(2)).containsExactly(KEY_CHANGED, ALL_CHANGED);

@@ -19,7 +19,10 @@ class WatchedKeysTest {
     @Test
     @Timeout(value = 15, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void many_keys_are_watched_quickly_in_one_command_or_in_many() {
-        watch(0, 0, IntStream.range(0, 2 * MANY).mapToObj(i -> "key:" + i % MANY).toArray(String[]::new));
+        watch(
+                0,
+                0,
+                IntStream.range(0, 2 * MANY).mapToObj(i -> "key:" + i % MANY).toArray(String[]::new));
         assertThat(watched.size()).isEqualTo(MANY);
 
         watched.clear();
@@ -61,7 +64,8 @@ class WatchedKeysTest {
     }
 
     private void watch(int database, int group, String... keys) {
-        Args command = Args.of(Stream.concat(Stream.of("WATCH"), Stream.of(keys)).toArray(String[]::new));
+        Args command =
+                Args.of(Stream.concat(Stream.of("WATCH"), Stream.of(keys)).toArray(String[]::new));
         if (watched.ask(database, command, group) != null) {
             watched.marked(new String[0]);
         }

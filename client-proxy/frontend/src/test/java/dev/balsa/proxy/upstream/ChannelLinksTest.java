@@ -23,8 +23,8 @@ class ChannelLinksTest {
                 RawClient publisher = new RawClient(joined.listen(Mode.PLAIN));
                 RawClient subscriber = new RawClient(other.listen(Mode.PLAIN))) {
             var members = new CopyOnWriteArrayList<>(List.of("127.0.0.1:" + known.listen(Mode.CLUSTER)));
-            try (var _ = new ChannelLinks(other.frontend, UpstreamSettings.DEFAULT, other.loops().next(),
-                    () -> List.copyOf(members))) {
+            try (var _ = new ChannelLinks(
+                    other.frontend, UpstreamSettings.DEFAULT, other.loops().next(), () -> List.copyOf(members))) {
                 subscriber.call("SUBSCRIBE news");
                 publisher.call("PUBLISH news text");
                 members.add("127.0.0.1:" + joined.listen(Mode.CLUSTER));
@@ -36,13 +36,14 @@ class ChannelLinksTest {
     @Test
     void a_removed_node_keeps_its_link_for_as_long_as_its_clients_can_publish() throws Exception {
         Broker broker = new Broker(RUN, System::nanoTime);
-        try (FakeCluster removed = new FakeCluster(1, null, broker); FakeCluster other = new FakeCluster(1, null);
+        try (FakeCluster removed = new FakeCluster(1, null, broker);
+                FakeCluster other = new FakeCluster(1, null);
                 FakeCluster another = new FakeCluster(1, null, new Broker(RUN, System::nanoTime));
                 RawClient publisher = new RawClient(removed.listen(Mode.PLAIN));
                 RawClient subscriber = new RawClient(other.listen(Mode.PLAIN))) {
             var members = new AtomicReference<>(List.of("127.0.0.1:" + removed.listen(Mode.CLUSTER)));
-            try (var _ = new ChannelLinks(other.frontend, UpstreamSettings.DEFAULT, other.loops().next(),
-                    members::get)) {
+            try (var _ = new ChannelLinks(
+                    other.frontend, UpstreamSettings.DEFAULT, other.loops().next(), members::get)) {
                 subscriber.call("SUBSCRIBE before");
                 await().until(() -> broker.peers().size() == 1);
 

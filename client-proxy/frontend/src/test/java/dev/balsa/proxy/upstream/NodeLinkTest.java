@@ -49,6 +49,7 @@ class NodeLinkTest {
     /** Considers a node down only when its connection closes, however long the machine stalls. */
     private static final UpstreamSettings CALM =
             new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 20_000, 60_000, 100, null);
+
     private static final UpstreamSettings QUICK =
             new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 500, 60_000, 100, null);
 
@@ -88,14 +89,15 @@ class NodeLinkTest {
     @Test
     void others_do_not_wait_behind_a_long_reply() throws Exception {
         String begun = "$3000000\r\n" + "x".repeat(1_500_000);
-        try (ScriptedNode node = new ScriptedNode(r -> r.equals("GET a") ? begun
-                : r.equals("GET b") ? "$1\r\nb\r\n" : "")) {
+        try (ScriptedNode node =
+                new ScriptedNode(r -> r.equals("GET a") ? begun : r.equals("GET b") ? "$1\r\nb\r\n" : "")) {
             Backend group = group(node.address(), CALM);
             Asked longOne = read("GET a").inParts();
             Asked other = read("GET b");
             loop.submit(() -> List.of(longOne, other).forEach(a -> a.to(group))).get();
             assertThat(other.outcome()).isEqualTo("$1 b");
-            assertThat(node.asked).as("on its link nobody would hear the answer")
+            assertThat(node.asked)
+                    .as("on its link nobody would hear the answer")
                     .containsExactly("GET a", "GET b", "GET b");
             assertThat(longOne.answer).isNotDone();
             node.dropConnections();
@@ -118,8 +120,8 @@ class NodeLinkTest {
     void a_long_reply_comes_as_fast_as_its_client_takes_it_and_then_the_link_serves_on() throws Exception {
         int bytes = 64 << 20;
         String value = "$" + bytes + "\r\n" + "x".repeat(bytes) + "\r\n";
-        try (ScriptedNode node = new ScriptedNode(r -> r.equals("GET a") ? value
-                : r.equals("GET b") ? "$1\r\nb\r\n" : "")) {
+        try (ScriptedNode node =
+                new ScriptedNode(r -> r.equals("GET a") ? value : r.equals("GET b") ? "$1\r\nb\r\n" : "")) {
             Backend group = group(node.address(), CALM);
             Asked slow = read("GET a").inParts().late();
             slow.on(group);
@@ -181,8 +183,8 @@ class NodeLinkTest {
             leaders.leader = former.address();
             Upstreams upstreams = new Upstreams(CALM, leaders);
             DirectiveTable table = new DirectiveTable(ConnectionDirectives.ALL, Map.of());
-            upstreams.follow(
-                    new Settings(table, name -> Objects.requireNonNull(table.find(name)).initial(), List.of()));
+            upstreams.follow(new Settings(
+                    table, name -> Objects.requireNonNull(table.find(name)).initial(), List.of()));
             Backend group = upstreams.group(5);
             if (connected) {
                 assertThat(write("SET a 0").on(group).outcome()).isEqualTo("+OK");
@@ -190,11 +192,13 @@ class NodeLinkTest {
             Asked first = write("SET a 1");
             Asked second = write("SET a 2");
             loop.submit(() -> {
-                first.to(group);
-                leaders.leader = successor.address();
-                second.to(group);
-            }).get();
-            assertThat(List.of(first, second)).extracting(Asked::outcome)
+                        first.to(group);
+                        leaders.leader = successor.address();
+                        second.to(group);
+                    })
+                    .get();
+            assertThat(List.of(first, second))
+                    .extracting(Asked::outcome)
                     .containsExactly("NotLeader() SET a 1", "NotLeader() SET a 2");
             assertThat(write("SET a 1").on(group).outcome()).isEqualTo("+OK");
         }
@@ -229,8 +233,11 @@ class NodeLinkTest {
     @EnabledOnOs(OS.LINUX)
     void the_system_asks_whether_a_silent_node_is_still_there() throws Exception {
         try (ScriptedNode node = new ScriptedNode(_ -> "")) {
-            CompletableFuture<ChannelConfig> connecting = CompletableFuture.supplyAsync(() -> Loops.connect(loop, CALM,
-                    new ChannelInboundHandlerAdapter(), node.address()).channel().config(), loop);
+            CompletableFuture<ChannelConfig> connecting = CompletableFuture.supplyAsync(
+                    () -> Loops.connect(loop, CALM, new ChannelInboundHandlerAdapter(), node.address())
+                            .channel()
+                            .config(),
+                    loop);
             ChannelConfig made = connecting.get(20, TimeUnit.SECONDS);
             assertThat(made.getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
             assertThat(made.getOption(EpollChannelOption.TCP_KEEPIDLE)).isEqualTo(60);
@@ -264,7 +271,9 @@ class NodeLinkTest {
             Backend group = group(node.address(), QUICK);
             Asked hanging = write("SET a 1").on(group);
             awaitAsked(node, 1);
-            assertThat(hanging.answer.isDone()).as("PING is answered, so the node only thinks").isFalse();
+            assertThat(hanging.answer.isDone())
+                    .as("PING is answered, so the node only thinks")
+                    .isFalse();
             node.script(_ -> ScriptedNode.SILENCE);
             assertThat(hanging.outcome()).startsWith("unknown").contains("PING");
         }
@@ -279,7 +288,9 @@ class NodeLinkTest {
             awaitAsked(node, 1);
             still[0] = true;
             await().atMost(20, TimeUnit.SECONDS).until(() -> leaders.suspected.contains(node.address()));
-            assertThat(waiting.answer.isDone()).as("nobody else leads, so it may still be answered").isFalse();
+            assertThat(waiting.answer.isDone())
+                    .as("nobody else leads, so it may still be answered")
+                    .isFalse();
             leaders.leader = "127.0.0.1:1";
             assertThat(waiting.outcome()).startsWith("unknown").contains("PING");
         }
@@ -298,11 +309,13 @@ class NodeLinkTest {
     @Test
     void an_unknown_outcome_is_that_of_one_request_only() throws Exception {
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("SET a")
-                ? "-UNKNOWN The command may or may not take effect\r\n" : r.startsWith("SET") ? "+OK\r\n" : "")) {
+                ? "-UNKNOWN The command may or may not take effect\r\n"
+                : r.startsWith("SET") ? "+OK\r\n" : "")) {
             Backend group = group(node.address(), CALM);
             List<Asked> asked = List.of(write("SET b 1"), write("SET a 1"), write("SET c 1"));
             loop.submit(() -> asked.forEach(a -> a.to(group))).get();
-            assertThat(asked).extracting(Asked::outcome)
+            assertThat(asked)
+                    .extracting(Asked::outcome)
                     .containsExactly("+OK", "unknown " + node.address() + " stepped down as leader", "+OK");
         }
     }
@@ -310,8 +323,8 @@ class NodeLinkTest {
     @Test
     void moved_teaches_the_leader_and_gives_the_request_back() throws Exception {
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : "-MOVED 7 10.0.0.9:7379\r\n")) {
-            assertThat(write("SET a 1").on(group(node.address(),
-                    CALM)).outcome()).isEqualTo("NotLeader(10.0.0.9:7379) SET a 1");
+            assertThat(write("SET a 1").on(group(node.address(), CALM)).outcome())
+                    .isEqualTo("NotLeader(10.0.0.9:7379) SET a 1");
             assertThat(leaders.leader).isEqualTo("10.0.0.9:7379");
         }
     }
@@ -328,8 +341,15 @@ class NodeLinkTest {
             leaders.terms.remove(0);
             assertThat(read("GET moved").on(upstreams.group(1)).outcome()).isEqualTo("+OK");
 
-            assertThat(node.asked).containsExactly("BALSA WITNESS ALL  0", "BALSA WITNESS 0 b 5", "GET a",
-                    "BALSA WITNESS 1 b 7", "GET b", "BALSA WITNESS 0  0", "GET moved");
+            assertThat(node.asked)
+                    .containsExactly(
+                            "BALSA WITNESS ALL  0",
+                            "BALSA WITNESS 0 b 5",
+                            "GET a",
+                            "BALSA WITNESS 1 b 7",
+                            "GET b",
+                            "BALSA WITNESS 0  0",
+                            "GET moved");
         }
     }
 
@@ -363,8 +383,8 @@ class NodeLinkTest {
     @Test
     void keyless_commands_are_sent_in_the_envelope_and_given_back_without_it() throws Exception {
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : "-MOVED 7 10.0.0.9:7379\r\n")) {
-            Asked dbsize = new Asked(spec("dbsize", CommandFlag.READONLY, 0), "DBSIZE", 0).on(group(node.address(),
-                    CALM));
+            Asked dbsize =
+                    new Asked(spec("dbsize", CommandFlag.READONLY, 0), "DBSIZE", 0).on(group(node.address(), CALM));
             assertThat(dbsize.outcome()).isEqualTo("NotLeader(10.0.0.9:7379) DBSIZE");
             assertThat(node.asked).containsExactly("BALSA GROUP 5 DBSIZE");
         }
@@ -379,10 +399,16 @@ class NodeLinkTest {
             return r.startsWith("GET") ? "_\r\n" : "";
         })) {
             Asked read = new Asked(spec("get", CommandFlag.READONLY, 1), "GET a", 3);
-            assertThat(read.on(group(node.address(), CALM.withSecret("secret"))).outcome()).isEqualTo("_");
+            assertThat(read.on(group(node.address(), CALM.withSecret("secret"))).outcome())
+                    .isEqualTo("_");
             // If the reply is slow, another link probes whether the node is alive.
-            assertThat(greeted).containsSubsequence("HELLO 3 AUTH balsa front " + proof, "SELECT 3",
-                    "CLIENT SETINFO LIB-NAME balsa-front", "PING", "GET a");
+            assertThat(greeted)
+                    .containsSubsequence(
+                            "HELLO 3 AUTH balsa front " + proof,
+                            "SELECT 3",
+                            "CLIENT SETINFO LIB-NAME balsa-front",
+                            "PING",
+                            "GET a");
         }
     }
 
@@ -537,12 +563,13 @@ class NodeLinkTest {
         @Override
         public void notExecuted(Refusal refusal, Args given) {
             returned = given.array();
-            ended(switch (refusal) {
-                case Refusal.NotLeader(String leader) -> "NotLeader(" + leader + ") " + given;
-                case Refusal.Busy(String reason) -> "Busy(" + reason + ") " + given;
-                case Refusal.Migrating(int slot) -> "Moving(" + slot + ") " + given;
-                case Refusal.Unavailable(String line) -> "Unavailable(" + line + ") " + given;
-            });
+            ended(
+                    switch (refusal) {
+                        case Refusal.NotLeader(String leader) -> "NotLeader(" + leader + ") " + given;
+                        case Refusal.Busy(String reason) -> "Busy(" + reason + ") " + given;
+                        case Refusal.Migrating(int slot) -> "Moving(" + slot + ") " + given;
+                        case Refusal.Unavailable(String line) -> "Unavailable(" + line + ") " + given;
+                    });
         }
 
         @Override

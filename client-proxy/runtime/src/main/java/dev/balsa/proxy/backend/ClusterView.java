@@ -12,10 +12,12 @@ public interface ClusterView {
     SlotMap slots();
 
     /** For non-cluster clients: a backend that routes to the group's leader; null if there is no such group. */
-    @Nullable Backend backend(int group);
+    @Nullable
+    Backend backend(int group);
 
     /** For cluster-aware clients: the local replica, leader or not; null if there is none. */
-    @Nullable Backend local(int group);
+    @Nullable
+    Backend local(int group);
 
     /** Returns whether this process believes that it is the group's leader. */
     boolean leadsHere(int group);

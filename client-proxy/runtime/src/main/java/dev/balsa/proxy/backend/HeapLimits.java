@@ -25,6 +25,7 @@ public final class HeapLimits {
     public static final String LASTING_USED_UP = "OOM command not allowed when the metadata of values, scripts and"
             + " the state of clients fill the Java heap: delete keys, or start the nodes with a larger -Xmx in"
             + " BALSA_JAVA_OPTS";
+
     public static final String REPLY_TOO_LONG =
             "ERR the reply is too long for the available memory: request the data in parts";
 

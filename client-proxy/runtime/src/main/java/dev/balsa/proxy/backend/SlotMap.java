@@ -32,7 +32,10 @@ public final class SlotMap {
     public SlotMap(IntUnaryOperator owners) {
         Arrays.setAll(groupOfSlot, owners);
         // In the order of their first slots.
-        groups = Arrays.stream(groupOfSlot).filter(group -> group != NONE).distinct().toArray();
+        groups = Arrays.stream(groupOfSlot)
+                .filter(group -> group != NONE)
+                .distinct()
+                .toArray();
         owned = Stream.generate(BitSet::new).limit(groups.length).toArray(BitSet[]::new);
         for (int first = 0, end = 1; first < Slots.COUNT; end++) {
             if (end == Slots.COUNT || groupOfSlot[end] != groupOfSlot[first]) {

@@ -48,7 +48,8 @@ public record StreamRead(int keysAt, int streams, long blockMillis) {
 
     /** Returns whether an ID is relative ({@code $} or {@code +}), so that a retry would change its meaning. */
     public boolean hasRelativeId(Args args) {
-        return IntStream.range(idsAt(), idsAt() + streams).mapToObj(args::text)
+        return IntStream.range(idsAt(), idsAt() + streams)
+                .mapToObj(args::text)
                 .anyMatch(id -> id.equals("$") || id.equals("+"));
     }
 

@@ -26,8 +26,9 @@ public final class Arguments {
             List<String> line = new ArrayList<>(begun(words.get(i), at));
             boolean marked = words.get(i).startsWith(MARK);
             i++;
-            while (i < words.size() && (line.size() == 1 && !isSaveAlone(line, words.get(i))
-                    || !words.get(i).startsWith(MARK))) {
+            while (i < words.size()
+                    && (line.size() == 1 && !isSaveAlone(line, words.get(i))
+                            || !words.get(i).startsWith(MARK))) {
                 line.add(words.get(i));
                 i++;
             }
@@ -37,8 +38,8 @@ public final class Arguments {
             if (line.size() == 1 && isSave(line)) {
                 line.add("");
             }
-            directives.add(new Directive(line.getFirst().toLowerCase(Locale.ROOT),
-                    List.copyOf(line.subList(1, line.size())), SOURCE, at));
+            directives.add(new Directive(
+                    line.getFirst().toLowerCase(Locale.ROOT), List.copyOf(line.subList(1, line.size())), SOURCE, at));
         }
         return new Includes().follow(directives);
     }

@@ -30,11 +30,13 @@ public final class Bind {
     /** Returns the socket address to listen on. */
     public static InetSocketAddress at(String address, int port) {
         String name = name(address);
-        return new InetSocketAddress(switch (name) {
-            case "*" -> "0.0.0.0";
-            case "::*" -> "::";
-            default -> name;
-        }, port);
+        return new InetSocketAddress(
+                switch (name) {
+                    case "*" -> "0.0.0.0";
+                    case "::*" -> "::";
+                    default -> name;
+                },
+                port);
     }
 
     /**
@@ -46,8 +48,12 @@ public final class Bind {
             return "0.0.0.0";
         }
         InetSocketAddress own = new InetSocketAddress(host, 0);
-        return name(addresses.stream().filter(address -> at(address, 0).equals(own)).findFirst()
-                .or(() -> addresses.stream().filter(address -> !isLoopback(List.of(address))).findFirst())
+        return name(addresses.stream()
+                .filter(address -> at(address, 0).equals(own))
+                .findFirst()
+                .or(() -> addresses.stream()
+                        .filter(address -> !isLoopback(List.of(address)))
+                        .findFirst())
                 .orElse(addresses.getFirst()));
     }
 

@@ -21,7 +21,10 @@ public final class ConfigFile {
 
     /** Returns whether a directive's value must be hidden in errors, logs and MONITOR. The name is in lower case. */
     public static boolean isSecret(String name) {
-        return name.endsWith("pass") || name.endsWith("auth") || name.endsWith("secret") || name.endsWith("user")
+        return name.endsWith("pass")
+                || name.endsWith("auth")
+                || name.endsWith("secret")
+                || name.endsWith("user")
                 || name.equals("trace-headers");
     }
 
@@ -136,8 +139,11 @@ public final class ConfigFile {
             }
             List<String> words = split(line, source, i + 1);
             if (!words.isEmpty() && !words.getFirst().isEmpty()) {
-                directives.add(new Directive(words.getFirst().toLowerCase(Locale.ROOT),
-                        List.copyOf(words.subList(1, words.size())), source, i + 1));
+                directives.add(new Directive(
+                        words.getFirst().toLowerCase(Locale.ROOT),
+                        List.copyOf(words.subList(1, words.size())),
+                        source,
+                        i + 1));
             }
         }
         return directives;

@@ -86,9 +86,12 @@ public final class ConfigRewrite {
         boolean asWritten = replaced.strip().toLowerCase(Locale.ROOT).startsWith(name);
         String spelling = directive == null || asWritten ? name : directive.releasedName();
         boolean words = directive != null && directive.kind().words() != 1;
-        return spelling + " " + (words && !value.isEmpty() ? Stream.of(value.split(" ", -1))
-                .map(word -> word.matches("[!#-&(-~]*") ? word : ConfigFile.quote(word))
-                .collect(Collectors.joining(" ")) : ConfigFile.quote(value));
+        return spelling + " "
+                + (words && !value.isEmpty()
+                        ? Stream.of(value.split(" ", -1))
+                                .map(word -> word.matches("[!#-&(-~]*") ? word : ConfigFile.quote(word))
+                                .collect(Collectors.joining(" "))
+                        : ConfigFile.quote(value));
     }
 
     private static void replace(Path file, List<String> lines) throws IOException {

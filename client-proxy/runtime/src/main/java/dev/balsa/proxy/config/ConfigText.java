@@ -44,7 +44,8 @@ public final class ConfigText {
                 return new String(bytes, (first & 0xff) == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE);
             }
         }
-        boolean marked = ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, MARK.length)).equals(ByteBuffer.wrap(MARK));
+        boolean marked =
+                ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, MARK.length)).equals(ByteBuffer.wrap(MARK));
         String text = of(bytes);
         return marked ? text.substring(1) : text;
     }

@@ -11,8 +11,8 @@ import java.util.List;
  * @param note the description in the reference; for {@link Effect#NONE}, the reason why it has no effect
  * @param releasedName the name in earlier releases, which remains an alias if it differs from {@code name}
  */
-public record Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note,
-        String releasedName) {
+public record Directive(
+        String name, Kind kind, String initial, Effect effect, boolean settable, String note, String releasedName) {
     private Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note) {
         this(name, kind, initial, effect, settable, note, name);
     }
@@ -92,18 +92,20 @@ public record Directive(String name, Kind kind, String initial, Effect effect, b
      */
     public String read(ConfigFile.Directive line) {
         List<String> words = line.values().isEmpty() && kind instanceof Kind.SavePoints ? List.of("") : line.values();
-        if (words.isEmpty() && kind instanceof Kind.Only(_, _, String advice)) {
+        if (words.isEmpty() && kind instanceof Kind.Only(var _, var _, String advice)) {
             throw line.error("'" + line.shown() + "' is not supported: " + advice);
         }
         if (words.isEmpty() || (kind.words() >= 0 && words.size() != kind.words())) {
-            throw line.error("'" + line.name() + "' takes " + (kind.words() == 1 ? "one value: " : "")
-                    + kind.allowed());
+            throw line.error(
+                    "'" + line.name() + "' takes " + (kind.words() == 1 ? "one value: " : "") + kind.allowed());
         }
         return switch (kind.check(words)) {
             case Checked.Good(String text) -> text;
-            case Checked.Bad(String reason) -> throw line.error(kind instanceof Kind.Only
-                    ? "'" + line.shown() + "' is not supported: " + reason
-                    : "'" + line.name() + "': " + reason + "; allowed: " + kind.allowed());
+            case Checked.Bad(String reason) ->
+                throw line.error(
+                        kind instanceof Kind.Only
+                                ? "'" + line.shown() + "' is not supported: " + reason
+                                : "'" + line.name() + "': " + reason + "; allowed: " + kind.allowed());
         };
     }
 

@@ -28,7 +28,8 @@ public final class DirectiveTable {
         rows.forEach(row -> byName.put(row.name(), row));
         this.rows = Collections.unmodifiableMap(byName);
         Map<String, String> all = new TreeMap<>(aliases);
-        rows.stream().filter(row -> !row.releasedName().equals(row.name()))
+        rows.stream()
+                .filter(row -> !row.releasedName().equals(row.name()))
                 .forEach(row -> all.put(row.releasedName(), row.name()));
         this.aliases = Collections.unmodifiableMap(all);
     }

@@ -24,6 +24,7 @@ final class Includes {
 
     /** The stack of files being read, for cycle detection. */
     private final Set<Path> open = new LinkedHashSet<>();
+
     private Path directory = Path.of("").toAbsolutePath();
 
     List<Directive> read(Path file) {
@@ -45,8 +46,8 @@ final class Includes {
     static String text(InputStream in, String source) throws IOException {
         byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
         if (bytes.length > FILE_BYTES_MAX) {
-            throw new ConfigException(source + ": too large for a configuration file: more than " + FILE_BYTES_MAX
-                    + " bytes");
+            throw new ConfigException(
+                    source + ": too large for a configuration file: more than " + FILE_BYTES_MAX + " bytes");
         }
         return ConfigText.ofFile(bytes);
     }
@@ -91,7 +92,9 @@ final class Includes {
             }
             found = next;
         }
-        return found.stream().filter(file -> Files.exists(file) && !Files.isDirectory(file)).toList();
+        return found.stream()
+                .filter(file -> Files.exists(file) && !Files.isDirectory(file))
+                .toList();
     }
 
     private static boolean isPattern(String name) {

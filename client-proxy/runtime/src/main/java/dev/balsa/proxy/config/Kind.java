@@ -79,7 +79,8 @@ public sealed interface Kind {
         @Override
         public Checked check(List<String> words) {
             long value = parse(words.getFirst());
-            return value < 0 ? new Bad("argument must be a memory value")
+            return value < 0
+                    ? new Bad("argument must be a memory value")
                     : new Whole(min, max).check(List.of(Long.toString(value)));
         }
 
@@ -111,7 +112,8 @@ public sealed interface Kind {
                         ? new Bad("percentage argument must be less or equal to " + ALL)
                         : new Good(percent == 0 ? "0" : percent + "%");
             }
-            return Bytes.parse(word) < 0 ? new Bad("argument must be a memory or percent value")
+            return Bytes.parse(word) < 0
+                    ? new Bad("argument must be a memory or percent value")
                     : new Bytes(0, max).check(words);
         }
 
@@ -133,7 +135,8 @@ public sealed interface Kind {
         @Override
         public Checked check(List<String> words) {
             String word = words.getFirst();
-            return word.matches("0*[1-9][0-9]{0,5}[smhd]") || mayBeEmpty && word.isEmpty() ? new Good(word)
+            return word.matches("0*[1-9][0-9]{0,5}[smhd]") || mayBeEmpty && word.isEmpty()
+                    ? new Good(word)
                     : new Bad("argument must be " + allowed());
         }
 
@@ -151,7 +154,8 @@ public sealed interface Kind {
         public Checked check(List<String> words) {
             try {
                 int rights = Integer.parseInt(words.getFirst(), 8);
-                return rights < 0 || rights > ALL ? new Bad("argument must be between 0 and 777 inclusive")
+                return rights < 0 || rights > ALL
+                        ? new Bad("argument must be between 0 and 777 inclusive")
                         : new Good(Integer.toOctalString(rights));
             } catch (NumberFormatException _) {
                 return new Bad("argument couldn't be parsed as an octal number");
@@ -168,11 +172,13 @@ public sealed interface Kind {
     record Choices(List<String> choices) implements Variadic {
         @Override
         public Checked check(List<String> words) {
-            List<String> given = List.of(String.join(" ", words).toLowerCase(Locale.ROOT).strip().split("\\s+", -1));
+            List<String> given = List.of(
+                    String.join(" ", words).toLowerCase(Locale.ROOT).strip().split("\\s+", -1));
             if (!choices.containsAll(given)) {
                 return new Bad("argument(s) must be one of the following: " + String.join(", ", choices));
             }
-            List<String> found = choices.stream().skip(1).filter(given::contains).toList();
+            List<String> found =
+                    choices.stream().skip(1).filter(given::contains).toList();
             return new Good(found.isEmpty() ? choices.getFirst() : String.join(" ", found));
         }
 
@@ -215,7 +221,8 @@ public sealed interface Kind {
         @Override
         public Checked check(List<String> words) {
             String text = words.getFirst();
-            return text.isEmpty() || text.matches("https?://[\\w.:\\[\\]-]+(/[\\w./%~-]*)?") ? new Good(text)
+            return text.isEmpty() || text.matches("https?://[\\w.:\\[\\]-]+(/[\\w./%~-]*)?")
+                    ? new Good(text)
                     : new Bad("argument must be a URL such as http://127.0.0.1:4318");
         }
 
@@ -246,7 +253,8 @@ public sealed interface Kind {
                     continue;
                 }
                 String[] parts = pair.split("=", 2);
-                if (parts.length < 2 || !parts[0].strip().matches("[\\w!#$%&'*+.^`|~-]+")
+                if (parts.length < 2
+                        || !parts[0].strip().matches("[\\w!#$%&'*+.^`|~-]+")
                         || parts[1].matches("(?s).*%(?!\\p{XDigit}{2}).*")) {
                     return null;
                 }
@@ -314,7 +322,8 @@ public sealed interface Kind {
         @Override
         public Checked check(List<String> words) {
             String given = String.join(" ", words).strip();
-            return given.equalsIgnoreCase(value) || same.contains(given.toLowerCase(Locale.ROOT)) ? new Good(value)
+            return given.equalsIgnoreCase(value) || same.contains(given.toLowerCase(Locale.ROOT))
+                    ? new Good(value)
                     : new Bad(advice);
         }
 
@@ -353,7 +362,8 @@ public sealed interface Kind {
 
         @Override
         public Checked check(List<String> words) {
-            List<String> all = words.size() == 1 ? List.of(words.getFirst().strip().split("\\s+", -1)) : words;
+            List<String> all =
+                    words.size() == 1 ? List.of(words.getFirst().strip().split("\\s+", -1)) : words;
             if (all.size() % 4 != 0) {
                 return new Bad("Wrong number of arguments in buffer limit configuration.");
             }
@@ -422,7 +432,10 @@ public sealed interface Kind {
                     return new Bad("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
                 }
             }
-            String shown = (IN_ALL + OTHERS).chars().mapToObj(Character::toString).filter(given::contains)
+            String shown = (IN_ALL + OTHERS)
+                    .chars()
+                    .mapToObj(Character::toString)
+                    .filter(given::contains)
                     .collect(Collectors.joining());
             return new Good(shown.replace(IN_ALL, "A"));
         }

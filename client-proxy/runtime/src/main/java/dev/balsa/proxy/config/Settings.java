@@ -32,7 +32,8 @@ public final class Settings {
     @FunctionalInterface
     public interface Applier {
         /** @return null on success, or the reason for rejecting the value, in which case nothing has changed */
-        @Nullable String apply(String value);
+        @Nullable
+        String apply(String value);
     }
 
     /** Applies several values that depend on each other. */
@@ -44,7 +45,8 @@ public final class Settings {
          * @param values returns the value of any setting, including the new ones
          * @return null on success, or the reason for rejecting the values
          */
-        @Nullable String apply(UnaryOperator<String> values);
+        @Nullable
+        String apply(UnaryOperator<String> values);
     }
 
     private record Together(Set<String> names, JointApplier applier) {}
@@ -136,7 +138,8 @@ public final class Settings {
                 .filter(row -> row.effect() == Effect.AT_ONCE)
                 .map(Directive::name)
                 .filter(name -> !appliers.containsKey(name)
-                        && together.stream().noneMatch(several -> several.names().contains(name)))
+                        && together.stream()
+                                .noneMatch(several -> several.names().contains(name)))
                 .toList();
         if (!idle.isEmpty()) {
             throw new IllegalStateException("changes of " + idle + " would have no effect");
@@ -154,8 +157,8 @@ public final class Settings {
         for (String name : table.names()) {
             Directive directive = table.find(name);
             for (String pattern : patterns) {
-                boolean fits = table.isHidden(name) ? pattern.equalsIgnoreCase(name)
-                        : Glob.matchesInAnyCase(pattern, name);
+                boolean fits =
+                        table.isHidden(name) ? pattern.equalsIgnoreCase(name) : Glob.matchesInAnyCase(pattern, name);
                 if (directive != null && fits) {
                     found.put(name, value(directive.name()));
                     break;
@@ -212,15 +215,16 @@ public final class Settings {
             for (Applier applier : appliers.getOrDefault(name, List.of())) {
                 String refused = applier.apply(change.getValue());
                 if (refused != null) {
-                    before.forEach((again, old) -> appliers.getOrDefault(again, List.of())
-                            .forEach(undo -> undo.apply(old)));
+                    before.forEach((again, old) ->
+                            appliers.getOrDefault(again, List.of()).forEach(undo -> undo.apply(old)));
                     return failed(name, refused);
                 }
             }
         }
         String refused = applyTogether(checked);
         if (refused != null) {
-            before.forEach((again, old) -> appliers.getOrDefault(again, List.of()).forEach(undo -> undo.apply(old)));
+            before.forEach(
+                    (again, old) -> appliers.getOrDefault(again, List.of()).forEach(undo -> undo.apply(old)));
             return refused;
         }
         warn(checked);
@@ -284,8 +288,9 @@ public final class Settings {
 
     /** Returns whether CONFIG SET has changed a dynamic setting. */
     public boolean isChanged() {
-        return table.all().stream().anyMatch(row -> row.effect() == Effect.AT_ONCE
-                && !value(row.name()).equals(started.getOrDefault(row.name(), "")));
+        return table.all().stream()
+                .anyMatch(row -> row.effect() == Effect.AT_ONCE
+                        && !value(row.name()).equals(started.getOrDefault(row.name(), "")));
     }
 
     public DirectiveTable table() {

@@ -158,11 +158,16 @@ public final class SessionRecovery {
         }
 
         private void complete(Write write, @Nullable Recovered recovered) {
-            byte[] reply = recovered == null ? null
-                    : recovered.replies().getOrDefault(write.number, Optional.empty()).orElse(null);
+            byte[] reply = recovered == null
+                    ? null
+                    : recovered
+                            .replies()
+                            .getOrDefault(write.number, Optional.empty())
+                            .orElse(null);
             if (reply != null) {
                 write.channel.reply(reply, 0, reply.length);
-            } else if (recovered != null && write.number > recovered.forgotten()
+            } else if (recovered != null
+                    && write.number > recovered.forgotten()
                     && !recovered.replies().containsKey(write.number)) {
                 write.channel.restartTimeout();
                 write.channel.notExecuted(new Request.Refusal.NotLeader(""), write.args);

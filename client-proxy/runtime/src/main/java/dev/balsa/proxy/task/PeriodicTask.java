@@ -29,8 +29,8 @@ public final class PeriodicTask implements AutoCloseable {
 
     private void schedule() {
         try {
-            var _ = executor.schedule(this::run, periodNanos - Math.floorMod(System.nanoTime(), periodNanos),
-                    TimeUnit.NANOSECONDS);
+            var _ = executor.schedule(
+                    this::run, periodNanos - Math.floorMod(System.nanoTime(), periodNanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             // The process is shutting down.
         }

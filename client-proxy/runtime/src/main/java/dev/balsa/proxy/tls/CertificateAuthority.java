@@ -82,33 +82,45 @@ public final class CertificateAuthority {
     /** Returns a certificate in PEM, signed by this authority. */
     private String sign(String subject, PublicKey key, boolean authority, List<String> hosts) {
         Instant now = Instant.now();
-        GeneralName[] names = hosts.stream().map(host -> new GeneralName(
-                IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+        GeneralName[] names = hosts.stream()
+                .map(host ->
+                        new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);
         try {
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
-            X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(distinguished(name),
-                    new BigInteger(128, random), Date.from(now.minus(BACK)), Date.from(now.plus(validity)),
-                    distinguished(subject), key)
+            X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                            distinguished(name),
+                            new BigInteger(128, random),
+                            Date.from(now.minus(BACK)),
+                            Date.from(now.plus(validity)),
+                            distinguished(subject),
+                            key)
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority))
-                    .addExtension(Extension.keyUsage, true,
-                            new KeyUsage(authority ? KeyUsage.keyCertSign | KeyUsage.cRLSign
-                                    : KeyUsage.digitalSignature))
+                    .addExtension(
+                            Extension.keyUsage,
+                            true,
+                            new KeyUsage(
+                                    authority ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature))
                     .addExtension(Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(key))
-                    .addExtension(Extension.authorityKeyIdentifier, false,
+                    .addExtension(
+                            Extension.authorityKeyIdentifier,
+                            false,
                             ids.createAuthorityKeyIdentifier(keys.getPublic()));
             if (names.length > 0) {
                 builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
-            return Pem.text("CERTIFICATE",
+            return Pem.text(
+                    "CERTIFICATE",
                     builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
-                    .getEncoded());
+                            .getEncoded());
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("cannot sign a certificate with P-256", e);
         }
     }
 
     private static X500Name distinguished(String commonName) {
-        return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
+        return new X500NameBuilder()
+                .addRDN(BCStyle.CN, new DERUTF8String(commonName))
+                .build();
     }
 }

@@ -43,8 +43,11 @@ final class Pem {
         List<X509Certificate> found = new ArrayList<>();
         for (Object block : read(file, "CERTIFICATE")) {
             try {
-                found.add(new JcaX509CertificateConverter().getCertificate(block instanceof X509TrustedCertificateBlock
-                        trusted ? trusted.getCertificateHolder() : (X509CertificateHolder) block));
+                found.add(new JcaX509CertificateConverter()
+                        .getCertificate(
+                                block instanceof X509TrustedCertificateBlock trusted
+                                        ? trusted.getCertificateHolder()
+                                        : (X509CertificateHolder) block));
             } catch (CertificateException | ClassCastException e) {
                 throw new IOException("cannot parse a certificate: " + e.getMessage(), e);
             }
@@ -122,15 +125,21 @@ final class Pem {
                 if (key instanceof PEMEncryptedKeyPair traditional) {
                     // This decryptor takes one byte from each char.
                     String bytes = new String(password.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-                    return traditional.decryptKeyPair(new JcePEMDecryptorProviderBuilder().setProvider(PROVIDER)
-                            .build(bytes.toCharArray())).getPrivateKeyInfo();
+                    return traditional
+                            .decryptKeyPair(new JcePEMDecryptorProviderBuilder()
+                                    .setProvider(PROVIDER)
+                                    .build(bytes.toCharArray()))
+                            .getPrivateKeyInfo();
                 }
-                return ((PKCS8EncryptedPrivateKeyInfo) key).decryptPrivateKeyInfo(
-                        new JcePKCSPBEInputDecryptorProviderBuilder().setProvider(PROVIDER)
+                return ((PKCS8EncryptedPrivateKeyInfo) key)
+                        .decryptPrivateKeyInfo(new JcePKCSPBEInputDecryptorProviderBuilder()
+                                .setProvider(PROVIDER)
                                 .build(password.toCharArray()));
             } catch (IOException | PKCSException | RuntimeException e) {
-                throw new IOException("cannot decrypt the key: check the password, or convert a key with an"
-                        + " unsupported cipher using 'openssl pkcs8 -topk8'", e);
+                throw new IOException(
+                        "cannot decrypt the key: check the password, or convert a key with an"
+                                + " unsupported cipher using 'openssl pkcs8 -topk8'",
+                        e);
             }
         }
     }

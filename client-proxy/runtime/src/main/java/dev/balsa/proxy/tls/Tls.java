@@ -86,7 +86,8 @@ public final class Tls implements AutoCloseable {
 
     /** Returns whether the port for probes and metrics needs certificates. */
     public static boolean isForHttp(UnaryOperator<String> values) {
-        return !values.apply("http-port").equals("0") && values.apply("http-tls").equals("yes");
+        return !values.apply("http-port").equals("0")
+                && values.apply("http-tls").equals("yes");
     }
 
     /**
@@ -125,7 +126,9 @@ public final class Tls implements AutoCloseable {
         if (worker != null && millis > 0) {
             looking = worker.scheduleWithFixedDelay(
                     BackgroundFailures.guarded("certificate reload", this::reloadIfChanged),
-                    millis, millis, TimeUnit.MILLISECONDS);
+                    millis,
+                    millis,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -135,10 +138,16 @@ public final class Tls implements AutoCloseable {
         var certificate = newer.contexts.certificate();
         Instant until = certificate.getNotAfter().toInstant();
         if (until.isBefore(Instant.now())) {
-            log.warn("TLS: the certificate in {} expired at {}", newer.config.server().certFile(), until);
+            log.warn(
+                    "TLS: the certificate in {} expired at {}",
+                    newer.config.server().certFile(),
+                    until);
         } else {
-            log.info("TLS: certificate {}, serial number {}, valid until {}", certificate.getSubjectX500Principal(),
-                    certificate.getSerialNumber().toString(16), until);
+            log.info(
+                    "TLS: certificate {}, serial number {}, valid until {}",
+                    certificate.getSubjectX500Principal(),
+                    certificate.getSerialNumber().toString(16),
+                    until);
         }
     }
 
@@ -157,8 +166,7 @@ public final class Tls implements AutoCloseable {
         try {
             take(new State(now.config, now.links, TlsContexts.load(now.config, now.links), stamps));
         } catch (IOException | RuntimeException e) {
-            log.warn("TLS: cannot reload the changed files, keeping the previous certificates: {}",
-                    e.getMessage());
+            log.warn("TLS: cannot reload the changed files, keeping the previous certificates: {}", e.getMessage());
             state = new State(now.config, now.links, now.contexts, stamps);
         }
     }
@@ -181,7 +189,8 @@ public final class Tls implements AutoCloseable {
 
     private SslHandler accept(Channel channel, Port port) {
         State now = current();
-        SslHandler handler = handler(channel, Objects.requireNonNull(now.contexts.accepting().get(port)));
+        SslHandler handler =
+                handler(channel, Objects.requireNonNull(now.contexts.accepting().get(port)));
         handler.setHandshakeTimeoutMillis(now.config.handshakeTimeoutMillis());
         return handler;
     }

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * Stateless.
  */
 final class TlsCiphers {
-    private static final Pattern SUITE = Pattern.compile("(?:(ECDHE|DHE)-(RSA|ECDSA)-)?"
-            + "(?:(AES128|AES256)(?:-(GCM))?-(SHA|SHA256|SHA384)|(CHACHA20)-POLY1305)");
+    private static final Pattern SUITE = Pattern.compile(
+            "(?:(ECDHE|DHE)-(RSA|ECDSA)-)?" + "(?:(AES128|AES256)(?:-(GCM))?-(SHA|SHA256|SHA384)|(CHACHA20)-POLY1305)");
     private static final Pattern WEAK =
             Pattern.compile("(.*-)?(DES|3DES|RC4|RC2|MD5|E?NULL|EXP|EXPORT|LOW|SEED|IDEA)(-.*)?");
     /** The TLSv1.3 suites. All are secure, so they are always enabled. */

@@ -34,9 +34,20 @@ public record TlsConfig(
         int filesCheckMillis) {
     /** Every directive that {@link #of} reads. */
     public static final List<String> DIRECTIVES = List.of(
-            "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file", "tls-client-key-file",
-            "tls-client-key-file-pass", "tls-ca-cert-file", "tls-ca-cert-dir", "tls-auth-clients", "tls-protocols",
-            "tls-ciphers", "tls-provider", "tls-handshake-timeout-millis", "tls-files-check-millis");
+            "tls-cert-file",
+            "tls-key-file",
+            "tls-key-file-pass",
+            "tls-client-cert-file",
+            "tls-client-key-file",
+            "tls-client-key-file-pass",
+            "tls-ca-cert-file",
+            "tls-ca-cert-dir",
+            "tls-auth-clients",
+            "tls-protocols",
+            "tls-ciphers",
+            "tls-provider",
+            "tls-handshake-timeout-millis",
+            "tls-files-check-millis");
     /** The protocols selected by {@code tls-protocols ""}. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
     /** The default of {@code tls-handshake-timeout-millis}. */
@@ -65,16 +76,39 @@ public record TlsConfig(
     }
 
     /** Uses the default library and its default ciphers. */
-    public TlsConfig(Identity server, Identity client, String caFile, String caDirectory, ClientAuth authClients,
-            List<String> protocols, int handshakeTimeoutMillis, int filesCheckMillis) {
-        this(server, client, caFile, caDirectory, authClients, protocols, List.of(), false, handshakeTimeoutMillis,
+    public TlsConfig(
+            Identity server,
+            Identity client,
+            String caFile,
+            String caDirectory,
+            ClientAuth authClients,
+            List<String> protocols,
+            int handshakeTimeoutMillis,
+            int filesCheckMillis) {
+        this(
+                server,
+                client,
+                caFile,
+                caDirectory,
+                authClients,
+                protocols,
+                List.of(),
+                false,
+                handshakeTimeoutMillis,
                 filesCheckMillis);
     }
 
     /** Returns a configuration with one identity and one CA that requires a certificate from every client. */
     public static TlsConfig of(String certFile, String keyFile, String caFile) {
-        return new TlsConfig(new Identity(certFile, keyFile, ""), Identity.NONE, caFile, "", ClientAuth.REQUIRE,
-                PROTOCOLS, HANDSHAKE_TIMEOUT_MILLIS, FILES_CHECK_MILLIS);
+        return new TlsConfig(
+                new Identity(certFile, keyFile, ""),
+                Identity.NONE,
+                caFile,
+                "",
+                ClientAuth.REQUIRE,
+                PROTOCOLS,
+                HANDSHAKE_TIMEOUT_MILLIS,
+                FILES_CHECK_MILLIS);
     }
 
     /**
@@ -84,9 +118,11 @@ public record TlsConfig(
      */
     public static TlsConfig of(UnaryOperator<String> values) throws IOException {
         return new TlsConfig(
-                new Identity(values.apply("tls-cert-file"), values.apply("tls-key-file"),
-                        values.apply("tls-key-file-pass")),
-                new Identity(values.apply("tls-client-cert-file"), values.apply("tls-client-key-file"),
+                new Identity(
+                        values.apply("tls-cert-file"), values.apply("tls-key-file"), values.apply("tls-key-file-pass")),
+                new Identity(
+                        values.apply("tls-client-cert-file"),
+                        values.apply("tls-client-key-file"),
                         values.apply("tls-client-key-file-pass")),
                 values.apply("tls-ca-cert-file"),
                 values.apply("tls-ca-cert-dir"),
@@ -114,8 +150,8 @@ public record TlsConfig(
                 case "TLSV1.3" -> found.add("TLSv1.3");
                 // Obsolete protocols are accepted in the setting but never enabled.
                 case "TLSV1", "TLSV1.1" -> old = true;
-                default -> throw new IOException(
-                        "Invalid tls-protocols specified. Use a combination of TLSv1.2 and TLSv1.3.");
+                default ->
+                    throw new IOException("Invalid tls-protocols specified. Use a combination of TLSv1.2 and TLSv1.3.");
             }
         }
         if (old && found.isEmpty()) {

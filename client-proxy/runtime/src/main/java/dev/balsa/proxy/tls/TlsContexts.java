@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * @param accepting the server contexts, by kind of port
  * @param connecting null if no CA is configured: peers cannot be verified, so no outgoing connection is made
  */
-record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext connecting, X509Certificate certificate) {
+record TlsContexts(
+        Map<Tls.Port, SslContext> accepting, @Nullable SslContext connecting, X509Certificate certificate) {
     private static final int SESSIONS_MAX = 20_480;
     private static final int SESSION_SECONDS = 300;
     private static final SslProvider PROVIDER = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
@@ -50,15 +51,18 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
     private record Material(Loaded server, Loaded client, List<X509Certificate> authorities, boolean jdkOnly) {
         /** BoringSSL is preferred because it is faster. The key of a CA suggests the keys of the peers. */
         SslProvider provider() {
-            boolean common = Stream.of(server.chain, client.chain, authorities).flatMap(List::stream)
-                    .map(X509Certificate::getPublicKey).allMatch(TlsContexts::suitsBoringSsl);
+            boolean common = Stream.of(server.chain, client.chain, authorities)
+                    .flatMap(List::stream)
+                    .map(X509Certificate::getPublicKey)
+                    .allMatch(TlsContexts::suitsBoringSsl);
             return common && !jdkOnly ? PROVIDER : SslProvider.JDK;
         }
     }
 
     /** Netty's build of BoringSSL accepts no handshake signatures by other keys, and has no option to enable them. */
     private static boolean suitsBoringSsl(PublicKey key) {
-        return key instanceof ECPublicKey ec ? ec.getParams().getOrder().bitLength() <= 384
+        return key instanceof ECPublicKey ec
+                ? ec.getParams().getOrder().bitLength() <= 384
                 : key.getAlgorithm().equals("RSA");
     }
 
@@ -81,8 +85,8 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
         }
         Loaded server = identity(config.server());
         List<X509Certificate> authorities = authorities(config);
-        Material material = new Material(server, authorities.isEmpty() ? server : identity(config.outgoing()),
-                authorities, config.jdkOnly());
+        Material material = new Material(
+                server, authorities.isEmpty() ? server : identity(config.outgoing()), authorities, config.jdkOnly());
         Map<Tls.Port, SslContext> accepting = new TreeMap<>();
         for (Tls.Port port : Tls.Port.values()) {
             accepting.put(port, accepting(config, material, port));
@@ -103,14 +107,17 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
         List<X509Certificate> authorities = material.authorities;
         SslContextBuilder builder = SslContextBuilder.forServer(material.server.key, material.server.chain)
                 .sslProvider(material.provider())
-                .clientAuth(switch (port) {
-                    case CLIENTS -> config.authClients();
-                    // A link must be able to present its certificate, regardless of the setting for clients.
-                    case CLUSTER -> config.authClients() == ClientAuth.REQUIRE ? ClientAuth.REQUIRE
-                            : !authorities.isEmpty() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
-                    case REPLICAS -> ClientAuth.REQUIRE;
-                    case HTTP -> ClientAuth.NONE;
-                })
+                .clientAuth(
+                        switch (port) {
+                            case CLIENTS -> config.authClients();
+                            // A link must be able to present its certificate, regardless of the setting for clients.
+                            case CLUSTER ->
+                                config.authClients() == ClientAuth.REQUIRE
+                                        ? ClientAuth.REQUIRE
+                                        : !authorities.isEmpty() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
+                            case REPLICAS -> ClientAuth.REQUIRE;
+                            case HTTP -> ClientAuth.NONE;
+                        })
                 .protocols(config.protocols())
                 .sessionCacheSize(SESSIONS_MAX)
                 .sessionTimeout(SESSION_SECONDS);
@@ -127,8 +134,8 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
      * @param insecure whether to skip verification of the server's certificate
      */
     static SSLContext forTools(TlsConfig config, boolean insecure) throws IOException {
-        SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
-                .protocols(config.protocols());
+        SslContextBuilder builder =
+                SslContextBuilder.forClient().sslProvider(SslProvider.JDK).protocols(config.protocols());
         List<X509Certificate> authorities = authorities(config);
         if (insecure) {
             builder.trustManager(new TrustsAnyServer());
@@ -174,7 +181,8 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
     private static boolean belongs(PrivateKey key, X509Certificate certificate) throws IOException {
         if (key instanceof RSAKey rsa) {
             // An RSA-PSS key may restrict the parameters of its signatures, so the moduli are compared instead.
-            return certificate.getPublicKey() instanceof RSAKey other && rsa.getModulus().equals(other.getModulus());
+            return certificate.getPublicKey() instanceof RSAKey other
+                    && rsa.getModulus().equals(other.getModulus());
         }
         String algorithm = switch (key.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
@@ -205,8 +213,8 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
             try {
                 all.addAll(Pem.certificates(file));
             } catch (IOException e) {
-                throw new IOException("Failed to configure CA certificate(s) file/directory: " + file + ": "
-                        + e.getMessage(), e);
+                throw new IOException(
+                        "Failed to configure CA certificate(s) file/directory: " + file + ": " + e.getMessage(), e);
             }
         }
         return all;
@@ -222,8 +230,9 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, Files::isRegularFile)) {
                 entries.forEach(files::add);
             } catch (IOException e) {
-                throw new IOException("Failed to configure CA certificate(s) file/directory: " + directory + ": "
-                        + e.getMessage(), e);
+                throw new IOException(
+                        "Failed to configure CA certificate(s) file/directory: " + directory + ": " + e.getMessage(),
+                        e);
             }
         }
         return files;

@@ -22,41 +22,74 @@ public final class TlsDirectives {
     /** Redis' TLS directives and Balsa's additions. */
     public static final List<Directive> ALL = List.of(
             live("tls-port", new Whole(0, 65_535), "0", "TLS port for non-cluster clients; 0 disables it."),
-            start("tls-cluster", new Choice(LINKS), "no",
+            start(
+                    "tls-cluster",
+                    new Choice(LINKS),
+                    "no",
                     "Use TLS on cluster-port and on the links between nodes and proxies. The value optional accepts"
                             + " both TLS and plaintext, for a rolling change."),
             live("tls-cert-file", new Text(), "", "Certificate file of this process. It is reloaded when it changes."),
             live("tls-key-file", new Text(), "", "Private key file for tls-cert-file."),
             live("tls-key-file-pass", new Text(), "", "Passphrase of tls-key-file."),
-            live("tls-client-cert-file", new Text(), "",
+            live(
+                    "tls-client-cert-file",
+                    new Text(),
+                    "",
                     "Certificate file for outgoing connections to other processes; if empty, tls-cert-file is used."),
             live("tls-client-key-file", new Text(), "", "Private key file for tls-client-cert-file."),
             live("tls-client-key-file-pass", new Text(), "", "Passphrase of tls-client-key-file."),
-            live("tls-ca-cert-file", new Text(), "",
+            live(
+                    "tls-ca-cert-file",
+                    new Text(),
+                    "",
                     "File with the certificates of trusted certificate authorities (CAs)."),
-            live("tls-ca-cert-dir", new Text(), "",
+            live(
+                    "tls-ca-cert-dir",
+                    new Text(),
+                    "",
                     "Directory with the certificates of trusted certificate authorities."),
-            live("tls-auth-clients", new Choice(List.of("no", "yes", "optional")), "yes",
+            live(
+                    "tls-auth-clients",
+                    new Choice(List.of("no", "yes", "optional")),
+                    "yes",
                     "Require TLS clients to present a certificate. With optional, a certificate is verified only if the"
                             + " client presents one."),
             live("tls-protocols", new Words(), "", "Enabled TLS versions; if empty, TLSv1.2 and TLSv1.3."),
-            live("tls-handshake-timeout-millis", new Whole(100, 3_600_000), "" + TlsConfig.HANDSHAKE_TIMEOUT_MILLIS,
+            live(
+                    "tls-handshake-timeout-millis",
+                    new Whole(100, 3_600_000),
+                    "" + TlsConfig.HANDSHAKE_TIMEOUT_MILLIS,
                     "Timeout in milliseconds for a client's TLS handshake."),
-            live("tls-files-check-millis", new Whole(0, 3_600_000), "" + TlsConfig.FILES_CHECK_MILLIS,
+            live(
+                    "tls-files-check-millis",
+                    new Whole(0, 3_600_000),
+                    "" + TlsConfig.FILES_CHECK_MILLIS,
                     "Interval in milliseconds between checks of the certificate and key files for changes. With 0,"
                             + " only CONFIG SET reloads them."),
-            live("tls-ciphers", new Text(), "",
+            live(
+                    "tls-ciphers",
+                    new Text(),
+                    "",
                     "TLSv1.2 cipher suites, by their OpenSSL names. An empty value or a keyword for a group of suites"
                             + " selects the TLS library's defaults."),
-            live("tls-provider", new Choice(List.of("auto", "jdk")), "auto",
+            live(
+                    "tls-provider",
+                    new Choice(List.of("auto", "jdk")),
+                    "auto",
                     "TLS implementation. With auto, the faster BoringSSL is used unless a configured certificate has a"
                             + " P-521, RSA-PSS or EdDSA key. Set jdk if only the peers have such keys."),
             none("tls-ciphersuites", new Text(), "", "all TLSv1.3 cipher suites are secure"),
             none("tls-prefer-server-ciphers", new Flag(), "no", "the TLS library's default cipher order is used"),
             none("tls-session-caching", new Flag(), "yes", "TLS session resumption is always enabled"),
-            none("tls-session-cache-size", new Whole(0, Integer.MAX_VALUE), "20480",
+            none(
+                    "tls-session-cache-size",
+                    new Whole(0, Integer.MAX_VALUE),
+                    "20480",
                     "the size of the TLS session cache is fixed"),
-            none("tls-session-cache-timeout", new Whole(0, Integer.MAX_VALUE), "300",
+            none(
+                    "tls-session-cache-timeout",
+                    new Whole(0, Integer.MAX_VALUE),
+                    "300",
                     "the timeout of the TLS session cache is fixed"),
             none("tls-dh-params-file", new Text(), "", "only elliptic-curve key exchange is used"));
 

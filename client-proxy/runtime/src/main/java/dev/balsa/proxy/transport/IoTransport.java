@@ -36,6 +36,7 @@ public enum IoTransport {
 
     /** The largest value that the kernel accepts. */
     private static final int KEEPALIVE_MAX_SECONDS = 32_767;
+
     private static final int KEEPALIVE_PROBES = 3;
 
     /** Values of the setting. */
@@ -45,7 +46,9 @@ public enum IoTransport {
     private final Class<? extends ServerChannel> listening;
     private final Class<? extends Channel> connected;
 
-    IoTransport(Class<? extends IoHandler> handler, Class<? extends ServerChannel> listening,
+    IoTransport(
+            Class<? extends IoHandler> handler,
+            Class<? extends ServerChannel> listening,
             Class<? extends Channel> connected) {
         this.handler = handler;
         this.listening = listening;
@@ -92,21 +95,38 @@ public enum IoTransport {
             channel.config().setOption(ChannelOption.SO_KEEPALIVE, seconds > 0);
             if (seconds > 0) {
                 int idle = Math.min(seconds, KEEPALIVE_MAX_SECONDS);
-                set(channel, EpollChannelOption.TCP_KEEPIDLE, IoUringChannelOption.TCP_KEEPIDLE,
-                        ExtendedSocketOptions.TCP_KEEPIDLE, idle);
-                set(channel, EpollChannelOption.TCP_KEEPINTVL, IoUringChannelOption.TCP_KEEPINTVL,
-                        ExtendedSocketOptions.TCP_KEEPINTERVAL, Math.max(1, idle / KEEPALIVE_PROBES));
-                set(channel, EpollChannelOption.TCP_KEEPCNT, IoUringChannelOption.TCP_KEEPCNT,
-                        ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
+                set(
+                        channel,
+                        EpollChannelOption.TCP_KEEPIDLE,
+                        IoUringChannelOption.TCP_KEEPIDLE,
+                        ExtendedSocketOptions.TCP_KEEPIDLE,
+                        idle);
+                set(
+                        channel,
+                        EpollChannelOption.TCP_KEEPINTVL,
+                        IoUringChannelOption.TCP_KEEPINTVL,
+                        ExtendedSocketOptions.TCP_KEEPINTERVAL,
+                        Math.max(1, idle / KEEPALIVE_PROBES));
+                set(
+                        channel,
+                        EpollChannelOption.TCP_KEEPCNT,
+                        IoUringChannelOption.TCP_KEEPCNT,
+                        ExtendedSocketOptions.TCP_KEEPCOUNT,
+                        KEEPALIVE_PROBES);
             }
         } catch (ChannelException _) {
             // Some systems reject the option if the client has already disconnected; the next read detects that.
         }
     }
 
-    private static void set(Channel channel, ChannelOption<Integer> epoll, ChannelOption<Integer> uring,
-            SocketOption<Integer> nio, int value) {
-        ChannelOption<Integer> option = channel instanceof EpollSocketChannel ? epoll
+    private static void set(
+            Channel channel,
+            ChannelOption<Integer> epoll,
+            ChannelOption<Integer> uring,
+            SocketOption<Integer> nio,
+            int value) {
+        ChannelOption<Integer> option = channel instanceof EpollSocketChannel
+                ? epoll
                 : channel instanceof IoUringSocketChannel ? uring : NioChannelOption.of(nio);
         channel.config().setOption(option, value);
     }

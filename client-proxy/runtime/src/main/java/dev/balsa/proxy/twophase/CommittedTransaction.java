@@ -35,15 +35,19 @@ final class CommittedTransaction {
         this.id = id;
         this.changes = changes;
         this.forget = forget;
-        deadlineNanos = client.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(
-                Math.max(client.limits().routeTimeoutMillis(), client.limits().resumeWritesMillis()));
+        deadlineNanos = client.clock().nanos()
+                + TimeUnit.MILLISECONDS.toNanos(Math.max(
+                        client.limits().routeTimeoutMillis(), client.limits().resumeWritesMillis()));
     }
 
     /**
      * @param branches the participants whose replies the client needs
      * @param whenReplied receives those replies by group, except for the ones that are lost
      */
-    void release(int coordinatorGroup, List<Integer> participants, Set<Integer> branches,
+    void release(
+            int coordinatorGroup,
+            List<Integer> participants,
+            Set<Integer> branches,
             Consumer<Map<Integer, byte[]>> whenReplied) {
         coordinator = coordinatorGroup;
         locked = participants.size();
@@ -60,7 +64,9 @@ final class CommittedTransaction {
 
     private void send(int participant) {
         client.ask(participant, TransactionMessages.release(id, participant, changes), reply -> {
-            if (reply[0] == '-' && awaited.contains(participant) && client.clock().nanos() - deadlineNanos < 0) {
+            if (reply[0] == '-'
+                    && awaited.contains(participant)
+                    && client.clock().nanos() - deadlineNanos < 0) {
                 client.clock().schedule(RETRY_MILLIS, () -> send(participant));
                 return;
             }

@@ -107,7 +107,8 @@ public final class CrossGroupCommand {
     /** Returns the coordinator group: the one with the highest id among those that the command may need. */
     public int coordinatorGroup(SlotMap slots) {
         IntStream groups = mayUseAnyKey()
-                ? IntStream.range(0, slots.count()).map(slots::group) : keys.stream().mapToInt(slots::groupOf);
+                ? IntStream.range(0, slots.count()).map(slots::group)
+                : keys.stream().mapToInt(slots::groupOf);
         return groups.max().orElse(slots.count() == 0 ? SlotMap.NONE : slots.group(0));
     }
 
@@ -131,7 +132,8 @@ public final class CrossGroupCommand {
 
     /** Returns the command in the form sent to the coordinator group, which executes these steps of a transaction. */
     List<byte[]> words(SlotMap slots, int home, List<Step> own) {
-        return !isTransaction() ? RequestBytes.words(args)
+        return !isTransaction()
+                ? RequestBytes.words(args)
                 : withSteps(RequestBytes.words(InternalCommand.CONTAINER, args.text(1), marks(slots, home)), own);
     }
 

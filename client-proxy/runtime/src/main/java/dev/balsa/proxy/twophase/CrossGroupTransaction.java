@@ -51,39 +51,50 @@ final class CrossGroupTransaction {
     private static final int RETRY_MILLIS = 2;
     /** Larger transactions run one at a time. */
     private static final int SMALL_BYTES = 1 << 20;
+
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int LARGE_TIMEOUT_MILLIS = 8_000;
     /** How often the keys of a script may turn out to be different. */
     private static final int DISCOVERIES_MAX = 500;
+
     private final TransactionCoordinator coordinator;
     private final GroupClient client;
     private final CrossGroupCommand command;
     private final Consumer<TransactionResult> then;
     /** The participants, each with the keys that are copied to the coordinator. */
     private final TreeMap<Integer, Set<byte[]>> participants = new TreeMap<>();
+
     private final List<byte[]> values = new ArrayList<>();
     /** The participants that may hold locks. */
     private final List<Integer> prepared = new ArrayList<>();
+
     private long deadlineNanos;
     private SlotMap slots;
     private @Nullable WholeDatabases databases;
     /** Null if the coordinator executes everything, with the messages that all cluster versions have. */
     private @Nullable TransactionPlan plan;
+
     private boolean scriptsMaySpan;
     /** The time at which expiry changes a key that is watched in a participant. */
     private long watchesEndMillis;
+
     private boolean large;
     private boolean hasTurn;
     /** The keys that the last dry run of a script has accessed. */
     private List<byte[]> discovered = List.of();
+
     private int discoveries;
     /** The groups that have the scripts of the command, starting with the first coordinator. */
     private final List<Integer> scriptHolders = new ArrayList<>();
+
     private int coordinatorGroup;
     private long id;
     private long beganMillis;
 
-    CrossGroupTransaction(TransactionCoordinator coordinator, GroupClient client, CrossGroupCommand command,
+    CrossGroupTransaction(
+            TransactionCoordinator coordinator,
+            GroupClient client,
+            CrossGroupCommand command,
             Consumer<TransactionResult> then) {
         this.coordinator = coordinator;
         this.client = client;
@@ -106,7 +117,8 @@ final class CrossGroupTransaction {
     }
 
     private void restartTimeout() {
-        deadlineNanos = client.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(client.limits().routeTimeoutMillis());
+        deadlineNanos = client.clock().nanos()
+                + TimeUnit.MILLISECONDS.toNanos(client.limits().routeTimeoutMillis());
     }
 
     private boolean hasTimedOut() {
@@ -143,10 +155,12 @@ final class CrossGroupTransaction {
             IntStream.concat(IntStream.range(0, slots.count()).map(slots::group), client.groups())
                     .forEach(group -> participants.put(group, new TreeSet<>(Arrays::compare)));
         }
-        Stream.concat(keys.stream(), discovered.stream()).forEach(key ->
-                participants.computeIfAbsent(slots.groupOf(key), _ -> new TreeSet<>(Arrays::compare)).add(key));
-        coordinatorGroup = discovered.stream().mapToInt(slots::groupOf)
-                .reduce(command.coordinatorGroup(slots), Math::max);
+        Stream.concat(keys.stream(), discovered.stream())
+                .forEach(key -> participants
+                        .computeIfAbsent(slots.groupOf(key), _ -> new TreeSet<>(Arrays::compare))
+                        .add(key));
+        coordinatorGroup =
+                discovered.stream().mapToInt(slots::groupOf).reduce(command.coordinatorGroup(slots), Math::max);
         if (coordinatorGroup == SlotMap.NONE || participants.containsKey(SlotMap.NONE)) {
             failed(SlotMap.NOT_SERVED);
             return;
@@ -155,15 +169,20 @@ final class CrossGroupTransaction {
         boolean branches = command.isTransaction() && !participants.isEmpty();
         plan = branches && coordinator.mayUseBranches(client.clock()) ? planBranches(keys) : null;
         watchesEndMillis = Long.MAX_VALUE;
-        coordinator.time(client, coordinatorGroup, millis -> {
-            beganMillis = millis;
-            provideScripts();
-        }, this::failed);
+        coordinator.time(
+                client,
+                coordinatorGroup,
+                millis -> {
+                    beganMillis = millis;
+                    provideScripts();
+                },
+                this::failed);
     }
 
     /** @param keys the keys of the command, followed by those that its SORT patterns form */
     private TransactionPlan planBranches(List<byte[]> keys) {
-        List<byte[]> needed = Stream.concat(keys.stream().skip(command.keys().size()), discovered.stream()).toList();
+        List<byte[]> needed = Stream.concat(keys.stream().skip(command.keys().size()), discovered.stream())
+                .toList();
         TransactionPlan planned = new TransactionPlan(command, slots, coordinatorGroup, needed, scriptsMaySpan);
         participants.values().forEach(own -> own.removeIf(key -> !planned.isCopied(key)));
         return planned;
@@ -178,10 +197,17 @@ final class CrossGroupTransaction {
             prepareNext();
             return;
         }
-        new ScriptCopies(client, command, scriptHolders.getFirst(), group, () -> {
-            scriptHolders.add(group);
-            prepareNext();
-        }, this::failed).next();
+        new ScriptCopies(
+                        client,
+                        command,
+                        scriptHolders.getFirst(),
+                        group,
+                        () -> {
+                            scriptHolders.add(group);
+                            prepareNext();
+                        },
+                        this::failed)
+                .next();
     }
 
     // -- phase one --------------------------------------------------------------------------------------------------
@@ -203,19 +229,23 @@ final class CrossGroupTransaction {
 
     private void prepare(int participant, Set<byte[]> keys) {
         long limit = Math.min(client.limits().crossGroupMaxBytes(), large ? Long.MAX_VALUE : SMALL_BYTES);
-        int left = (int) Math.max(0, limit - values.stream().mapToLong(word -> word.length).sum());
+        int left = (int) Math.max(
+                0, limit - values.stream().mapToLong(word -> word.length).sum());
         Prepare terms =
                 new Prepare(id, coordinatorGroup, left, large ? LARGE_TIMEOUT_MILLIS : TIMEOUT_MILLIS, command.scope());
         List<byte[]> message = terms.encode(command.marks(slots, participant), keys);
         if (plan != null) {
             List<Step> steps = plan.steps(participant);
-            message = BranchPrepare.encode(message, CrossGroupCommand.branch(steps), client.protocol(),
+            message = BranchPrepare.encode(
+                    message,
+                    CrossGroupCommand.branch(steps),
+                    client.protocol(),
                     steps.stream().anyMatch(Step::needsMemory));
         }
         client.send(participant, message, response -> {
             switch (response) {
                 case Response.Reply(byte[] reply) -> onPrepared(plan == null ? reply : takeWatchesEnd(reply));
-                case Response.Refused(Refusal why, _) -> {
+                case Response.Refused(Refusal why, var _) -> {
                     prepared.removeLast();
                     onRefused(why);
                 }
@@ -270,7 +300,8 @@ final class CrossGroupTransaction {
         } else if (ErrorCode.NO_TRANSACTIONS.matches(line) || ErrorCode.UNSUPPORTED.matches(line)) {
             release();
             // The caller may still send the command to that group alone.
-            end(command.fitsOneGroup(slots) ? command.coordinatorGroup(slots) : SlotMap.NONE,
+            end(
+                    command.fitsOneGroup(slots) ? command.coordinatorGroup(slots) : SlotMap.NONE,
                     new TransactionResult.Unsupported());
         } else {
             String code = discovered.isEmpty() ? "ERR" : "ERR " + ScriptKeys.NON_LOCAL + ":";
@@ -314,8 +345,13 @@ final class CrossGroupTransaction {
     // -- phase two --------------------------------------------------------------------------------------------------
 
     private void commit() {
-        CommitRequest.Header header = new CommitRequest.Header(id, beganMillis, client.protocol(),
-                client.limits().crossGroupMaxBytes(), command.needsMemory(), databases != null);
+        CommitRequest.Header header = new CommitRequest.Header(
+                id,
+                beganMillis,
+                client.protocol(),
+                client.limits().crossGroupMaxBytes(),
+                command.needsMemory(),
+                databases != null);
         List<Step> steps = plan == null ? command.steps() : plan.steps(coordinatorGroup);
         List<byte[]> message = header.encode(participants, values, command.words(slots, coordinatorGroup, steps));
         if (plan != null) {
@@ -325,12 +361,12 @@ final class CrossGroupTransaction {
         client.send(coordinatorGroup, message, response -> {
             switch (response) {
                 case Response.Reply(byte[] reply) when reply[0] == '-' -> failed(ReplyBytes.errorLine(reply));
-                case Response.Reply(byte[] reply) when ReplyBytes.isNil(reply, 0) ->
-                    abort(new TransactionResult.WatchFailed());
-                case Response.Reply(byte[] reply) when MissingKeys.isOne(reply) ->
-                    onMissingKeys(MissingKeys.decode(reply));
+                case Response.Reply(byte[] reply)
+                when ReplyBytes.isNil(reply, 0) -> abort(new TransactionResult.WatchFailed());
+                case Response.Reply(byte[] reply)
+                when MissingKeys.isOne(reply) -> onMissingKeys(MissingKeys.decode(reply));
                 case Response.Reply(byte[] reply) -> onCommitted(reply);
-                case Response.Refused(Refusal why, _) -> onRefused(why);
+                case Response.Refused(Refusal why, var _) -> onRefused(why);
                 case Response.Unknown _ -> {
                     restartTimeout();
                     askOutcome();

@@ -35,12 +35,16 @@ public interface GroupClient {
 
     /** Sends an idempotent command. Every failure becomes an error reply. */
     default void ask(int group, List<byte[]> words, Consumer<byte[]> then) {
-        send(group, words, response -> then.accept(switch (response) {
-            case Response.Reply(byte[] reply) -> reply;
-            case Response.Refused(Request.Refusal why, _) when !(why instanceof Request.Refusal.Migrating) ->
-                error(why.errorLine());
-            default -> error(UNREACHABLE);
-        }));
+        send(
+                group,
+                words,
+                response -> then.accept(
+                        switch (response) {
+                            case Response.Reply(byte[] reply) -> reply;
+                            case Response.Refused(Request.Refusal why, var _)
+                            when !(why instanceof Request.Refusal.Migrating) -> error(why.errorLine());
+                            default -> error(UNREACHABLE);
+                        }));
     }
 
     private static byte[] error(String line) {

@@ -21,12 +21,20 @@ final class ScriptCopies {
     private final Runnable then;
     private final Consumer<String> failed;
 
-    ScriptCopies(GroupClient client, CrossGroupCommand command, int source, int target, Runnable then,
+    ScriptCopies(
+            GroupClient client,
+            CrossGroupCommand command,
+            int source,
+            int target,
+            Runnable then,
             Consumer<String> failed) {
         this.client = client;
-        this.digests = command.steps().stream().map(step -> ScriptRequests.withoutUser(step.args()))
+        this.digests = command.steps().stream()
+                .map(step -> ScriptRequests.withoutUser(step.args()))
                 .filter(args -> args.is(0, "EVALSHA") || args.is(0, "EVALSHA_RO"))
-                .map(args -> args.text(1)).distinct().iterator();
+                .map(args -> args.text(1))
+                .distinct()
+                .iterator();
         this.source = source;
         this.target = target;
         this.then = then;
@@ -50,8 +58,10 @@ final class ScriptCopies {
     }
 
     private void copy(String sha) {
-        ask(source, RequestBytes.words("SCRIPT", "SHOW", sha), text ->
-                ask(target, InternalCommand.PUT_SCRIPT.words(ReplyBytes.bulk(text, 0)), _ -> next()));
+        ask(
+                source,
+                RequestBytes.words("SCRIPT", "SHOW", sha),
+                text -> ask(target, InternalCommand.PUT_SCRIPT.words(ReplyBytes.bulk(text, 0)), _ -> next()));
     }
 
     private void ask(int group, List<byte[]> words, Consumer<byte[]> replied) {

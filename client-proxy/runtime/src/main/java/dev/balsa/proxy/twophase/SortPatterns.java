@@ -45,8 +45,11 @@ public final class SortPatterns {
             int star = pattern.indexOf('*');
             int arrow = pattern.indexOf("->", star);
             int end = arrow < 0 || arrow + 2 == pattern.length() ? pattern.length() : arrow;
-            keys.add(ByteBuffer.allocate(end - 1 + element.length).put(args.array(), args.offset(at), star)
-                    .put(element).put(args.array(), args.offset(at) + star + 1, end - star - 1).array());
+            keys.add(ByteBuffer.allocate(end - 1 + element.length)
+                    .put(args.array(), args.offset(at), star)
+                    .put(element)
+                    .put(args.array(), args.offset(at) + star + 1, end - star - 1)
+                    .array());
         }
         return keys;
     }

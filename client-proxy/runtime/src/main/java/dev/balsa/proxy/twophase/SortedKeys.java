@@ -32,8 +32,7 @@ final class SortedKeys {
     private record Source(Step sort, byte[] key) {}
 
     /** @param then called with all keys on success; otherwise {@code failed} is called with an error line */
-    SortedKeys(GroupClient client, CrossGroupCommand command, Consumer<List<byte[]>> then,
-            Consumer<String> failed) {
+    SortedKeys(GroupClient client, CrossGroupCommand command, Consumer<List<byte[]>> then, Consumer<String> failed) {
         this.client = client;
         this.keys = new ArrayList<>(command.keys());
         this.then = then;
@@ -83,9 +82,12 @@ final class SortedKeys {
             then.accept(keys);
         } else {
             byte[] key = source.key;
-            client.in(source.sort.database()).ask(client.slots().groupOf(key),
-                    RequestBytes.words("SORT_RO", key, "BY", "nosort", "LIMIT", 0, remainingBytes() / KEY_BYTES + 1),
-                    reply -> take(source.sort, reply));
+            client.in(source.sort.database())
+                    .ask(
+                            client.slots().groupOf(key),
+                            RequestBytes.words(
+                                    "SORT_RO", key, "BY", "nosort", "LIMIT", 0, remainingBytes() / KEY_BYTES + 1),
+                            reply -> take(source.sort, reply));
         }
     }
 

@@ -21,6 +21,7 @@ public final class TransactionCoordinator {
     private static final long TIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
     /** The time for which values are copied after a group has refused a branch. */
     private static final long NO_BRANCHES_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int DONE_MILLIS = 50;
     private static final int DONE_MAX = 64;
 
@@ -28,6 +29,7 @@ public final class TransactionCoordinator {
     private final Map<Integer, List<Long>> done = new HashMap<>();
     /** The commands that run one at a time; the head is running. */
     private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
+
     private long lastId;
     private @Nullable Long branchRefusedNanos;
 
@@ -99,8 +101,8 @@ public final class TransactionCoordinator {
         }
     }
 
-    private void sendCommand(GroupClient client, int group, List<Long> ids, Consumer<Long> then,
-            Consumer<String> failed) {
+    private void sendCommand(
+            GroupClient client, int group, List<Long> ids, Consumer<Long> then, Consumer<String> failed) {
         long asked = client.clock().nanos();
         client.ask(group, InternalCommand.TXN_FORGET.words(ids), reply -> {
             if (reply[0] != ':') {

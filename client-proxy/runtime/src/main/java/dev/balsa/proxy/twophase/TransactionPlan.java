@@ -42,6 +42,7 @@ final class TransactionPlan {
     private final int coordinator;
     /** The parts of each queued command. */
     private final List<List<Part>> commands = new ArrayList<>();
+
     private final List<Part> parts = new ArrayList<>();
     private final Set<byte[]> copied = new TreeSet<>(Arrays::compare);
 
@@ -61,7 +62,11 @@ final class TransactionPlan {
      * @param needed further keys that the coordinator needs, for SORT patterns or for scripts
      * @param scriptsMaySpan whether scripts may use undeclared keys of other groups
      */
-    TransactionPlan(CrossGroupCommand transaction, SlotMap slots, int coordinator, List<byte[]> needed,
+    TransactionPlan(
+            CrossGroupCommand transaction,
+            SlotMap slots,
+            int coordinator,
+            List<byte[]> needed,
             boolean scriptsMaySpan) {
         this.slots = slots;
         this.coordinator = coordinator;
@@ -74,8 +79,11 @@ final class TransactionPlan {
         }
         ArrayDeque<byte[]> toCopy = new ArrayDeque<>(needed);
         for (Part part : parts) {
-            boolean spans = readsAnyKey || spansGroups(part) || scriptsMaySpan && part.step.runsScript()
-                    && !ScriptKeys.shareHashTag(ScriptRequests.withoutUser(part.step.args()));
+            boolean spans = readsAnyKey
+                    || spansGroups(part)
+                    || scriptsMaySpan
+                            && part.step.runsScript()
+                            && !ScriptKeys.shareHashTag(ScriptRequests.withoutUser(part.step.args()));
             part.group = spans || part.keys.isEmpty() ? coordinator : slots.groupOf(part.keys.getFirst());
             toCopy.addAll(spans ? part.keys : List.of());
         }
@@ -85,13 +93,16 @@ final class TransactionPlan {
     }
 
     private boolean spansGroups(Part part) {
-        return part.keys.size() > 1 && part.keys.stream().mapToInt(slots::groupOf).distinct().count() > 1;
+        return part.keys.size() > 1
+                && part.keys.stream().mapToInt(slots::groupOf).distinct().count() > 1;
     }
 
     /** Returns whether the command is the same as one command for each key, as DEL, MGET and MSET are. */
     private static boolean isSplit(Step step) {
         CommandSpec spec = step.entry().spec();
-        return step.entry().kind() == CommandEntry.Kind.SPLIT && spec.firstKey() == 1 && spec.lastKey() == -1
+        return step.entry().kind() == CommandEntry.Kind.SPLIT
+                && spec.firstKey() == 1
+                && spec.lastKey() == -1
                 && (step.args().count() - 1) % spec.keyStep() == 0;
     }
 
@@ -113,11 +124,14 @@ final class TransactionPlan {
     private void copy(ArrayDeque<byte[]> keys) {
         // A script may use any key in the slots of its declared keys.
         BitSet scriptSlots = new BitSet();
-        parts.stream().filter(part -> part.step.runsScript()).flatMap(part -> part.keys.stream())
+        parts.stream()
+                .filter(part -> part.step.runsScript())
+                .flatMap(part -> part.keys.stream())
                 .forEach(key -> scriptSlots.set(slotOf(key)));
         Map<byte[], List<Part>> users = new TreeMap<>(Comparator.comparingInt(TransactionPlan::slotOf)
                 .thenComparing((one, other) -> scriptSlots.get(slotOf(one)) ? 0 : Arrays.compare(one, other)));
-        parts.forEach(part -> part.keys.forEach(key -> users.computeIfAbsent(key, _ -> new ArrayList<>()).add(part)));
+        parts.forEach(part -> part.keys.forEach(
+                key -> users.computeIfAbsent(key, _ -> new ArrayList<>()).add(part)));
         for (byte[] key = keys.poll(); key != null; key = keys.poll()) {
             copied.add(key);
             for (Part part : Objects.requireNonNullElse(users.remove(key), List.<Part>of())) {
@@ -140,12 +154,17 @@ final class TransactionPlan {
 
     /** Returns the commands that a group executes. */
     List<Step> steps(int group) {
-        return parts.stream().filter(part -> part.group == group).map(part -> part.step).toList();
+        return parts.stream()
+                .filter(part -> part.group == group)
+                .map(part -> part.step)
+                .toList();
     }
 
     /** Returns the participants that execute commands. */
     Set<Integer> branches() {
-        return parts.stream().map(part -> part.group).filter(group -> group != coordinator)
+        return parts.stream()
+                .map(part -> part.group)
+                .filter(group -> group != coordinator)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -153,17 +172,23 @@ final class TransactionPlan {
     byte[] merge(Map<Integer, byte[]> replies) {
         Map<Integer, Iterator<byte[]>> unread = new HashMap<>();
         replies.forEach((group, array) -> unread.put(group, elements(array).iterator()));
-        RespWriter out = new RespWriter(replies.values().stream().mapToInt(array -> array.length).sum());
+        RespWriter out = new RespWriter(
+                replies.values().stream().mapToInt(array -> array.length).sum());
         out.array(commands.size());
         for (List<Part> command : commands) {
-            merge(command.stream().map(part -> Objects.requireNonNull(unread.get(part.group)).next())
-                    .toArray(byte[][]::new), out);
+            merge(
+                    command.stream()
+                            .map(part -> Objects.requireNonNull(unread.get(part.group))
+                                    .next())
+                            .toArray(byte[][]::new),
+                    out);
         }
         return out.copy();
     }
 
     private static void merge(byte[][] shares, RespWriter out) {
-        byte[] first = Stream.of(shares).filter(share -> share[0] == '-').findFirst().orElse(shares[0]);
+        byte[] first =
+                Stream.of(shares).filter(share -> share[0] == '-').findFirst().orElse(shares[0]);
         if (shares.length > 1 && first[0] == ':') {
             out.integer(ReplyBytes.sum(shares));
         } else if (shares.length > 1 && first[0] == '*') {

@@ -37,6 +37,7 @@ final class WholeDatabases {
     private final Set<byte[]> named = new TreeSet<>(Arrays::compare);
     /** Indexed by step number. */
     private final Map<Integer, Found> found = new HashMap<>();
+
     private int unanswered = 1;
     private long ownedSlots;
     private String error = "";
@@ -98,7 +99,11 @@ final class WholeDatabases {
      * @param participants the participants, each with the keys that the transaction names
      * @param values the values of those keys, as returned by the participants
      */
-    void read(int coordinator, Map<Integer, Set<byte[]>> participants, List<byte[]> values, Runnable then,
+    void read(
+            int coordinator,
+            Map<Integer, Set<byte[]>> participants,
+            List<byte[]> values,
+            Runnable then,
             Consumer<String> failed) {
         participants.values().forEach(named::addAll);
         whenRead = () -> {
@@ -124,8 +129,10 @@ final class WholeDatabases {
             if (READS.contains(step.entry().name()) && origin != EMPTY) {
                 Found into = found.computeIfAbsent(i, _ -> new Found());
                 into.count = -remote[origin];
-                participants.keySet()
-                        .forEach(participant -> peek(participant, origin, step.entry().name(), step.args(), into));
+                participants
+                        .keySet()
+                        .forEach(participant ->
+                                peek(participant, origin, step.entry().name(), step.args(), into));
             }
             follow(step, origins);
         }
@@ -153,7 +160,8 @@ final class WholeDatabases {
             Arrays.fill(origins, EMPTY);
         } else if (flushes && name.equals("flushdb")) {
             origins[step.database()] = EMPTY;
-        } else if (name.equals("swapdb") && Math.min(args.number(1), args.number(2)) >= 0
+        } else if (name.equals("swapdb")
+                && Math.min(args.number(1), args.number(2)) >= 0
                 && Math.max(args.number(1), args.number(2)) < origins.length) {
             int first = origins[(int) args.number(1)];
             origins[(int) args.number(1)] = origins[(int) args.number(2)];

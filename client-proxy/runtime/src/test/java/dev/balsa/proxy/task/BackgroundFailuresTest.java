@@ -23,9 +23,12 @@ class BackgroundFailuresTest {
         Thread.UncaughtExceptionHandler previous = Thread.getDefaultUncaughtExceptionHandler();
         try {
             BackgroundFailures.watchThreads();
-            Thread.ofPlatform().name("doomed").start(() -> {
-                throw new NoClassDefFoundError("missing");
-            }).join();
+            Thread.ofPlatform()
+                    .name("doomed")
+                    .start(() -> {
+                        throw new NoClassDefFoundError("missing");
+                    })
+                    .join();
             assertThat(BackgroundFailures.last()).contains("thread doomed", "missing");
         } finally {
             Thread.setDefaultUncaughtExceptionHandler(previous);

@@ -46,13 +46,23 @@ class TlsConfigTest {
 
     private void use(String certificate, String key, String password, String authorities) throws IOException {
         try (Tls tls = new Tls()) {
-            tls.use(new TlsConfig(new Identity(file(certificate), file(key), password), Identity.NONE,
-                    file(authorities), "", ClientAuth.REQUIRE, TlsConfig.PROTOCOLS, 1_000, 0), false);
+            tls.use(
+                    new TlsConfig(
+                            new Identity(file(certificate), file(key), password),
+                            Identity.NONE,
+                            file(authorities),
+                            "",
+                            ClientAuth.REQUIRE,
+                            TlsConfig.PROTOCOLS,
+                            1_000,
+                            0),
+                    false);
         }
     }
 
     private void assertSays(String message, String certificate, String key, String authorities) {
-        assertThatThrownBy(() -> use(certificate, key, "", authorities)).isInstanceOf(IOException.class)
+        assertThatThrownBy(() -> use(certificate, key, "", authorities))
+                .isInstanceOf(IOException.class)
                 .hasMessageContaining(message);
     }
 
@@ -67,11 +77,17 @@ class TlsConfigTest {
     void a_file_that_cannot_be_used_is_named_with_the_reason() throws IOException {
         Files.writeString(files.resolve("hello"), "hello");
         assertSays("Failed to load certificate: " + file("none") + ": No such file", "none", "node.key", "ca.crt");
-        assertSays("Failed to load certificate: " + file("hello") + ": the file contains no certificate",
-                "hello", "node.key", "ca.crt");
+        assertSays(
+                "Failed to load certificate: " + file("hello") + ": the file contains no certificate",
+                "hello",
+                "node.key",
+                "ca.crt");
         assertSays("Failed to load private key: " + file("hello"), "node.crt", "hello", "ca.crt");
         assertSays("key values mismatch", "node.crt", "other.key", "ca.crt");
-        assertSays("Failed to configure CA certificate(s) file/directory: " + file("hello"), "node.crt", "node.key",
+        assertSays(
+                "Failed to configure CA certificate(s) file/directory: " + file("hello"),
+                "node.crt",
+                "node.key",
                 "hello");
     }
 
@@ -80,8 +96,17 @@ class TlsConfigTest {
         Path directory = Files.createDirectory(files.resolve("authorities"));
         Files.move(files.resolve("ca.crt"), directory.resolve("one.pem"));
         try (Tls tls = new Tls()) {
-            tls.use(new TlsConfig(new Identity(file("node.crt"), file("node.key"), ""), Identity.NONE, "",
-                    directory.toString(), ClientAuth.REQUIRE, TlsConfig.PROTOCOLS, 1_000, 0), true);
+            tls.use(
+                    new TlsConfig(
+                            new Identity(file("node.crt"), file("node.key"), ""),
+                            Identity.NONE,
+                            "",
+                            directory.toString(),
+                            ClientAuth.REQUIRE,
+                            TlsConfig.PROTOCOLS,
+                            1_000,
+                            0),
+                    true);
             assertThat(tls.isOn()).isTrue();
         }
     }
@@ -93,9 +118,11 @@ class TlsConfigTest {
         assertThat(TlsConfig.of(name -> values.getOrDefault(name, "")).protocols())
                 .containsExactly("TLSv1.2", "TLSv1.3");
         values.put("tls-protocols", "tlsv1.3");
-        assertThat(TlsConfig.of(name -> values.getOrDefault(name, "")).protocols()).containsExactly("TLSv1.3");
+        assertThat(TlsConfig.of(name -> values.getOrDefault(name, "")).protocols())
+                .containsExactly("TLSv1.3");
         values.put("tls-protocols", "TLSv1.1 TLSv1.2");
-        assertThat(TlsConfig.of(name -> values.getOrDefault(name, "")).protocols()).containsExactly("TLSv1.2");
+        assertThat(TlsConfig.of(name -> values.getOrDefault(name, "")).protocols())
+                .containsExactly("TLSv1.2");
         values.put("tls-protocols", "TLSv1.1");
         assertThatThrownBy(() -> TlsConfig.of(name -> values.getOrDefault(name, "")))
                 .hasMessage("tls-protocols lists no secure protocol: add TLSv1.2 or TLSv1.3");
@@ -110,8 +137,11 @@ class TlsConfigTest {
         assertThat(TlsCiphers.of("DEFAULT:!MEDIUM")).isEmpty();
         assertThat(TlsCiphers.of("HIGH:!aNULL:!MD5")).isEmpty();
         assertThat(TlsCiphers.of("ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:AES128-SHA:DES-CBC3-SHA"))
-                .startsWith("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
-                        "TLS_RSA_WITH_AES_128_CBC_SHA", "TLS_AES_256_GCM_SHA384")
+                .startsWith(
+                        "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+                        "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+                        "TLS_RSA_WITH_AES_128_CBC_SHA",
+                        "TLS_AES_256_GCM_SHA384")
                 .hasSize(6);
         assertThatThrownBy(() -> TlsCiphers.of("RC4-SHA:DES-CBC3-SHA")).hasMessageContaining("no secure cipher");
     }
@@ -129,9 +159,12 @@ class TlsConfigTest {
                 List.of("genpkey", "-algorithm", "RSA-PSS"),
                 List.of("genpkey", "-algorithm", "ed25519"))) {
             Files.writeString(files.resolve("own.key"), openssl(key));
-            Files.writeString(files.resolve("own.crt"), openssl(List.of("req", "-x509", "-new", "-key", file("own.key"),
-                    "-subj", "/CN=own", "-days", "2")));
-            assertThatCode(() -> use("own.crt", "own.key", "", "ca.crt")).as(String.valueOf(key))
+            Files.writeString(
+                    files.resolve("own.crt"),
+                    openssl(List.of(
+                            "req", "-x509", "-new", "-key", file("own.key"), "-subj", "/CN=own", "-days", "2")));
+            assertThatCode(() -> use("own.crt", "own.key", "", "ca.crt"))
+                    .as(String.valueOf(key))
                     .doesNotThrowAnyException();
             assertSays("key values mismatch", "node.crt", "own.key", "ca.crt");
         }
@@ -140,8 +173,9 @@ class TlsConfigTest {
     @Integration
     @Test
     void an_encrypted_key_needs_its_password() throws Exception {
-        Files.writeString(files.resolve("hidden.key"), openssl(List.of("pkcs8", "-topk8", "-in", file("node.key"),
-                "-passout", "pass:secret")));
+        Files.writeString(
+                files.resolve("hidden.key"),
+                openssl(List.of("pkcs8", "-topk8", "-in", file("node.key"), "-passout", "pass:secret")));
         use("node.crt", "hidden.key", "secret", "ca.crt");
         assertThatThrownBy(() -> use("node.crt", "hidden.key", "guess", "ca.crt"))
                 .hasMessageContaining("check the password");
@@ -154,13 +188,19 @@ class TlsConfigTest {
         Files.writeString(files.resolve("rsa.key"), openssl(List.of("genrsa", "2048")));
         for (String plain : List.of("rsa.key", "node.key")) {
             PrivateKey expected = Pem.privateKey(files.resolve(plain), "");
-            for (String form : List.of("pkcs8 -topk8 -scrypt", "pkcs8 -topk8 -v2 camellia-256-cbc",
-                    "pkcs8 -topk8 -v2 aes-128-cbc -v2prf hmacWithSHA512", "pkcs8 -topk8 -v2 des3",
-                    "pkcs8 -topk8 -v1 PBE-SHA1-3DES", "pkey -traditional -aes128", "pkey -traditional -des3")) {
+            for (String form : List.of(
+                    "pkcs8 -topk8 -scrypt",
+                    "pkcs8 -topk8 -v2 camellia-256-cbc",
+                    "pkcs8 -topk8 -v2 aes-128-cbc -v2prf hmacWithSHA512",
+                    "pkcs8 -topk8 -v2 des3",
+                    "pkcs8 -topk8 -v1 PBE-SHA1-3DES",
+                    "pkey -traditional -aes128",
+                    "pkey -traditional -des3")) {
                 List<String> command = new ArrayList<>(List.of(form.split(" ", -1)));
                 command.addAll(List.of("-in", file(plain), "-passout", "pass:dummy"));
                 Files.writeString(files.resolve("hidden.key"), openssl(command));
-                assertThat(secret(Pem.privateKey(files.resolve("hidden.key"), "dummy"))).as(form)
+                assertThat(secret(Pem.privateKey(files.resolve("hidden.key"), "dummy")))
+                        .as(form)
                         .isEqualTo(secret(expected));
             }
         }
@@ -175,7 +215,8 @@ class TlsConfigTest {
     void trusted_certificates_foreign_blocks_and_a_byte_order_mark_are_read() throws Exception {
         String trusted = openssl(List.of("x509", "-in", file("node.crt"), "-trustout", "-addtrust", "serverAuth"));
         String foreign = "-----BEGIN DH PARAMETERS-----\nMAA=\n-----END DH PARAMETERS-----\n";
-        Files.writeString(files.resolve("all.pem"),
+        Files.writeString(
+                files.resolve("all.pem"),
                 ("\uFEFF" + trusted + foreign + Files.readString(files.resolve("node.key"))).replace("\n", "\r\n"));
         assertThat(Pem.certificates(files.resolve("all.pem"))).isEqualTo(Pem.certificates(files.resolve("node.crt")));
         use("all.pem", "all.pem", "", "ca.crt");
@@ -184,15 +225,17 @@ class TlsConfigTest {
     @Integration
     @Test
     void certificates_of_the_throwaway_authority_please_a_strict_verifier() throws Exception {
-        String said = openssl(List.of("verify", "-x509_strict", "-CAfile", file("ca.crt"), "-verify_ip", "10.0.0.1",
-                file("node.crt")));
+        String said = openssl(List.of(
+                "verify", "-x509_strict", "-CAfile", file("ca.crt"), "-verify_ip", "10.0.0.1", file("node.crt")));
         assertThat(said).contains("node.crt: OK");
     }
 
     static String openssl(List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(Prerequisites.program("openssl")));
         command.addAll(arguments);
-        Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(out).isZero();
         return out;

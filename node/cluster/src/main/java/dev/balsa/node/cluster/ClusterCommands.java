@@ -124,18 +124,20 @@ public record ClusterCommands(TopologyView view) {
             term = Math.max(term, heard);
             mine = leader != null && leader.id().equals(view.nodeId()) ? Math.max(mine, heard) : mine;
         }
-        reply.verbatim("txt", "cluster_state:" + (figures.servedSlots() == figures.slots() ? "ok" : "fail") + "\r\n"
-                + "cluster_slots_assigned:" + figures.slots() + "\r\n"
-                + "cluster_slots_ok:" + figures.servedSlots() + "\r\n"
-                + "cluster_slots_pfail:0\r\n"
-                + "cluster_slots_fail:" + (figures.slots() - figures.servedSlots()) + "\r\n"
-                + "cluster_known_nodes:" + figures.nodes() + "\r\n"
-                + "cluster_size:" + figures.leaders() + "\r\n"
-                + "cluster_current_epoch:" + term + "\r\n"
-                + "cluster_my_epoch:" + mine + "\r\n"
-                + "cluster_stats_messages_sent:0\r\n"
-                + "cluster_stats_messages_received:0\r\n"
-                + "total_cluster_links_buffer_limit_exceeded:0\r\n");
+        reply.verbatim(
+                "txt",
+                "cluster_state:" + (figures.servedSlots() == figures.slots() ? "ok" : "fail") + "\r\n"
+                        + "cluster_slots_assigned:" + figures.slots() + "\r\n"
+                        + "cluster_slots_ok:" + figures.servedSlots() + "\r\n"
+                        + "cluster_slots_pfail:0\r\n"
+                        + "cluster_slots_fail:" + (figures.slots() - figures.servedSlots()) + "\r\n"
+                        + "cluster_known_nodes:" + figures.nodes() + "\r\n"
+                        + "cluster_size:" + figures.leaders() + "\r\n"
+                        + "cluster_current_epoch:" + term + "\r\n"
+                        + "cluster_my_epoch:" + mine + "\r\n"
+                        + "cluster_stats_messages_sent:0\r\n"
+                        + "cluster_stats_messages_received:0\r\n"
+                        + "total_cluster_links_buffer_limit_exceeded:0\r\n");
     }
 
     /** CLUSTER REPLICAS id: the lines of that master's replicas. */
@@ -169,9 +171,13 @@ public record ClusterCommands(TopologyView view) {
         Roles roles = roles();
         ClusterMap.Node self = find(view.nodeId());
         ClusterMap.Node master = self == null ? null : roles.masterOf(self);
-        return master == null ? List.of() : view.map().groups().stream()
-                .filter(group -> master.equals(roles.leader(group.id())) && group.members().contains(view.nodeId()))
-                .map(ClusterMap.Group::id).toList();
+        return master == null
+                ? List.of()
+                : view.map().groups().stream()
+                        .filter(group -> master.equals(roles.leader(group.id()))
+                                && group.members().contains(view.nodeId()))
+                        .map(ClusterMap.Group::id)
+                        .toList();
     }
 
     private ClusterMap.@Nullable Node find(String id) {

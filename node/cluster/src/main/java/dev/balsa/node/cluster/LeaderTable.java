@@ -46,6 +46,7 @@ public final class LeaderTable {
     private final AtomicReferenceArray<@Nullable Entry> entries = new AtomicReferenceArray<>(Slots.COUNT);
     /** Nodes of earlier maps, by ID. */
     private final Map<String, ClusterMap.Node> gone = new ConcurrentHashMap<>();
+
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     public LeaderTable(ClusterMap map) {
@@ -93,7 +94,8 @@ public final class LeaderTable {
                 return;
             }
             byRaftAddress = byRaftAddress(newer);
-            map.nodes().stream().filter(node -> newer.node(node.id()) == null)
+            map.nodes().stream()
+                    .filter(node -> newer.node(node.id()) == null)
                     .forEach(node -> gone.put(node.id(), node));
             map = newer;
             owners.take(newer);
@@ -129,8 +131,12 @@ public final class LeaderTable {
     /** A node that was removed from the map remains the leader until it has transferred leadership. */
     private ClusterMap.@Nullable Node leaderAt(@Nullable String raftAddress) {
         ClusterMap.Node member = nodeAt(raftAddress);
-        return member != null ? member
-                : gone.values().stream().filter(node -> node.raftAddress().equals(raftAddress)).findAny().orElse(null);
+        return member != null
+                ? member
+                : gone.values().stream()
+                        .filter(node -> node.raftAddress().equals(raftAddress))
+                        .findAny()
+                        .orElse(null);
     }
 
     /** The leader of a group, or null if none is known. */

@@ -21,7 +21,11 @@ public final class LeaderUpdates {
     public static void answer(Args question, LeaderTable known, String self, RespWriter reply) {
         SortedMap<Integer, Long> terms = known.termsOf(self);
         reply.map(2);
-        reply.entry("moved", question.number(2) == known.owners().stamp() ? "" : known.owners().text());
+        reply.entry(
+                "moved",
+                question.number(2) == known.owners().stamp()
+                        ? ""
+                        : known.owners().text());
         reply.bulk("groups");
         reply.array(terms.size());
         terms.forEach((group, term) -> {

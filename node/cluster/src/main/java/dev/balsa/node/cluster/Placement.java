@@ -45,13 +45,15 @@ public final class Placement {
     }
 
     /** Returns the initial members for each of {@code count} new groups. */
-    public static List<List<String>> initialMembers(ClusterMap map, int count, PlacementPolicy.Spread desired,
-            Map<String, String> zones) {
+    public static List<List<String>> initialMembers(
+            ClusterMap map, int count, PlacementPolicy.Spread desired, Map<String, String> zones) {
         List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
         int first = rows.stream().mapToInt(ClusterMap.Group::id).max().orElse(0) + 1;
         IntStream.range(first, first + count).forEach(id -> rows.add(new ClusterMap.Group(id, List.of(), List.of())));
         return of(map.withGroups(rows), desired, zones).stream()
-                .skip(map.groups().size()).map(ClusterMap.Group::members).toList();
+                .skip(map.groups().size())
+                .map(ClusterMap.Group::members)
+                .toList();
     }
 
     /** Returns each node's zone. A node without a known zone uses its host as the zone. */
@@ -73,7 +75,8 @@ public final class Placement {
 
     private static ClusterMap.Group with(ClusterMap.Group group, List<String> members) {
         // The order of the members is irrelevant.
-        return new HashSet<>(group.members()).equals(new HashSet<>(members)) ? group
+        return new HashSet<>(group.members()).equals(new HashSet<>(members))
+                ? group
                 : new ClusterMap.Group(group.id(), group.slots(), members);
     }
 
@@ -137,16 +140,20 @@ public final class Placement {
 
     /** Picks the member to remove: preferably one whose zone stays covered, then the one with the most replicas. */
     private String leaving(List<String> row) {
-        return row.stream().filter(node -> !node.equals(whole))
+        return row.stream()
+                .filter(node -> !node.equals(whole))
                 .max(Comparator.comparingInt((String node) -> zonesAfter(row, node, ""))
-                        .thenComparingInt(this::count).thenComparing(node -> node))
+                        .thenComparingInt(this::count)
+                        .thenComparing(node -> node))
                 .orElseThrow();
     }
 
     private String coming(List<String> row) {
-        return zones.keySet().stream().filter(node -> !row.contains(node))
+        return zones.keySet().stream()
+                .filter(node -> !row.contains(node))
                 .max(Comparator.comparingInt((String node) -> zonesAfter(row, "", node))
-                        .thenComparingInt(node -> -count(node)).thenComparing(Comparator.<String>reverseOrder()))
+                        .thenComparingInt(node -> -count(node))
+                        .thenComparing(Comparator.<String>reverseOrder()))
                 .orElseThrow();
     }
 
@@ -154,9 +161,11 @@ public final class Placement {
     private void widen(List<String> row) {
         while (zones(row) < Math.min(row.size(), allZones)) {
             String coming = coming(row);
-            String leaving = row.stream().filter(node -> !node.equals(whole))
+            String leaving = row.stream()
+                    .filter(node -> !node.equals(whole))
                     .max(Comparator.comparingInt((String node) -> zonesAfter(row, node, coming))
-                            .thenComparingInt(this::count)).orElse("");
+                            .thenComparingInt(this::count))
+                    .orElse("");
             if (leaving.isEmpty() || zonesAfter(row, leaving, coming) <= zones(row)) {
                 return;
             }
@@ -188,7 +197,10 @@ public final class Placement {
      * @param bytes the size of each group
      * @param room the free bytes of each node; a node that is not listed has none
      */
-    public static String full(List<ClusterMap.Group> before, List<ClusterMap.Group> after, Map<Integer, Long> bytes,
+    public static String full(
+            List<ClusterMap.Group> before,
+            List<ClusterMap.Group> after,
+            Map<Integer, Long> bytes,
             Map<String, Long> room) {
         TreeMap<String, Long> needed = new TreeMap<>();
         for (int i = 0; i < after.size(); i++) {
@@ -197,8 +209,11 @@ public final class Placement {
             long size = bytes.getOrDefault(after.get(i).id(), 0L);
             coming.forEach(node -> needed.merge(node, size, Long::sum));
         }
-        return needed.entrySet().stream().filter(node -> node.getValue() > room.getOrDefault(node.getKey(), 0L))
-                .map(Map.Entry::getKey).findFirst().orElse("");
+        return needed.entrySet().stream()
+                .filter(node -> node.getValue() > room.getOrDefault(node.getKey(), 0L))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse("");
     }
 
     // -- membership changes -----------------------------------------------------------------------------------------
@@ -210,12 +225,14 @@ public final class Placement {
             return all;
         }
         return all.withGroups(all.groups().stream()
-                .map(group -> group.id() == 0 ? group : map.groups().get(all.groups().indexOf(group))).toList());
+                .map(group ->
+                        group.id() == 0 ? group : map.groups().get(all.groups().indexOf(group)))
+                .toList());
     }
 
     /** Returns the map without a node, whose replicas are reassigned to other nodes. */
-    public static ClusterMap left(ClusterMap map, String node, PlacementPolicy.Spread desired, Map<String,
-            String> told) {
+    public static ClusterMap left(
+            ClusterMap map, String node, PlacementPolicy.Spread desired, Map<String, String> told) {
         ClusterMap left = map.without(node);
         return left.withGroups(of(left, desired, zones(left, told, _ -> true)));
     }
@@ -237,11 +254,15 @@ public final class Placement {
 
     /** Returns why a node cannot supply a copy of all keys, with the remedy; empty if it has every group. */
     public static String missing(ClusterMap map, String node) {
-        long has = map.groups().stream().filter(group -> group.members().contains(node)).count();
+        long has = map.groups().stream()
+                .filter(group -> group.members().contains(node))
+                .count();
         if (has == map.groups().size()) {
             return "";
         }
-        String elsewhere = map.nodes().stream().filter(each -> map.hasAllGroups(each.id())).findFirst()
+        String elsewhere = map.nodes().stream()
+                .filter(each -> map.hasAllGroups(each.id()))
+                .findFirst()
                 .map(each -> "Use " + each.host() + ":" + (each.port() == 0 ? each.clusterPort() : each.port())
                         + ", which has all groups")
                 .orElse("Make one node a full replica: balsa cluster replicas N --full-replica NODE");

@@ -33,15 +33,18 @@ public final class PreferredLeaders {
             }
         }
         String chosen = policy.chosen().getOrDefault(group.id(), "");
-        boolean counts = group.members().contains(chosen) && !policy.drained().contains(chosen)
+        boolean counts = group.members().contains(chosen)
+                && !policy.drained().contains(chosen)
                 && !leader.equals(policy.leaders().get(group.id()));
         return counts ? chosen : leader;
     }
 
     /** @param led for each host, the number of earlier groups that it leads */
     private static String of(ClusterMap map, ClusterMap.Group group, PlacementPolicy policy, Map<String, Integer> led) {
-        List<String> members =
-                group.members().stream().filter(member -> !policy.drained().contains(member)).sorted().toList();
+        List<String> members = group.members().stream()
+                .filter(member -> !policy.drained().contains(member))
+                .sorted()
+                .toList();
         String desired = policy.leaders().getOrDefault(group.id(), "");
         if (members.contains(desired)) {
             return desired;
@@ -50,7 +53,8 @@ public final class PreferredLeaders {
         members.forEach(member -> byHost.putIfAbsent(host(map, member), member));
         return byHost.entrySet().stream()
                 .min(Comparator.comparingInt(entry -> led.getOrDefault(entry.getKey(), 0)))
-                .map(Map.Entry::getValue).orElse("");
+                .map(Map.Entry::getValue)
+                .orElse("");
     }
 
     private static String host(ClusterMap map, String id) {

@@ -62,10 +62,12 @@ public final class SlotOwners {
         map.groups().forEach(group -> held.put(group.id(), new BitSet()));
         for (ClusterMap.Group group : map.groups()) {
             BitSet own = Objects.requireNonNull(held.get(group.id()));
-            group.slotSet().stream().forEach(slot -> held.getOrDefault(now.groupOf(slot), own).set(slot));
+            group.slotSet().stream()
+                    .forEach(slot -> held.getOrDefault(now.groupOf(slot), own).set(slot));
         }
-        return map.withGroups(map.groups().stream().map(group -> new ClusterMap.Group(
-                group.id(), ClusterMap.ranges(Objects.requireNonNull(held.get(group.id()))), group.members()))
+        return map.withGroups(map.groups().stream()
+                .map(group -> new ClusterMap.Group(
+                        group.id(), ClusterMap.ranges(Objects.requireNonNull(held.get(group.id()))), group.members()))
                 .toList());
     }
 
@@ -111,7 +113,9 @@ public final class SlotOwners {
     public synchronized void learn(String text) {
         boolean news = false;
         for (String run : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
-            int[] numbers = Arrays.stream(run.split(":", -1)).mapToInt(Integer::parseInt).toArray();
+            int[] numbers = Arrays.stream(run.split(":", -1))
+                    .mapToInt(Integer::parseInt)
+                    .toArray();
             for (int slot = numbers[0]; slot <= numbers[1]; slot++) {
                 news |= note(slot, numbers[2], numbers[3]);
             }

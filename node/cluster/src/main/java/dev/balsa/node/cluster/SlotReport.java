@@ -24,13 +24,18 @@ public record SlotReport(BitSet held, BitSet coming, BitSet leaving, Map<Integer
             throw new IOException("unexpected reply to BALSA SLOTS SHOW from group " + group.id() + ": " + reply);
         }
         List<String> words = items.stream()
-                .map(item -> item instanceof RespReply.Bulk bulk ? bulk.text() : "").toList();
+                .map(item -> item instanceof RespReply.Bulk bulk ? bulk.text() : "")
+                .toList();
         Map<Integer, BitSet> requests = new TreeMap<>();
         for (int i = 4; i + 1 < words.size(); i += 2) {
             requests.put(Integer.valueOf(words.get(i)), Slots.parse(words.get(i + 1)));
         }
-        return new SlotReport(words.getFirst().equals("0") ? group.slotSet() : Slots.parse(words.get(1)),
-                Slots.parse(words.get(2)), Slots.parse(words.get(3)), requests, words.getLast().equals("ended"));
+        return new SlotReport(
+                words.getFirst().equals("0") ? group.slotSet() : Slots.parse(words.get(1)),
+                Slots.parse(words.get(2)),
+                Slots.parse(words.get(3)),
+                requests,
+                words.getLast().equals("ended"));
     }
 
     /** True if a migration is in progress or requested. */

@@ -37,8 +37,10 @@ public final class SlotSpread {
         List<Share> shares = new ArrayList<>();
         held.forEach((group, slots) -> shares.add(new Share(group, slots)));
         // If the slots do not divide evenly, the largest groups keep one more.
-        List<Share> largest = shares.stream().filter(share -> staying.contains(share.group))
-                .sorted(Comparator.comparingInt(share -> -share.count)).toList();
+        List<Share> largest = shares.stream()
+                .filter(share -> staying.contains(share.group))
+                .sorted(Comparator.comparingInt(share -> -share.count))
+                .toList();
         int left = Slots.COUNT;
         for (int i = 0; i < largest.size(); i++) {
             largest.get(i).desired = Math.ceilDiv(left, largest.size() - i);

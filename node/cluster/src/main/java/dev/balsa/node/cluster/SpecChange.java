@@ -22,7 +22,8 @@ public sealed interface SpecChange {
     record SetGroupCount(int count) implements SpecChange {
         @Override
         public ClusterSpec applyTo(ClusterSpec spec, ClusterMap map) {
-            return spec.withGroupCount(count, map.groups().stream().map(ClusterMap.Group::id).toList());
+            return spec.withGroupCount(
+                    count, map.groups().stream().map(ClusterMap.Group::id).toList());
         }
     }
 
@@ -51,11 +52,13 @@ public sealed interface SpecChange {
             PlacementPolicy policy = spec.policy().drain(node.id(), drained);
             for (ClusterMap.Group group : map.groups()) {
                 if (drained && policy.drained().containsAll(group.members())) {
-                    throw new UserError(group.members().size() == 1
-                            ? "cannot drain the only node: no other node could lead"
-                            : "no node would be left to lead group " + group.id() + ": " + map.names(group.members())
-                                    + " would all be drained. Undo the drain of one of them first:"
-                                    + " balsa cluster drain NODE --undo");
+                    throw new UserError(
+                            group.members().size() == 1
+                                    ? "cannot drain the only node: no other node could lead"
+                                    : "no node would be left to lead group " + group.id() + ": "
+                                            + map.names(group.members())
+                                            + " would all be drained. Undo the drain of one of them first:"
+                                            + " balsa cluster drain NODE --undo");
                 }
             }
             return with(spec, policy);

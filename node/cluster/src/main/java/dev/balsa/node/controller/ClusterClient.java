@@ -66,7 +66,8 @@ public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler 
     /** Requests the migration of those of the slots that the source owns. */
     public void requestMigration(ClusterMap.Group source, int target, BitSet slots)
             throws IOException, InterruptedException {
-        call(source.id(), InternalCommand.SLOTS.words("ORDER", Slots.text(source.slotSet()), target,
-                Slots.text(slots)));
+        call(
+                source.id(),
+                InternalCommand.SLOTS.words("ORDER", Slots.text(source.slotSet()), target, Slots.text(slots)));
     }
 }

@@ -29,7 +29,12 @@ public final class ControllerLoop implements AutoCloseable {
     private volatile boolean closed;
 
     /** The state of a step that is running or has failed. */
-    private record Progress(boolean running, String failure, boolean logged, long backoffMillis, long retryMillis,
+    private record Progress(
+            boolean running,
+            String failure,
+            boolean logged,
+            long backoffMillis,
+            long retryMillis,
             long firstFailureMillis) {
 
         static final Progress NONE = new Progress(false, "", false, 0, Long.MIN_VALUE, 0);
@@ -48,8 +53,10 @@ public final class ControllerLoop implements AutoCloseable {
             if (now < due) {
                 return due;
             }
-            BackgroundFailures.guarded(controller.getClass().getSimpleName(),
-                    () -> controller.reconcile(now).forEach(step -> start(step, controller.backoffMaxMillis()))).run();
+            BackgroundFailures.guarded(
+                            controller.getClass().getSimpleName(),
+                            () -> controller.reconcile(now).forEach(step -> start(step, controller.backoffMaxMillis())))
+                    .run();
             return now + controller.intervalMillis();
         });
     }
@@ -61,16 +68,23 @@ public final class ControllerLoop implements AutoCloseable {
         }
         long started = nowMillis;
         CompletableFuture<?> done = step.action().get();
-        steps.put(step.name(), new Progress(true, before.failure, before.logged, before.backoffMillis, nowMillis,
-                before.firstFailureMillis));
-        var _ = done.whenComplete((_, failure) -> steps.compute(step.name(),
-                (name, _) -> failure == null ? null : failed(name, before, started, failure, backoffMax)));
+        steps.put(
+                step.name(),
+                new Progress(
+                        true,
+                        before.failure,
+                        before.logged,
+                        before.backoffMillis,
+                        nowMillis,
+                        before.firstFailureMillis));
+        var _ = done.whenComplete((_, failure) -> steps.compute(
+                step.name(), (name, _) -> failure == null ? null : failed(name, before, started, failure, backoffMax)));
     }
 
     /** A single failure is routine during an election, so only its repetition is a warning. */
     private Progress failed(String name, Progress before, long startedMillis, Throwable failure, long backoffMax) {
-        Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause()
-                : failure;
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof Error) {
             BackgroundFailures.record(name, cause);
         }
@@ -79,7 +93,12 @@ public final class ControllerLoop implements AutoCloseable {
         LOG.atLevel(repeated && !before.logged && !closed ? Level.WARN : Level.DEBUG)
                 .log("{} failed, will retry: {}", name, reason);
         long backoff = Math.min(backoffMax, Math.max(FIRST_BACKOFF_MILLIS, before.backoffMillis * 2));
-        return new Progress(false, reason, repeated, backoff, nowMillis + backoff,
+        return new Progress(
+                false,
+                reason,
+                repeated,
+                backoff,
+                nowMillis + backoff,
                 isCurrent(before, startedMillis) ? before.firstFailureMillis : nowMillis);
     }
 
@@ -93,7 +112,9 @@ public final class ControllerLoop implements AutoCloseable {
         long now = nowMillis;
         return steps.entrySet().stream()
                 .filter(step -> isCurrent(step.getValue(), now) && now - step.getValue().firstFailureMillis >= millis)
-                .map(step -> step.getKey() + " keeps failing: " + step.getValue().failure).sorted().toList();
+                .map(step -> step.getKey() + " keeps failing: " + step.getValue().failure)
+                .sorted()
+                .toList();
     }
 
     private static boolean isCurrent(Progress step, long now) {

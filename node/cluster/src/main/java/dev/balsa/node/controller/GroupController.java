@@ -48,8 +48,10 @@ public final class GroupController implements Controller {
     @Override
     public List<Step> reconcile(long nowMillis) {
         ClusterSpec spec = metadata.cached().groups();
-        boolean due = !spec.isDone() || !prunedPolicy(spec, cluster.leaders().map()).equals(spec.policy());
-        return due && metadata.isLeader() ? List.of(cluster.scheduler().step("resharding", () -> step(metadata.read())))
+        boolean due =
+                !spec.isDone() || !prunedPolicy(spec, cluster.leaders().map()).equals(spec.policy());
+        return due && metadata.isLeader()
+                ? List.of(cluster.scheduler().step("resharding", () -> step(metadata.read())))
                 : List.of();
     }
 
@@ -70,11 +72,19 @@ public final class GroupController implements Controller {
         }
         rounds = 0;
         Map<ClusterMap.Group, SlotReport> all = cluster.slotReports(map);
-        List<Integer> staying = all.entrySet().stream().filter(group -> !group.getValue().ended())
-                .map(group -> group.getKey().id()).limit(spec.desired()).toList();
+        List<Integer> staying = all.entrySet().stream()
+                .filter(group -> !group.getValue().ended())
+                .map(group -> group.getKey().id())
+                .limit(spec.desired())
+                .toList();
         if (staying.size() < spec.desired()) {
-            change(spec.bootstrap(ids(map), Placement.initialMembers(map, spec.desired() - staying.size(),
-                    spec.policy().spread(), Placement.zones(map, nodes.zones(map)))));
+            change(spec.bootstrap(
+                    ids(map),
+                    Placement.initialMembers(
+                            map,
+                            spec.desired() - staying.size(),
+                            spec.policy().spread(),
+                            Placement.zones(map, nodes.zones(map)))));
         } else if (spread(all, staying, map) && end(staying, map)) {
             LOG.info("resharding to {} groups is complete", spec.desired());
             change(spec.withGroupCount(0, ids(map)));
@@ -83,11 +93,13 @@ public final class GroupController implements Controller {
 
     /** Returns the policy without its entries for removed nodes and groups, and without completed requests. */
     private PlacementPolicy prunedPolicy(ClusterSpec spec, ClusterMap map) {
-        PlacementPolicy policy = spec.policy().about(map.nodes().stream().map(ClusterMap.Node::id).toList(), ids(map));
-        boolean spread = policy.balance() == PlacementPolicy.Balance.NOW && map.groups().stream().allMatch(group -> {
-            ClusterMap.Node leader = cluster.leaders().leader(group.id());
-            return leader != null && leader.id().equals(PreferredLeaders.of(map, group, policy));
-        });
+        PlacementPolicy policy = spec.policy()
+                .about(map.nodes().stream().map(ClusterMap.Node::id).toList(), ids(map));
+        boolean spread = policy.balance() == PlacementPolicy.Balance.NOW
+                && map.groups().stream().allMatch(group -> {
+                    ClusterMap.Node leader = cluster.leaders().leader(group.id());
+                    return leader != null && leader.id().equals(PreferredLeaders.of(map, group, policy));
+                });
         return spread ? policy.with(PlacementPolicy.Balance.ON) : policy;
     }
 
@@ -105,25 +117,28 @@ public final class GroupController implements Controller {
     /** Adds groups to the map once they have elected leaders. Until then they get no requests and can be abandoned. */
     private void bootstrap(ClusterSpec spec, ClusterMap map) throws IOException, InterruptedException {
         boolean there = spec.bootstrapping().keySet().stream().allMatch(id -> map.group(id) != null);
-        boolean possible = spec.bootstrapping().values().stream().flatMap(List::stream)
-                .allMatch(id -> map.node(id) != null);
+        boolean possible =
+                spec.bootstrapping().values().stream().flatMap(List::stream).allMatch(id -> map.node(id) != null);
         if (there || !possible) {
             // If an initial member has left the cluster, the group is bootstrapped again under another id.
             rounds = 0;
             change(spec.bootstrapped());
-        } else if (spec.bootstrapping().keySet().stream().allMatch(id -> cluster.leaders().leader(id) != null)) {
+        } else if (spec.bootstrapping().keySet().stream()
+                .allMatch(id -> cluster.leaders().leader(id) != null)) {
             // A node may have joined in the meantime.
             List<String> all = map.nodes().stream().map(ClusterMap.Node::id).toList();
             List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
-            spec.bootstrapping().forEach((id, initialMembers) ->
-                    rows.add(new ClusterMap.Group(id, List.of(), spec.policy().spread().isAll() ? all
-                            : initialMembers)));
+            spec.bootstrapping()
+                    .forEach((id, initialMembers) -> rows.add(new ClusterMap.Group(
+                            id, List.of(), spec.policy().spread().isAll() ? all : initialMembers)));
             if (metadata.compareAndSetMap(map.withGroups(rows))) {
                 LOG.info("groups {} are bootstrapped", spec.bootstrapping().keySet());
             }
         } else if (++rounds > BOOTSTRAP_ROUNDS) {
-            LOG.warn("bootstrap of groups {} timed out after two minutes and was abandoned. Nothing else has changed;"
-                    + " request the groups again when all nodes are up", spec.bootstrapping().keySet());
+            LOG.warn(
+                    "bootstrap of groups {} timed out after two minutes and was abandoned. Nothing else has changed;"
+                            + " request the groups again when all nodes are up",
+                    spec.bootstrapping().keySet());
             rounds = 0;
             change(spec.givenUp());
         }
@@ -152,7 +167,8 @@ public final class GroupController implements Controller {
         for (SlotSpread.Move move : moves) {
             cluster.requestMigration(Objects.requireNonNull(map.group(move.source())), move.target(), move.slots());
         }
-        return moves.isEmpty() && map.groups().stream().allMatch(group -> group.slotSet().equals(held.get(group.id())));
+        return moves.isEmpty()
+                && map.groups().stream().allMatch(group -> group.slotSet().equals(held.get(group.id())));
     }
 
     // -- fewer groups -----------------------------------------------------------------------------------------------
@@ -172,7 +188,9 @@ public final class GroupController implements Controller {
         List<ClusterMap.Group> rows =
                 map.groups().stream().filter(row -> staying.contains(row.id())).toList();
         if (metadata.compareAndSetMap(map.withGroups(rows))) {
-            LOG.info("groups {} were removed", ids(map).stream().filter(id -> !staying.contains(id)).toList());
+            LOG.info(
+                    "groups {} were removed",
+                    ids(map).stream().filter(id -> !staying.contains(id)).toList());
         }
         return false;
     }

@@ -83,14 +83,20 @@ public final class LeaderBalancer implements Controller {
         long after = afterMillis.getAsLong();
         List<? extends Led> led = groups.get();
         led.forEach(group -> watches.computeIfAbsent(group.name(), _ -> new Watch(group)));
-        watches.values().removeIf(watch -> led.stream().noneMatch(group -> group.name().equals(watch.group.name())));
+        watches.values()
+                .removeIf(watch -> led.stream().noneMatch(group -> group.name().equals(watch.group.name())));
         for (Watch watch : watches.values()) {
             boolean desired = watch.group.isDesired();
             String to = desired || after > 0 ? watch.group.preferred() : "";
             if (isDue(watch, to, now, desired ? 0 : after)) {
-                return List.of(new Step("leadership transfer", () -> transferLeadership(watch, to, now,
-                        desired ? DESIRED_BACKOFF_MILLIS : after,
-                        desired ? DESIRED_BACKOFF_MAX_MILLIS : BACKOFF_MAX_MILLIS)));
+                return List.of(new Step(
+                        "leadership transfer",
+                        () -> transferLeadership(
+                                watch,
+                                to,
+                                now,
+                                desired ? DESIRED_BACKOFF_MILLIS : after,
+                                desired ? DESIRED_BACKOFF_MAX_MILLIS : BACKOFF_MAX_MILLIS)));
             }
         }
         return List.of();
@@ -134,8 +140,11 @@ public final class LeaderBalancer implements Controller {
         watch.notBefore = now + watch.backoffMillis;
         return watch.group.transferLeadership(to).handle((moved, failure) -> {
             boolean done = failure == null && moved;
-            LOG.info("group {}: leadership {} {}, which is preferred for it", watch.group.name(),
-                    done ? "handed to" : "stays: not taken by", to);
+            LOG.info(
+                    "group {}: leadership {} {}, which is preferred for it",
+                    watch.group.name(),
+                    done ? "handed to" : "stays: not taken by",
+                    to);
             return done;
         });
     }

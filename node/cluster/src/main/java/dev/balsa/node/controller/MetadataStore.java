@@ -53,7 +53,9 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
 
     /** Returns the map of a state. Until its first change, the map follows from the configuration. */
     public ClusterMap map(ClusterMetadata state) {
-        return state.map().epoch() == 0 ? cluster.leaders().map() : ClusterMapCodec.decode(state.map().bytes());
+        return state.map().epoch() == 0
+                ? cluster.leaders().map()
+                : ClusterMapCodec.decode(state.map().bytes());
     }
 
     /** Stores a changed map unless the map with its epoch has been replaced. */

@@ -31,7 +31,9 @@ public final class NodeStatusClient {
 
     /** Returns the zones by node id. An unreachable node keeps the zone that it reported last. */
     public Map<String, String> zones(ClusterMap map) throws InterruptedException {
-        var _ = status(map.nodes().stream().filter(node -> !zones.containsKey(node.id())).toList());
+        var _ = status(map.nodes().stream()
+                .filter(node -> !zones.containsKey(node.id()))
+                .toList());
         return Map.copyOf(zones);
     }
 

@@ -31,12 +31,12 @@ public final class PlacementController implements Controller {
     private final LongSupplier timeoutSeconds;
     /** The time since which a node has not answered the leader of the metadata group, by node id. */
     private final Map<String, Long> unreachableSince = new ConcurrentHashMap<>();
+
     private volatile String reportedFull = "";
     private int rounds;
 
     /** @param timeoutSeconds the time after which an unreachable node's replicas are reassigned; 0: never */
-    public PlacementController(MetadataStore metadata, NodeStatusClient nodes,
-            LongSupplier timeoutSeconds) {
+    public PlacementController(MetadataStore metadata, NodeStatusClient nodes, LongSupplier timeoutSeconds) {
         this.metadata = metadata;
         this.cluster = metadata.cluster();
         this.nodes = nodes;
@@ -50,15 +50,19 @@ public final class PlacementController implements Controller {
             return List.of();
         }
         noteUnreachable(metadata.replica().raft(), nowMillis);
-        return rounds++ % ROUNDS_BETWEEN != 0 ? List.of()
+        return rounds++ % ROUNDS_BETWEEN != 0
+                ? List.of()
                 : List.of(cluster.scheduler().step("replica placement", () -> step(metadata.read(), nowMillis)));
     }
 
     private void noteUnreachable(RaftGroup log, long nowMillis) {
         List<String> alive = log.status().followers().stream()
-                .filter(GroupStatus.Follower::alive).map(GroupStatus.Follower::peer).toList();
+                .filter(GroupStatus.Follower::alive)
+                .map(GroupStatus.Follower::peer)
+                .toList();
         for (ClusterMap.Node node : cluster.leaders().map().nodes()) {
-            if (alive.contains(node.raftAddress()) || node.raftAddress().equals(log.leadership().leader())) {
+            if (alive.contains(node.raftAddress())
+                    || node.raftAddress().equals(log.leadership().leader())) {
                 unreachableSince.remove(node.id());
             } else {
                 unreachableSince.putIfAbsent(node.id(), nowMillis);
@@ -80,10 +84,11 @@ public final class PlacementController implements Controller {
             able = Placement.zones(map, zones);
         }
         List<ClusterMap.Group> placed = Placement.of(map, desired, able);
-        if (!placed.equals(map.groups()) && fits(map, placed)
-                && metadata.compareAndSetMap(map.withGroups(placed))) {
-            placed.stream().filter(group -> !map.groups().contains(group)).forEach(group -> LOG.info(
-                    "group {}: replicas reassigned to {}", group.id(), map.names(group.members())));
+        if (!placed.equals(map.groups()) && fits(map, placed) && metadata.compareAndSetMap(map.withGroups(placed))) {
+            placed.stream()
+                    .filter(group -> !map.groups().contains(group))
+                    .forEach(group ->
+                            LOG.info("group {}: replicas reassigned to {}", group.id(), map.names(group.members())));
         }
     }
 
@@ -92,13 +97,15 @@ public final class PlacementController implements Controller {
         Map<String, Long> room = new HashMap<>();
         nodes.status(map.nodes()).forEach((node, status) -> {
             room.put(node, status.number("room-bytes"));
-            status.list("groups").forEach(group ->
-                    bytes.merge((int) group.number("id"), group.number("used-bytes"), Math::max));
+            status.list("groups")
+                    .forEach(group -> bytes.merge((int) group.number("id"), group.number("used-bytes"), Math::max));
         });
         String full = Placement.full(map.groups(), placed, bytes, room);
         if (!full.equals(reportedFull) && !full.isEmpty()) {
-            LOG.warn("replica placement unchanged: {} has too little free memory for its new replicas. Give it more"
-                    + " memory or a higher maxmemory, or add a node", map.name(full));
+            LOG.warn(
+                    "replica placement unchanged: {} has too little free memory for its new replicas. Give it more"
+                            + " memory or a higher maxmemory, or add a node",
+                    map.name(full));
         }
         reportedFull = full;
         return full.isEmpty();

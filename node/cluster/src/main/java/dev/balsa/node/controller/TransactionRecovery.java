@@ -39,10 +39,11 @@ public final class TransactionRecovery implements Controller {
     private final ClusterClient cluster;
     /** The time at which each open transaction was first seen, by group and ID. */
     private final Map<Integer, Map<Long, Long>> seenMillis = new ConcurrentHashMap<>();
+
     private int rounds;
 
-    private record Open(SortedMap<Long, TransactionTable.Terms> prepared, SortedMap<Long, Outcome> committed,
-            boolean enabled) {
+    private record Open(
+            SortedMap<Long, TransactionTable.Terms> prepared, SortedMap<Long, Outcome> committed, boolean enabled) {
         static Open of(ReplicaState state) {
             TransactionTable table = state.transactions();
             return new Open(table.preparedTerms(), new TreeMap<>(table.committed()), table.seen());
@@ -66,10 +67,12 @@ public final class TransactionRecovery implements Controller {
         if (!several && ++rounds % ROUNDS_BETWEEN_WITH_ONE_GROUP != 0) {
             return List.of();
         }
-        return replicas.stream().filter(Replica::isLeader)
-                .map(replica -> new Step("transaction recovery in group " + replica.id(),
+        return replicas.stream()
+                .filter(Replica::isLeader)
+                .map(replica -> new Step(
+                        "transaction recovery in group " + replica.id(),
                         () -> replica.between(Open::of)
-                        .thenCompose(open -> recover(replica, open, several, nowMillis))))
+                                .thenCompose(open -> recover(replica, open, several, nowMillis))))
                 .toList();
     }
 
@@ -88,32 +91,39 @@ public final class TransactionRecovery implements Controller {
             long timeout = terms == null ? RELEASE_TIMEOUT_MILLIS : terms.timeoutMillis();
             return nowMillis - seen.computeIfAbsent(id, _ -> nowMillis) <= timeout;
         });
-        return ids.isEmpty() ? CompletableFuture.completedFuture(true) : cluster.scheduler().start(() -> {
-            for (long id : ids) {
-                TransactionTable.Terms terms = open.prepared.get(id);
-                if (terms != null) {
-                    resolve(group, id, terms.coordinatorGroup());
-                }
-                Outcome outcome = open.committed.get(id);
-                if (outcome != null) {
-                    releaseParticipants(group, id, outcome);
-                }
-            }
-        });
+        return ids.isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : cluster.scheduler().start(() -> {
+                    for (long id : ids) {
+                        TransactionTable.Terms terms = open.prepared.get(id);
+                        if (terms != null) {
+                            resolve(group, id, terms.coordinatorGroup());
+                        }
+                        Outcome outcome = open.committed.get(id);
+                        if (outcome != null) {
+                            releaseParticipants(group, id, outcome);
+                        }
+                    }
+                });
     }
 
     /** Asking for the outcome aborts a transaction that has not committed. */
     private void resolve(int participant, long id, int coordinator) throws IOException, InterruptedException {
         List<Change> changes = null;
         if (!isRemoved(coordinator)
-                && cluster.call(coordinator,
-                        InternalCommand.TXN_OUTCOME.words(id)) instanceof RespReply.Array(var parts)
+                && cluster.call(coordinator, InternalCommand.TXN_OUTCOME.words(id))
+                        instanceof RespReply.Array(var parts)
                 && parts.get(1) instanceof RespReply.Array(List<RespReply> words)) {
-            changes = Change.decode(words.stream().map(word -> ((RespReply.Bulk) word).bytes()).toList());
+            changes = Change.decode(
+                    words.stream().map(word -> ((RespReply.Bulk) word).bytes()).toList());
         }
         cluster.call(participant, TransactionMessages.release(id, participant, changes == null ? List.of() : changes));
-        LOG.info("recovered orphaned transaction {}: participant={} coordinator={} outcome={}", id, participant,
-                coordinator, changes == null ? "aborted" : "committed");
+        LOG.info(
+                "recovered orphaned transaction {}: participant={} coordinator={} outcome={}",
+                id,
+                participant,
+                coordinator,
+                changes == null ? "aborted" : "committed");
     }
 
     /** A group is removed only after it has released all its participants. */

@@ -63,9 +63,15 @@ public final class KeyPieces {
      *
      * @param large null for a string, whose bytes are at {@code offset}
      */
-    public record Value(ValueType type, MemorySegment memory, long offset, int length, @Nullable LargeValue large) {
+    public record Value(
+            ValueType type,
+            MemorySegment memory,
+            long offset,
+            int length,
+            @Nullable LargeValue large) {
         public static Value of(EntryView entry) {
-            return entry.isLarge() ? new Value(entry.type(), entry.segment(), 0, 0, entry.large())
+            return entry.isLarge()
+                    ? new Value(entry.type(), entry.segment(), 0, 0, entry.large())
                     : new Value(entry.type(), entry.segment(), entry.valueOffset(), entry.valueLength(), null);
         }
     }
@@ -84,14 +90,15 @@ public final class KeyPieces {
 
     /** The command that returns the size of a value. */
     public static byte[] sizeCommand(ValueType type) {
-        return word(switch (type) {
-            case STRING, MODULE -> "STRLEN";
-            case LIST -> "LLEN";
-            case SET -> "SCARD";
-            case HASH -> "HLEN";
-            case ZSET -> "ZCARD";
-            case STREAM -> "XLEN";
-        });
+        return word(
+                switch (type) {
+                    case STRING, MODULE -> "STRLEN";
+                    case LIST -> "LLEN";
+                    case SET -> "SCARD";
+                    case HASH -> "HLEN";
+                    case ZSET -> "ZCARD";
+                    case STREAM -> "XLEN";
+                });
     }
 
     /** Emits the pieces that recreate a value that is not small. The key {@code name} must not exist. */
@@ -135,8 +142,10 @@ public final class KeyPieces {
                 out.sink.piece(List.<byte[][]>of(new byte[][] {word("APPEND"), name, part}), size[0]);
             }
         });
-        out.sink.piece(List.<byte[][]>of(
-                new byte[][] {word("RESTORE"), name, word("0"), word(""), word("REPLACE"), word("INPLACE")}), ANY_SIZE);
+        out.sink.piece(
+                List.<byte[][]>of(
+                        new byte[][] {word("RESTORE"), name, word("0"), word(""), word("REPLACE"), word("INPLACE")}),
+                ANY_SIZE);
     }
 
     private static void list(QuickList list, Piece piece) {
@@ -159,15 +168,22 @@ public final class KeyPieces {
     private static void hash(LargeHash hash, MemorySegment memory, byte[] name, Out out) {
         StringView view = new StringView(memory);
         Piece piece = new Piece(out, "HSET", name);
-        hash.table().forEach(field -> piece.add(hash.name(field, view).copy(), hash.value(field, view).copy()));
+        hash.table()
+                .forEach(field -> piece.add(
+                        hash.name(field, view).copy(), hash.value(field, view).copy()));
         piece.end();
         if (hash.timed() > 0) {
             Batch batch = new Batch(out);
             batch.size = ANY_SIZE; // a field that has already expired is deleted immediately
             hash.table().forEach(field -> {
                 if (hash.expireAt(field) != 0) {
-                    batch.add(word("HPEXPIREAT"), name, word(Long.toString(hash.expireAt(field))), word("FIELDS"),
-                            word("1"), hash.name(field, view).copy());
+                    batch.add(
+                            word("HPEXPIREAT"),
+                            name,
+                            word(Long.toString(hash.expireAt(field))),
+                            word("FIELDS"),
+                            word("1"),
+                            hash.name(field, view).copy());
                 }
             });
             batch.end();
@@ -179,7 +195,8 @@ public final class KeyPieces {
         CountedTree.Cursor cursor = new CountedTree.Cursor();
         cursor.seek(set.tree(), 0);
         for (long left = set.size(); left > 0; left--) {
-            piece.add(word(RedisDouble.text(cursor.score())),
+            piece.add(
+                    word(RedisDouble.text(cursor.score())),
                     bytes(elements.memory(), elements.nameOffset(cursor.ref()), elements.nameLength(cursor.ref())));
             if (left > 1) {
                 cursor.next();
@@ -189,9 +206,11 @@ public final class KeyPieces {
     }
 
     private static void stream(Stream stream, byte[] name, Out out) throws IOException {
-        out.sink.piece(List.<byte[][]>of(
-                new byte[][] {word("RESTORE"), name, word("0"), DumpPayload.dumpGroups(stream),
-                word("REPLACE")}), 0);
+        out.sink.piece(
+                List.<byte[][]>of(
+                        new byte[][] {word("RESTORE"), name, word("0"), DumpPayload.dumpGroups(stream), word("REPLACE")
+                        }),
+                0);
         Batch batch = new Batch(out);
         StringView view = new StringView(stream.listpack().memory());
         StreamCursor cursor = stream.range(StreamId.ZERO, StreamId.MAX, false);
@@ -208,8 +227,14 @@ public final class KeyPieces {
             batch.size++;
             batch.add(command);
         }
-        batch.add(word("XSETID"), name, word(stream.last().toString()), word("ENTRIESADDED"),
-                word(Long.toString(stream.entriesAdded())), word("MAXDELETEDID"), word(stream.maxDeleted().toString()));
+        batch.add(
+                word("XSETID"),
+                name,
+                word(stream.last().toString()),
+                word("ENTRIESADDED"),
+                word(Long.toString(stream.entriesAdded())),
+                word("MAXDELETEDID"),
+                word(stream.maxDeleted().toString()));
         batch.end();
     }
 

@@ -47,6 +47,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
     private final Map<Name, Followed> followed = new LinkedHashMap<>();
     /** Followed keys that the executing command has changed. */
     private final Set<Name> touched = new LinkedHashSet<>();
+
     private long behindBytes;
 
     /** The state of a followed value after the last command. */
@@ -68,7 +69,9 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
 
         /** Returns whether the key still holds this value and not a replacement. */
         boolean isAt(Database database, long ref, long nowMillis) {
-            return ref != Keyspace.MISSING && database.type(ref) == type && canFollow(database, ref)
+            return ref != Keyspace.MISSING
+                    && database.type(ref) == type
+                    && canFollow(database, ref)
                     && (deadlineMillis == 0 || deadlineMillis > nowMillis);
         }
     }
@@ -153,13 +156,19 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
     List<byte[]> last(Keyspace keyspace) {
         long now = keyspace.logMillis();
         keyspace.time(now, now);
-        List.copyOf(followed.keySet()).stream().filter(name -> name.find(keyspace) == Keyspace.MISSING)
+        List.copyOf(followed.keySet()).stream()
+                .filter(name -> name.find(keyspace) == Keyspace.MISSING)
                 .forEach(this::resend);
         List<byte[]> piece = behind(behindBytes);
         followed.forEach((name, value) -> {
             byte[] key = name.key();
-            RunCommand.of(now, value.size, value.deadlineMillis == 0 ? words("PERSIST", key)
-                    : words("PEXPIREAT", key, value.deadlineMillis)).addTo(piece, name.database());
+            RunCommand.of(
+                            now,
+                            value.size,
+                            value.deadlineMillis == 0
+                                    ? words("PERSIST", key)
+                                    : words("PEXPIREAT", key, value.deadlineMillis))
+                    .addTo(piece, name.database());
         });
         return piece;
     }

@@ -42,6 +42,7 @@ final class MigrationAttempt {
     private static final int ROUNDS_IN_VAIN = 32;
     /** The largest remainder that is allowed because rounds have made no progress. */
     private static final long LAST_BYTES_IN_VAIN = 2 << 20;
+
     private static final long LAST_BYTES_OF_ONE_SLOT = 64L << 20;
     private static final long VIEW_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -72,7 +73,8 @@ final class MigrationAttempt {
      * @return null if they change faster than they can be sent, so that a smaller batch should be tried
      * @throws IOException if the attempt failed before the fence. In that case, and with null, the slots are unaffected
      */
-    @Nullable Outgoing take() throws IOException, InterruptedException {
+    @Nullable
+    Outgoing take() throws IOException, InterruptedException {
         Outgoing fenced = null;
         try {
             begin();
@@ -101,9 +103,10 @@ final class MigrationAttempt {
             throw new IOException("there is no other group " + next.target());
         }
         int turn = between(now -> now.slots().nextEpoch(next.slots()));
-        long held = ClusterClient.number(ask(next.target(),
-                InternalCommand.SLOT_IMPORT.words("TAKE", Slots.text(row.slotSet()),
-                id, attempt, turn, Slots.text(next.slots()))));
+        long held = ClusterClient.number(ask(
+                next.target(),
+                InternalCommand.SLOT_IMPORT.words(
+                        "TAKE", Slots.text(row.slotSet()), id, attempt, turn, Slots.text(next.slots()))));
         if (held < 0) {
             throw new IOException("group " + next.target() + " does not accept slots now");
         }
@@ -190,8 +193,8 @@ final class MigrationAttempt {
         return between(now -> {
             BitSet order = now.slots().requests().get(next.target());
             if (copy.isLost() || order == null || !order.intersects(next.slots())) {
-                throw new IllegalStateException(copy.isLost() ? "too much data changed during the copy"
-                        : "the migration was cancelled");
+                throw new IllegalStateException(
+                        copy.isLost() ? "too much data changed during the copy" : "the migration was cancelled");
             }
             return what.apply(copy);
         });
@@ -203,7 +206,8 @@ final class MigrationAttempt {
             // Check that the target accepts such values before reading them.
             pieces.probe();
             List<FrozenValue> values = new ArrayList<>();
-            CompletableFuture<Runnable> view = source.freeze(now -> values.addAll(copy.large().freeze(now)));
+            CompletableFuture<Runnable> view =
+                    source.freeze(now -> values.addAll(copy.large().freeze(now)));
             try {
                 if (source.await(view.handle((_, failure) -> failure == null))) {
                     for (FrozenValue value : values) {
@@ -225,7 +229,8 @@ final class MigrationAttempt {
         fencedNanos = source.nanos();
         long done = ClusterClient.number(
                 ask(id, InternalCommand.SLOTS.words("FENCE", attempt, next.target(), Slots.text(next.slots()))));
-        Optional<Outgoing> departure = between(now -> Optional.ofNullable(now.slots().outgoing()));
+        Optional<Outgoing> departure =
+                between(now -> Optional.ofNullable(now.slots().outgoing()));
         if (done != 1 || departure.isEmpty() || departure.get().attempt() != attempt) {
             throw new IOException("the group no longer owns these slots");
         }
@@ -233,23 +238,33 @@ final class MigrationAttempt {
     }
 
     /** Sends the last changes and hands the slots to the target. Returns null if the outcome is unknown. */
-    @Nullable Outcome transferOwnership() throws InterruptedException {
+    @Nullable
+    Outcome transferOwnership() throws InterruptedException {
         try {
             // This replica has applied the fence, and every change before it.
-            Last last = between(now -> copy.isLost() ? Optional.<Last>empty() : Optional.of(
-                    new Last(now.marks().nextId(), now.keyspace().logMillis(), copy.large().last(now.keyspace()),
-                            copy.last()))).orElse(null);
+            Last last = between(now -> copy.isLost()
+                            ? Optional.<Last>empty()
+                            : Optional.of(new Last(
+                                    now.marks().nextId(),
+                                    now.keyspace().logMillis(),
+                                    copy.large().last(now.keyspace()),
+                                    copy.last())))
+                    .orElse(null);
             if (last == null) {
                 return null;
             }
-            List<byte[]> own = InternalCommand.SLOTS.words("OWN", id, attempt, pieces.last(last.commands), last.marks,
-                    last.millis);
+            List<byte[]> own = InternalCommand.SLOTS.words(
+                    "OWN", id, attempt, pieces.last(last.commands), last.marks, last.millis);
             own.addAll(last.keys);
             outcome = SlotMigration.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
             return outcome;
         } catch (IOException e) {
-            LOG.warn("group {}: group {} did not confirm ownership of slots {}, will retry: {}", id,
-                    next.target(), Slots.text(next.slots()), e.getMessage());
+            LOG.warn(
+                    "group {}: group {} did not confirm ownership of slots {}, will retry: {}",
+                    id,
+                    next.target(),
+                    Slots.text(next.slots()),
+                    e.getMessage());
             return null;
         } finally {
             forget();
@@ -263,9 +278,15 @@ final class MigrationAttempt {
     /** Logs the result and returns the time that clients waited, in milliseconds. */
     long report() {
         long millis = Math.ceilDiv(source.nanos() - fencedNanos, 1_000_000);
-        LOG.info("group {}: slots {} {} group {}: {} keys, {} bytes; their clients waited for {} ms", id,
-                Slots.text(next.slots()), outcome == Outcome.OWNED ? "are in" : "were sent to", next.target(),
-                copy.sentKeys(), pieces.sentBytes(), millis);
+        LOG.info(
+                "group {}: slots {} {} group {}: {} keys, {} bytes; their clients waited for {} ms",
+                id,
+                Slots.text(next.slots()),
+                outcome == Outcome.OWNED ? "are in" : "were sent to",
+                next.target(),
+                copy.sentKeys(),
+                pieces.sentBytes(),
+                millis);
         return millis;
     }
 }

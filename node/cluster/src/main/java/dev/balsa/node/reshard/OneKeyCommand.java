@@ -51,7 +51,8 @@ final class OneKeyCommand {
      *
      * @param before the value's size before the command; {@code after} is its size afterwards
      */
-    @Nullable List<byte[]> words(long before, long after) {
+    @Nullable
+    List<byte[]> words(long before, long after) {
         long taken = before - after;
         String word = command.word();
         return switch (word) {
@@ -67,8 +68,13 @@ final class OneKeyCommand {
             case "XREADGROUP" -> readGroup();
             case "XCLAIM", "XAUTOCLAIM", "XDELEX", "XACKDEL", "HGETDEL", "HSETEX" -> asSent();
             case "SORT" -> null;
-            default -> command.export() == Export.AS_SENT && !command.runsScript() && namesNoOtherKey()
-                    && !InternalCommand.isInternal(command.spec().name()) ? asSent() : null;
+            default ->
+                command.export() == Export.AS_SENT
+                                && !command.runsScript()
+                                && namesNoOtherKey()
+                                && !InternalCommand.isInternal(command.spec().name())
+                        ? asSent()
+                        : null;
         };
     }
 
@@ -103,8 +109,8 @@ final class OneKeyCommand {
 
     private @Nullable List<byte[]> moved(String pop, String push, long taken) {
         if (isKey(1) && isKey(2)) {
-            return RequestBytes.words("LMOVE", key, key, pop.equals("LPOP") ? "LEFT" : "RIGHT",
-                    push.equals("LPUSH") ? "LEFT" : "RIGHT");
+            return RequestBytes.words(
+                    "LMOVE", key, key, pop.equals("LPOP") ? "LEFT" : "RIGHT", push.equals("LPUSH") ? "LEFT" : "RIGHT");
         }
         return taken >= 0 ? popped(pop, taken) : withReplied(push);
     }

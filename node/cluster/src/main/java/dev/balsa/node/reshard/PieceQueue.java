@@ -80,7 +80,8 @@ final class PieceQueue {
 
     private void pace(long bytes) throws IOException, InterruptedException {
         long now = source.nanos();
-        dueNanos = now + Math.max(dueNanos - now, -SAVED_NANOS_MAX)
+        dueNanos = now
+                + Math.max(dueNanos - now, -SAVED_NANOS_MAX)
                 + TimeUnit.SECONDS.toNanos(bytes) / source.limits().bytesPerSecond();
         await(ON_THEIR_WAY - 1);
         source.rest(Math.max(0, dueNanos - source.nanos()));

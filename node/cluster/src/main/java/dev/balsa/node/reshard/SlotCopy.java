@@ -23,6 +23,7 @@ final class SlotCopy {
     private static final int KEY_BYTES = 256;
     /** The sample size for estimating the size of the changed keys. */
     private static final int WEIGHED_MAX = 1_024;
+
     private static final int PAGE = 16;
     private static final byte[] GONE = {};
 
@@ -134,7 +135,9 @@ final class SlotCopy {
         for (var names = changed.all().iterator(); names.hasNext() && weighed < WEIGHED_MAX; weighed++) {
             Name name = names.next();
             long ref = name.find(keyspace);
-            values += ref == Keyspace.MISSING ? 0 : keyspace.database(name.database()).memoryBytes(ref);
+            values += ref == Keyspace.MISSING
+                    ? 0
+                    : keyspace.database(name.database()).memoryBytes(ref);
         }
         return bytes + values * changed.size() / Math.max(1, weighed);
     }
@@ -145,8 +148,7 @@ final class SlotCopy {
         room -= KEY_BYTES;
         boolean gone = ref == Keyspace.MISSING;
         if (gone || fenced || !large.tryAdd(name, from, ref)) {
-            byte[] value = gone ? GONE
-                    : Objects.requireNonNull(HintedPayload.copy(from, ref, Integer.MAX_VALUE, true));
+            byte[] value = gone ? GONE : Objects.requireNonNull(HintedPayload.copy(from, ref, Integer.MAX_VALUE, true));
             piece.addAll(words(name.database(), name.key(), gone ? 0 : from.expireAtMillis(ref), value));
             room -= name.key().length + value.length;
         }

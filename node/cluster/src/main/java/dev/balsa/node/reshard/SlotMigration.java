@@ -31,6 +31,7 @@ public final class SlotMigration {
     private long attempts;
     /** The maximum batch size, reduced after a batch whose keys changed faster than they could be sent. */
     private int slotsMax = Slots.COUNT;
+
     private volatile String doing = "";
     private long pauseMaxMillis;
 
@@ -69,12 +70,14 @@ public final class SlotMigration {
 
     private boolean step(long term) throws IOException, InterruptedException {
         // This read includes everything that earlier leaders have written.
-        Optional<Outgoing> waiting = source.await(source.newest(now -> Optional.ofNullable(now.slots().outgoing())));
+        Optional<Outgoing> waiting = source.await(
+                source.newest(now -> Optional.ofNullable(now.slots().outgoing())));
         if (waiting.isPresent()) {
             end(waiting.get(), null);
             return true;
         }
-        Next next = source.await(source.between(now -> Optional.ofNullable(next(now)))).orElse(null);
+        Next next = source.await(source.between(now -> Optional.ofNullable(next(now))))
+                .orElse(null);
         if (next == null) {
             return false;
         }
@@ -151,8 +154,10 @@ public final class SlotMigration {
         Outcome outcome = heard;
         while (outcome == null) {
             try {
-                outcome = SlotMigration.outcome(source.await(source.ask(fenced.target(),
-                        InternalCommand.SLOTS.words("REFUSE", source.id(), fenced.attempt())), ANSWER_MILLIS));
+                outcome = SlotMigration.outcome(source.await(
+                        source.ask(
+                                fenced.target(), InternalCommand.SLOTS.words("REFUSE", source.id(), fenced.attempt())),
+                        ANSWER_MILLIS));
             } catch (IOException e) {
                 if (!source.leadership().isLeader()) {
                     throw e;
@@ -163,15 +168,17 @@ public final class SlotMigration {
         if (outcome == Outcome.OWNED) {
             source.moved(fenced);
         }
-        source.await(source.ask(source.id(),
+        source.await(source.ask(
+                source.id(),
                 outcome == Outcome.OWNED ? given(fenced) : InternalCommand.SLOTS.words("KEPT", fenced.attempt())));
     }
 
     /** The change feed needs the handover time, which determines the expirations that the source reports. */
     private List<byte[]> given(Outgoing fenced) throws IOException, InterruptedException {
-        boolean timed = source.policy().hasFeed()
-                && source.await(source.between(now -> now.supports(Feature.TIMED_HANDOVER)));
-        return timed ? InternalCommand.SLOTS.words("GIVEN", fenced.attempt(), handoverMillis(fenced.target()))
+        boolean timed =
+                source.policy().hasFeed() && source.await(source.between(now -> now.supports(Feature.TIMED_HANDOVER)));
+        return timed
+                ? InternalCommand.SLOTS.words("GIVEN", fenced.attempt(), handoverMillis(fenced.target()))
                 : InternalCommand.SLOTS.words("GIVEN", fenced.attempt());
     }
 

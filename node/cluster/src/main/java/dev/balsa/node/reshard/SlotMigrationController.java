@@ -1,7 +1,5 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proto.resp.RequestBytes.words;
-
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.ControllerLoop;
@@ -53,7 +51,10 @@ public final class SlotMigrationController implements Controller {
 
     private record Seen(boolean sends, SortedMap<Integer, Long> arriving, long progress, BitSet held) {
         static Seen of(SlotStates slots) {
-            return new Seen(slots.outgoing() != null || !slots.requests().isEmpty(), slots.open(), slots.progress(),
+            return new Seen(
+                    slots.outgoing() != null || !slots.requests().isEmpty(),
+                    slots.open(),
+                    slots.progress(),
                     slots.held());
         }
     }
@@ -135,8 +136,7 @@ public final class SlotMigrationController implements Controller {
         watch.progress = seen.progress;
         if (watch.roundsWithoutProgress > ROUNDS_WITHOUT_PROGRESS) {
             for (Map.Entry<Integer, Long> arrival : seen.arriving.entrySet()) {
-                cluster.call(group.id(),
-                        InternalCommand.SLOTS.words("REFUSE", arrival.getKey(), arrival.getValue()));
+                cluster.call(group.id(), InternalCommand.SLOTS.words("REFUSE", arrival.getKey(), arrival.getValue()));
             }
         }
     }

@@ -9,7 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LeaderTableTest {
-    private final LeaderTable leaders = new LeaderTable(new ClusterMap(1,
+    private final LeaderTable leaders = new LeaderTable(new ClusterMap(
+            1,
             List.of(new ClusterMap.Node("a", "127.0.0.1", 1, 2, 3), new ClusterMap.Node("b", "127.0.0.1", 4, 5, 6)),
             List.of(new ClusterMap.Group(7, List.of(new SlotRange(0, 16_383)), List.of("a", "b")))));
 
@@ -24,6 +25,9 @@ class LeaderTableTest {
         leaders.onLeader(7, 1, "127.0.0.1:3");
         assertThat(told).containsExactly(1L, 2L, 2L);
         assertThat(leaders.leaderChanges(7)).isEqualTo(2);
-        assertThat(leaders.leader(7)).isNotNull().extracting(ClusterMap.Node::id).isEqualTo("b");
+        assertThat(leaders.leader(7))
+                .isNotNull()
+                .extracting(ClusterMap.Node::id)
+                .isEqualTo("b");
     }
 }

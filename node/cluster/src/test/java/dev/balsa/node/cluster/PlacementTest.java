@@ -46,7 +46,8 @@ final class PlacementTest {
     private static Map<String, Integer> counts(ClusterMap map) {
         Map<String, Integer> counts = new TreeMap<>();
         map.nodes().forEach(node -> counts.put(node.id(), 0));
-        map.groups().stream().filter(group -> group.id() != 0)
+        map.groups().stream()
+                .filter(group -> group.id() != 0)
                 .forEach(group -> group.members().forEach(node -> counts.merge(node, 1, Integer::sum)));
         return counts;
     }
@@ -55,7 +56,8 @@ final class PlacementTest {
     void each_node_has_as_many_replicas_and_the_first_group_is_everywhere() {
         ClusterMap placed = place(map(5, 6), THREE, zones(map(5, 6)));
         assertThat(placed.groups().getFirst().members()).hasSize(5);
-        assertThat(placed.groups().subList(1, 6)).allMatch(group -> group.members().size() == 3);
+        assertThat(placed.groups().subList(1, 6))
+                .allMatch(group -> group.members().size() == 3);
         assertThat(counts(placed).values()).containsOnly(3);
         assertThat(place(placed, THREE, zones(placed))).isEqualTo(placed);
         assertThat(place(placed, PlacementPolicy.Spread.ALL, Map.of()).groups())
@@ -80,7 +82,8 @@ final class PlacementTest {
         assertThat(counts(balanced).get("n4")).isEqualTo(4);
         assertThat(moved(joined, balanced)).isEqualTo(4);
         ClusterMap left = Placement.left(balanced, "n0", THREE, Map.of());
-        assertThat(left.groups().subList(1, 9)).allMatch(group -> group.members().size() == 3);
+        assertThat(left.groups().subList(1, 9))
+                .allMatch(group -> group.members().size() == 3);
         assertThat(moved(balanced, left)).isEqualTo(counts(balanced).get("n0"));
         ClusterMap replaced = Placement.replaced(balanced, "n0", "n4");
         assertThat(replaced.node("n0")).isNull();
@@ -91,9 +94,12 @@ final class PlacementTest {
         ClusterMap few = place(map(4, 3), THREE, zones(map(4, 3)));
         List<ClusterMap.Group> all = Placement.of(few, PlacementPolicy.Spread.ALL, Map.of());
         Map<String, Long> room = new TreeMap<>(Map.of("n0", 10L, "n1", 10L, "n2", 10L, "n3", 10L));
-        assertThat(Placement.full(few.groups(), all, Map.of(0, 99L, 1, 10L, 2, 10L), room)).isEmpty();
-        assertThat(Placement.full(few.groups(), all, Map.of(1, 11L, 2, 11L), room)).isNotEmpty();
-        assertThat(Placement.full(few.groups(), few.groups(), Map.of(1, 11L), Map.of())).isEmpty();
+        assertThat(Placement.full(few.groups(), all, Map.of(0, 99L, 1, 10L, 2, 10L), room))
+                .isEmpty();
+        assertThat(Placement.full(few.groups(), all, Map.of(1, 11L, 2, 11L), room))
+                .isNotEmpty();
+        assertThat(Placement.full(few.groups(), few.groups(), Map.of(1, 11L), Map.of()))
+                .isEmpty();
     }
 
     @Test
@@ -114,13 +120,14 @@ final class PlacementTest {
                 told[i] = "z" + random.nextInt(4);
             }
             Map<String, String> zones = zones(map, told);
-            PlacementPolicy.Spread desired = new PlacementPolicy.Spread(1 + 2 * random.nextInt(3),
-                    random.nextBoolean() ? "" : "n" + random.nextInt(9));
+            PlacementPolicy.Spread desired = new PlacementPolicy.Spread(
+                    1 + 2 * random.nextInt(3), random.nextBoolean() ? "" : "n" + random.nextInt(9));
             ClusterMap placed = place(map, desired, zones);
             zones.keySet().removeIf(node -> zones.size() > 1 && random.nextInt(4) == 0);
             ClusterMap again = place(placed, desired, zones);
             assertThat(place(again, desired, zones)).isEqualTo(again);
-            for (ClusterMap.Group group : again.groups().subList(1, again.groups().size())) {
+            for (ClusterMap.Group group :
+                    again.groups().subList(1, again.groups().size())) {
                 assertThat(new HashSet<>(group.members())).hasSize(Math.min(desired.replicas(), zones.size()));
                 assertThat(zones.keySet()).containsAll(group.members());
             }

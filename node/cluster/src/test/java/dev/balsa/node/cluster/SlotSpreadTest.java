@@ -23,7 +23,8 @@ class SlotSpreadTest {
 
     private int move(int... staying) {
         int moved = 0;
-        for (SlotSpread.Move move : SlotSpread.of(held, IntStream.of(staying).boxed().toList())) {
+        for (SlotSpread.Move move :
+                SlotSpread.of(held, IntStream.of(staying).boxed().toList())) {
             assertThat(move.slots().isEmpty()).isFalse();
             slots(move.source()).andNot(move.slots());
             slots(move.target()).or(move.slots());
@@ -38,8 +39,8 @@ class SlotSpreadTest {
         hold(1, "");
         hold(5, "");
         assertThat(move(0, 1, 5)).isEqualTo(10_922);
-        assertThat(held.values()).containsExactly(
-                Slots.parse("0-5461"), Slots.parse("5462-10922"), Slots.parse("10923-16383"));
+        assertThat(held.values())
+                .containsExactly(Slots.parse("0-5461"), Slots.parse("5462-10922"), Slots.parse("10923-16383"));
         assertThat(move(0, 1, 5)).isZero();
     }
 

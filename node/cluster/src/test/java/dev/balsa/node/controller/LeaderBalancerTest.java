@@ -120,10 +120,12 @@ class LeaderBalancerTest {
     @Test
     void a_drained_node_leads_nothing_and_a_desired_one_what_it_is_to() {
         ClusterMap map = map(List.of("c", "a", "b"));
-        PlacementPolicy policy = PlacementPolicy.NONE.drain("a", true).lead(1, "b").lead(2, "a");
+        PlacementPolicy policy =
+                PlacementPolicy.NONE.drain("a", true).lead(1, "b").lead(2, "a");
         assertThat(map.groups().stream().map(group -> PreferredLeaders.of(map, group, policy)))
                 .containsExactly("b", "b", "c", "c", "b", "c");
-        assertThat(PreferredLeaders.of(map, map.groups().getFirst(), policy.drain("b", true).drain("c", true)))
+        assertThat(PreferredLeaders.of(
+                        map, map.groups().getFirst(), policy.drain("b", true).drain("c", true)))
                 .isEmpty();
     }
 
@@ -154,8 +156,9 @@ class LeaderBalancerTest {
     }
 
     private static ClusterMap map(List<String> names, UnaryOperator<String> hostOf) {
-        List<ClusterMap.Node> nodes =
-                names.stream().map(name -> new ClusterMap.Node(name, hostOf.apply(name), 1, 2, 3)).toList();
+        List<ClusterMap.Node> nodes = names.stream()
+                .map(name -> new ClusterMap.Node(name, hostOf.apply(name), 1, 2, 3))
+                .toList();
         List<ClusterMap.Group> groups = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             groups.add(new ClusterMap.Group(i, List.of(new SlotRange(i, i)), names));
@@ -215,9 +218,20 @@ class LeaderBalancerTest {
 
         @Override
         public GroupStatus status() {
-            return new GroupStatus("leader", term, "node1:1", 500, 1_000, 1_000, 1_000, 499, 0, List.of(
-                    new GroupStatus.Follower(preferred, 1_000 - lag, lag, alive),
-                    new GroupStatus.Follower("other:1", otherMatch, 1_000 - otherMatch, true)), null);
+            return new GroupStatus(
+                    "leader",
+                    term,
+                    "node1:1",
+                    500,
+                    1_000,
+                    1_000,
+                    1_000,
+                    499,
+                    0,
+                    List.of(
+                            new GroupStatus.Follower(preferred, 1_000 - lag, lag, alive),
+                            new GroupStatus.Follower("other:1", otherMatch, 1_000 - otherMatch, true)),
+                    null);
         }
 
         @Override

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Branches {
     /** Bounds the replies that no frontend has acknowledged. The oldest are dropped. */
     private static final long REPLIES_MAX_BYTES = 8 << 20;
+
     private static final int REPLY_OVERHEAD_BYTES = 96;
 
     private final LinkedHashMap<Long, Branch> prepared = new LinkedHashMap<>();

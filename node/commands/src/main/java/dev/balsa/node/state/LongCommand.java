@@ -24,12 +24,14 @@ public final class LongCommand {
     private int arrived;
     /** The ID of the newest long command; 0 if there has never been one. */
     private long id;
+
     private long term;
     private long entryTerm;
     private @Nullable Bytes offered;
     private long offeredId;
     /** True if the bytes are shared with the leader's request, and are therefore already complete. */
     private boolean shared;
+
     private boolean prepared;
 
     LongCommand(Slabs slabs) {

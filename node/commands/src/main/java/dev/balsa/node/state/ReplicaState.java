@@ -116,7 +116,8 @@ public final class ReplicaState implements AutoCloseable {
     /** Returns a second state for temporary copies of keys. It is not replicated, and its user leaves it empty. */
     public ReplicaState scratch() {
         if (scratch == null) {
-            scratch = new ReplicaState(keyspace.databases(), keyspace.slabs().memory().byteSize());
+            scratch = new ReplicaState(
+                    keyspace.databases(), keyspace.slabs().memory().byteSize());
         }
         scratch.keyspace.time(keyspace.logMillis(), keyspace.nowMillis());
         scratch.keyspace.limits(keyspace.limits());
@@ -155,8 +156,12 @@ public final class ReplicaState implements AutoCloseable {
 
     /** Returns the part of the Java heap that grows with the state. */
     public long heapBytes() {
-        return keyspace.space().heapBytes() + indexes.heapBytes() + scripts.heapBytes() + marks.heapBytes()
-                + waiters.heapBytes() + readers.heapBytes();
+        return keyspace.space().heapBytes()
+                + indexes.heapBytes()
+                + scripts.heapBytes()
+                + marks.heapBytes()
+                + waiters.heapBytes()
+                + readers.heapBytes();
     }
 
     /** Opens a view of the whole state; see {@link Keyspace#snapshot}. */
@@ -176,7 +181,10 @@ public final class ReplicaState implements AutoCloseable {
     private final class Observer implements KeyObserver {
         @Override
         public boolean isActive() {
-            return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || transactions.remoteKeys().areHere()
+            return !marks.isEmpty()
+                    || !waiters.isEmpty()
+                    || !readers.isEmpty()
+                    || transactions.remoteKeys().areHere()
                     || indexes.isActive();
         }
 

@@ -27,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 public final class Scripts {
     /** The heap of compiled code for each byte of its source. Usual code takes about 10, and dense code 31. */
     public static final int COMPILED_FACTOR = 32;
+
     private static final int OVERHEAD_BYTES = 160;
 
     private final LinkedHashMap<String, Script> loaded = new LinkedHashMap<>();
     /** In LRU order, the most recently used last. */
     private final LinkedHashMap<String, Script> evaluated = new LinkedHashMap<>();
+
     private final FunctionLibraries libraries;
     private ScriptLimits limits = ScriptLimits.DEFAULT;
     private long loadedBytes;
@@ -113,7 +115,8 @@ public final class Scripts {
      * an eighth of the heap budget.
      */
     public void evaluated(Script script, MemoryAccount account) {
-        if (loaded.containsKey(script.sha) || !evaluated.isEmpty() && evaluated.lastEntry().getValue() == script) {
+        if (loaded.containsKey(script.sha)
+                || !evaluated.isEmpty() && evaluated.lastEntry().getValue() == script) {
             return;
         }
         Script known = evaluated.remove(script.sha);
@@ -205,7 +208,10 @@ public final class Scripts {
     }
 
     private static byte[] encode(List<List<Script>> kinds) {
-        long size = kinds.stream().flatMap(List::stream).mapToLong(script -> Integer.BYTES + script.body.length).sum();
+        long size = kinds.stream()
+                .flatMap(List::stream)
+                .mapToLong(script -> Integer.BYTES + script.body.length)
+                .sum();
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size + (long) Integer.BYTES * kinds.size()));
         for (List<Script> kind : kinds) {
             out.putInt(kind.size());

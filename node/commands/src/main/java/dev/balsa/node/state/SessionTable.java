@@ -39,10 +39,12 @@ import org.jspecify.annotations.Nullable;
 public final class SessionTable {
     /** Longer replies are not cached. */
     private static final int REPLY_MAX_BYTES = 64 << 10;
+
     private static final int GENERATION_COMMANDS = 8192;
     private static final int GENERATION_BYTES = 1 << 20;
     /** A session that is idle for this long is assumed to be abandoned. */
     private static final long AGE_MAX_MILLIS = 600_000;
+
     private static final int LOST = -1;
     private static final int REUSED_MAX_BYTES = 4 << 10;
     private static final int ENDED = 1;
@@ -64,8 +66,7 @@ public final class SessionTable {
 
     /** Replies in execution order, each as sequence number (8), repeat count (4), length (4) and bytes. */
     private static final class Generation {
-        private static final VarHandle LONG =
-                MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+        private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
         private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
         private static final int MORE_AT = 8;
         private static final int SIZE_AT = 12;
@@ -112,7 +113,8 @@ public final class SessionTable {
         /** Extends the last record and returns true if the sequence number follows it and the reply is equal. */
         private boolean repeats(long number, byte[] reply, int size) {
             int more = (int) INT.get(bytes, last + MORE_AT) + 1;
-            if ((int) INT.get(bytes, last + SIZE_AT) != size || (long) LONG.get(bytes, last) + more != number
+            if ((int) INT.get(bytes, last + SIZE_AT) != size
+                    || (long) LONG.get(bytes, last) + more != number
                     || !equalsLast(reply, size)) {
                 return false;
             }
@@ -175,6 +177,7 @@ public final class SessionTable {
         private long lastMillis;
         /** The cache is incomplete for sequence numbers up to this one. */
         private long forgotten;
+
         private Generation younger = new Generation();
         private Generation older = new Generation();
 
@@ -337,7 +340,8 @@ public final class SessionTable {
         for (Session sender : all.values()) {
             size += sender.savedBytes();
         }
-        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(size)).putLong(sweptMillis).putInt(waiting.size());
+        ByteBuffer to =
+                ByteBuffer.allocate(Math.toIntExact(size)).putLong(sweptMillis).putInt(waiting.size());
         waiting.forEach((waiter, one) -> to.putLong(waiter).putLong(one.sender).putLong(one.number));
         all.values().forEach(sender -> sender.save(to));
         return to.array();

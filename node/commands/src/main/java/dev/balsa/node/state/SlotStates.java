@@ -60,7 +60,11 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
     };
 
     /** The outcome of an attempt, as decided by the target. */
-    public enum Outcome { OPEN, OWNED, REFUSED }
+    public enum Outcome {
+        OPEN,
+        OWNED,
+        REFUSED
+    }
 
     /** The state of incoming migrations from one source group. */
     private static final class Incoming {
@@ -102,6 +106,7 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
     private Listener listener = _ -> {};
     /** The handover history, which is recorded from cluster version 3 on. */
     private int handovers;
+
     private BitSet beforeHandovers = new BitSet();
     private final TreeMap<Integer, Long> arrivalMillis = new TreeMap<>();
     private long departureMillis;

@@ -30,57 +30,107 @@ import java.util.function.UnaryOperator;
  * @param afterKeys whether the section is restored after the keys, because loading a key would affect it
  */
 record StateSection(
-        String field, Function<ReplicaState, Image> capture, BiConsumer<ReplicaState, byte[]> restore,
+        String field,
+        Function<ReplicaState, Image> capture,
+        BiConsumer<ReplicaState, byte[]> restore,
         boolean afterKeys) {
     private static final byte[] EMPTY = {};
 
     /** All sections, in the order of the file. */
     static final List<StateSection> ALL = List.of(
-            of("balsa-encoding-limits", state -> stored(text(state.keyspace().limits().values())),
-                    (state, field) -> state.keyspace().limits(
-                            EncodingLimits.of(numbers(field).stream().map(Long::intValue).toList()))),
-            of("balsa-watched", state -> stored(state.marks().toBytes()),
-                    (state, field) -> state.marks().restore(field)).restoredAfterKeys(),
-            of("balsa-waiting", state -> digested(state.waiters().toBytes(), Waiters::digested),
-                    (state, field) -> state.waiters().restore(field)).restoredAfterKeys(),
-            metadata("balsa-users", all -> all.users().version() > 0 ? all.users().toBytes() : EMPTY,
+            of(
+                    "balsa-encoding-limits",
+                    state -> stored(text(state.keyspace().limits().values())),
+                    (state, field) -> state.keyspace()
+                            .limits(EncodingLimits.of(
+                                    numbers(field).stream().map(Long::intValue).toList()))),
+            of(
+                            "balsa-watched",
+                            state -> stored(state.marks().toBytes()),
+                            (state, field) -> state.marks().restore(field))
+                    .restoredAfterKeys(),
+            of(
+                            "balsa-waiting",
+                            state -> digested(state.waiters().toBytes(), Waiters::digested),
+                            (state, field) -> state.waiters().restore(field))
+                    .restoredAfterKeys(),
+            metadata(
+                    "balsa-users",
+                    all -> all.users().version() > 0 ? all.users().toBytes() : EMPTY,
                     (all, field) -> all.with(SharedUsers.of(field))),
-            metadata("balsa-map", all -> all.map().epoch() > 0 ? all.map().bytes() : EMPTY,
-                    (all, field) -> all.with(new SharedMap(ClusterMapCodec.decode(field).epoch(), field))),
-            metadata("balsa-stop-lease",
-                    all -> all.stopLease().equals(RestartLease.NONE) ? EMPTY : all.stopLease().toBytes(),
+            metadata(
+                    "balsa-map",
+                    all -> all.map().epoch() > 0 ? all.map().bytes() : EMPTY,
+                    (all, field) ->
+                            all.with(new SharedMap(ClusterMapCodec.decode(field).epoch(), field))),
+            metadata(
+                    "balsa-stop-lease",
+                    all -> all.stopLease().equals(RestartLease.NONE)
+                            ? EMPTY
+                            : all.stopLease().toBytes(),
                     (all, field) -> all.with(RestartLease.of(field))),
-            metadata("balsa-groups", all -> all.groups().version() > 0 ? all.groups().toBytes() : EMPTY,
+            metadata(
+                    "balsa-groups",
+                    all -> all.groups().version() > 0 ? all.groups().toBytes() : EMPTY,
                     (all, field) -> all.with(ClusterSpec.of(field))),
-            metadata("balsa-config", all -> all.config().version() > 0 ? all.config().toBytes() : EMPTY,
+            metadata(
+                    "balsa-config",
+                    all -> all.config().version() > 0 ? all.config().toBytes() : EMPTY,
                     (all, field) -> all.with(SharedConfig.of(field))),
-            of(SourcePosition.FIELD, state -> stored(state.source().toBytes()),
+            of(
+                    SourcePosition.FIELD,
+                    state -> stored(state.source().toBytes()),
                     (state, field) -> state.source().restore(field)),
-            of(SlotStates.FIELD, state -> digested(state.slots().toBytes(), bytes -> bytes),
-                    (state, field) -> state.slots().restore(field)).restoredAfterKeys(),
-            of("balsa-senders", state -> digested(state.sessions().toBytes(), SessionTable::withoutReplies),
+            of(
+                            SlotStates.FIELD,
+                            state -> digested(state.slots().toBytes(), bytes -> bytes),
+                            (state, field) -> state.slots().restore(field))
+                    .restoredAfterKeys(),
+            of(
+                    "balsa-senders",
+                    state -> digested(state.sessions().toBytes(), SessionTable::withoutReplies),
                     (state, field) -> state.sessions().restore(field)),
-            of("balsa-loans", state -> digested(state.transactions().toBytes(), TransactionTable::withoutReplies),
+            of(
+                    "balsa-loans",
+                    state -> digested(state.transactions().toBytes(), TransactionTable::withoutReplies),
                     (state, field) -> state.transactions().restore(field)),
-            of("balsa-branches", state -> digested(state.branches().preparedBytes(), bytes -> bytes),
+            of(
+                    "balsa-branches",
+                    state -> digested(state.branches().preparedBytes(), bytes -> bytes),
                     (state, field) -> state.branches().restorePrepared(field)),
-            of("balsa-branch-replies", state -> stored(state.branches().replyBytes()),
+            of(
+                    "balsa-branch-replies",
+                    state -> stored(state.branches().replyBytes()),
                     (state, field) -> state.branches().restoreReplies(field)),
-            of("balsa-scripts", state -> new Encoded(state.scripts().capture(), bytes -> bytes),
+            of(
+                    "balsa-scripts",
+                    state -> new Encoded(state.scripts().capture(), bytes -> bytes),
                     (state, field) -> state.scripts().restore(field)),
-            of("balsa-undeclared-keys", state -> digested(state.undeclaredKeyUses().toBytes(), bytes -> bytes),
+            of(
+                    "balsa-undeclared-keys",
+                    state -> digested(state.undeclaredKeyUses().toBytes(), bytes -> bytes),
                     (state, field) -> state.undeclaredKeyUses().restore(field)),
             flag("balsa-as-7.2", ClusterVersion.V2),
             flag("balsa-level-3", ClusterVersion.V3),
-            of("balsa-cluster-version",
-                    state -> stored(state.version().isBelow(ClusterVersion.V4) ? EMPTY
-                            : text(List.of(state.version().number()))),
-                    (state, field) -> state.raiseVersion(ClusterVersion.of(numbers(field).getFirst()))),
-            of("balsa-script-limits", state -> stored(text(state.scripts().limits().values())),
+            of(
+                    "balsa-cluster-version",
+                    state -> stored(
+                            state.version().isBelow(ClusterVersion.V4)
+                                    ? EMPTY
+                                    : text(List.of(state.version().number()))),
+                    (state, field) ->
+                            state.raiseVersion(ClusterVersion.of(numbers(field).getFirst()))),
+            of(
+                    "balsa-script-limits",
+                    state -> stored(text(state.scripts().limits().values())),
                     (state, field) -> state.scripts().limits(ScriptLimits.of(numbers(field)))),
-            of("balsa-long-command", state -> stored(state.longCommand().head()),
+            of(
+                    "balsa-long-command",
+                    state -> stored(state.longCommand().head()),
                     (state, field) -> state.longCommand().restoreHead(field)),
-            of("balsa-long-command-bytes", state -> state.longCommand().captureBytes(),
+            of(
+                    "balsa-long-command-bytes",
+                    state -> state.longCommand().captureBytes(),
                     (state, field) -> state.longCommand().restorePiece(field)));
 
     /** A point-in-time image of a section. Any thread may use it. */
@@ -117,15 +167,21 @@ record StateSection(
         return new StateSection(field, capture, restore, true);
     }
 
-    private static StateSection metadata(String field, Function<ClusterMetadata, byte[]> encode,
+    private static StateSection metadata(
+            String field,
+            Function<ClusterMetadata, byte[]> encode,
             BiFunction<ClusterMetadata, byte[], ClusterMetadata> decode) {
-        return of(field, state -> stored(encode.apply(state.cluster())),
+        return of(
+                field,
+                state -> stored(encode.apply(state.cluster())),
                 (state, bytes) -> state.cluster(decode.apply(state.cluster(), bytes)));
     }
 
     /** Returns the section in which the releases before cluster version 4 look for a version. */
     private static StateSection flag(String field, ClusterVersion version) {
-        return of(field, state -> stored(state.version().isBelow(version) ? EMPTY : new byte[] {'1'}),
+        return of(
+                field,
+                state -> stored(state.version().isBelow(version) ? EMPTY : new byte[] {'1'}),
                 (state, _) -> state.raiseVersion(version));
     }
 
@@ -143,6 +199,8 @@ record StateSection(
     }
 
     private static List<Long> numbers(byte[] field) {
-        return Arrays.stream(new String(field, StandardCharsets.US_ASCII).split(" ", -1)).map(Long::valueOf).toList();
+        return Arrays.stream(new String(field, StandardCharsets.US_ASCII).split(" ", -1))
+                .map(Long::valueOf)
+                .toList();
     }
 }

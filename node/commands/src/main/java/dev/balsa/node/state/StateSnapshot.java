@@ -25,7 +25,8 @@ public final class StateSnapshot implements AuxFields, AutoCloseable {
     private final Snapshot data;
 
     StateSnapshot(ReplicaState state) {
-        StateSection.ALL.forEach(section -> sections.put(section.field(), section.capture().apply(state)));
+        StateSection.ALL.forEach(
+                section -> sections.put(section.field(), section.capture().apply(state)));
         data = state.keyspace().snapshot();
     }
 

@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionTable {
     /** A commit (SETTLE) of a transaction that began this long ago in log time is rejected. */
     private static final long COMMIT_MAX_MILLIS = 1_800_000;
+
     private static final long ABORT_RETENTION_MILLIS = 2 * COMMIT_MAX_MILLIS;
     /** Longer replies are not cached for a frontend that has not received them. */
     static final int REPLY_MAX_BYTES = 64 << 10;
@@ -57,6 +58,7 @@ public final class TransactionTable {
     public static final int WHOLE = Slots.COUNT;
     /** As the expiry time of a {@link Change}, marks a command on whole databases, whose RESP encoding is the value. */
     public static final long COMMAND = -1;
+
     private static final int UNHEARD_MAX = 1024;
 
     private final LinkedHashMap<Long, Prepared> prepared = new LinkedHashMap<>();
@@ -94,7 +96,8 @@ public final class TransactionTable {
 
     /** Returns a copy of the reply that starts at {@code from}, or null if it is too long to be cached. */
     public static byte @Nullable [] replyToKeep(RespWriter reply, int from) {
-        return !reply.isInArray() || reply.length() - from > REPLY_MAX_BYTES ? null
+        return !reply.isInArray() || reply.length() - from > REPLY_MAX_BYTES
+                ? null
                 : Arrays.copyOfRange(reply.array(), from, reply.length());
     }
 
@@ -195,7 +198,9 @@ public final class TransactionTable {
      */
     public boolean mayCommit(long id, long beganMillis, long nowMillis) {
         seen = true;
-        return !committed.containsKey(id) && !unheard.containsKey(id) && !voids.containsKey(id)
+        return !committed.containsKey(id)
+                && !unheard.containsKey(id)
+                && !voids.containsKey(id)
                 && nowMillis - beganMillis < COMMIT_MAX_MILLIS;
     }
 

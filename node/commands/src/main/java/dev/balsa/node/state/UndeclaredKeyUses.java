@@ -18,6 +18,7 @@ public final class UndeclaredKeyUses {
 
     /** By script, the most recent last. */
     private final LinkedHashMap<String, Use> uses = new LinkedHashMap<>();
+
     private final LinkedHashSet<String> trusted = new LinkedHashSet<>();
     /**
      * The last such access of a script.
@@ -52,7 +53,9 @@ public final class UndeclaredKeyUses {
 
     /** Returns the uses of the last seven days. */
     public List<Use> recent(long nowMillis) {
-        return uses.values().stream().filter(use -> nowMillis - use.logMillis < RETENTION_MILLIS).toList();
+        return uses.values().stream()
+                .filter(use -> nowMillis - use.logMillis < RETENTION_MILLIS)
+                .toList();
     }
 
     public void clear() {
@@ -69,7 +72,8 @@ public final class UndeclaredKeyUses {
     }
 
     void restore(byte[] bytes) {
-        for (String line : new String(bytes, StandardCharsets.ISO_8859_1).lines().toList()) {
+        for (String line :
+                new String(bytes, StandardCharsets.ISO_8859_1).lines().toList()) {
             String[] words = line.split(" ", 3);
             if (words.length == 1) {
                 trusted.add(line);

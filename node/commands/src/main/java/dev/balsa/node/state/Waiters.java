@@ -42,6 +42,7 @@ public final class Waiters {
     private static final int NO_GROUP = -1;
     /** The heap of a waiter, and of each of its keys if it is the only waiter there. */
     private static final int WAITER_BYTES = 240;
+
     private static final int KEY_BYTES = 480;
 
     private final LinkedHashMap<Long, Waiter> all = new LinkedHashMap<>();
@@ -103,7 +104,8 @@ public final class Waiters {
     public record Waiter(long id, int database, Topic topic, long deadlineMillis, List<Key> keys, byte[] command) {
         private boolean isMove() {
             Args words = new Args();
-            return topic.kind == Kind.LIST && RespArrays.decode(command, 0, command.length, words) > 0
+            return topic.kind == Kind.LIST
+                    && RespArrays.decode(command, 0, command.length, words) > 0
                     && Waiters.isMove(words);
         }
 
@@ -418,10 +420,14 @@ public final class Waiters {
         }
         long size = 2 * Long.BYTES;
         for (Waiter waiter : all.sequencedValues()) {
-            size += 2 * Long.BYTES + 5 * Integer.BYTES + waiter.topic.group.remaining()
-                    + (long) waiter.keys.size() * Integer.BYTES + waiter.bytes();
+            size += 2 * Long.BYTES
+                    + 5 * Integer.BYTES
+                    + waiter.topic.group.remaining()
+                    + (long) waiter.keys.size() * Integer.BYTES
+                    + waiter.bytes();
         }
-        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(size)).putLong(nextId).putLong(term);
+        ByteBuffer to =
+                ByteBuffer.allocate(Math.toIntExact(size)).putLong(nextId).putLong(term);
         for (Waiter waiter : all.sequencedValues()) {
             to.putLong(waiter.id).putLong(waiter.deadlineMillis);
             to.putInt(waiter.database).putInt(waiter.topic.kind.ordinal());

@@ -63,6 +63,7 @@ public final class WatchMarks {
         final long id;
         /** The time at which expiry changes the key; 0 = never. */
         final long dueMillis;
+
         long watchers;
         long sinceMillis;
 
@@ -192,7 +193,8 @@ public final class WatchMarks {
         if (nextId == 1) {
             return new byte[0];
         }
-        ByteBuffer to = ByteBuffer.allocate(Long.BYTES + marks.size() * MARK_BYTES + (int) keyBytes).putLong(nextId);
+        ByteBuffer to = ByteBuffer.allocate(Long.BYTES + marks.size() * MARK_BYTES + (int) keyBytes)
+                .putLong(nextId);
         for (Map.Entry<Key, Mark> entry : marks.sequencedEntrySet()) {
             Mark mark = entry.getValue();
             to.putLong(mark.id).putLong(mark.dueMillis).putLong(mark.watchers).putLong(mark.sinceMillis);

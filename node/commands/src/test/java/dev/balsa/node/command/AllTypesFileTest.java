@@ -52,10 +52,21 @@ class AllTypesFileTest {
             try (EngineServer ours = new EngineServer(System.currentTimeMillis())) {
                 fill(ours);
                 List<String> held = contents(ours);
-                assertThat(encodings(ours)).containsExactly(
-                        "hash hashtable", "hash listpack", "list listpack", "list quicklist", "set hashtable",
-                        "set intset", "set listpack", "stream stream", "string embstr", "string int", "string raw",
-                        "zset listpack", "zset skiplist");
+                assertThat(encodings(ours))
+                        .containsExactly(
+                                "hash hashtable",
+                                "hash listpack",
+                                "list listpack",
+                                "list quicklist",
+                                "set hashtable",
+                                "set intset",
+                                "set listpack",
+                                "stream stream",
+                                "string embstr",
+                                "string int",
+                                "string raw",
+                                "zset listpack",
+                                "zset skiplist");
                 RdbSaveOptions options = RdbSaveOptions.plain(1, 1);
                 try (Snapshot snapshot = ours.keyspace().snapshot()) {
                     RdbWriter.save(snapshot, file, compressed ? options.withCompression() : options);
@@ -65,10 +76,19 @@ class AllTypesFileTest {
                     waitUntilLoaded(redis);
                     assertThat(withoutLag(contents(redis))).as("seed " + seed).isEqualTo(withoutLag(held));
                     compareWithRedis8(held, file);
-                    assertThat(encodings(redis)).contains(
-                            "hash hashtable", "hash listpack", "list quicklist", "set hashtable", "set intset",
-                            "stream stream", "string embstr", "string int", "string raw", "zset listpack",
-                            "zset skiplist");
+                    assertThat(encodings(redis))
+                            .contains(
+                                    "hash hashtable",
+                                    "hash listpack",
+                                    "list quicklist",
+                                    "set hashtable",
+                                    "set intset",
+                                    "stream stream",
+                                    "string embstr",
+                                    "string int",
+                                    "string raw",
+                                    "zset listpack",
+                                    "zset skiplist");
                     compareDumps(ours, redis);
                 }
             }
@@ -97,7 +117,8 @@ class AllTypesFileTest {
 
     /** Redis 7 counts trimmed entries in the lag of a consumer group, so only Redis 8.8 is asked for the lag. */
     private static List<String> withoutLag(List<String> contents) {
-        return contents.stream().map(text -> text.replaceAll("\"lag\"\n *12\\) (\\(integer\\) -?\\d+|\\(nil\\))", ""))
+        return contents.stream()
+                .map(text -> text.replaceAll("\"lag\"\n *12\\) (\\(integer\\) -?\\d+|\\(nil\\))", ""))
                 .toList();
     }
 
@@ -131,7 +152,9 @@ class AllTypesFileTest {
                     redis.call("SUNIONSTORE", "theirs", "theirs");
                 }
                 String encoding = redis.call("OBJECT", "ENCODING", "theirs").shown();
-                assertThat(redis.call("OBJECT", "ENCODING", "moved").shown()).as(at).isEqualTo(encoding);
+                assertThat(redis.call("OBJECT", "ENCODING", "moved").shown())
+                        .as(at)
+                        .isEqualTo(encoding);
                 assertThat(Payload.content(redis, "moved")).as(at).isEqualTo(Payload.content(redis, key));
                 boolean scores = redis.call("TYPE", key).shown().equals("zset") && encoding.equals("\"listpack\"");
                 // A Redis 7.2 payload also contains the active time of each consumer.
@@ -159,9 +182,13 @@ class AllTypesFileTest {
         RandomGrowth growth = new RandomGrowth(seed);
         for (int i = 0; i < REQUESTS; i++) {
             List<String> request = growth.next();
-            server.call(request.getFirst().equals("PEXPIRE")
-                    ? List.of("PEXPIREAT", request.get(1), "999999999" + "000" + request.get(2).length())
-                    : request);
+            server.call(
+                    request.getFirst().equals("PEXPIRE")
+                            ? List.of(
+                                    "PEXPIREAT",
+                                    request.get(1),
+                                    "999999999" + "000" + request.get(2).length())
+                            : request);
         }
         List<String> list = new ArrayList<>(List.of("RPUSH", "large:list", "x".repeat(20_000), "y".repeat(70_000)));
         List<String> set = new ArrayList<>(List.of("SADD", "large:set"));
@@ -203,8 +230,8 @@ class AllTypesFileTest {
                 keys.add(((Reply.Bulk) key).bytes());
             }
             for (String key : keys) {
-                contents.add(database + " " + key + " " + server.call("PEXPIRETIME", key).shown() + " "
-                        + content(server, key));
+                contents.add(database + " " + key + " "
+                        + server.call("PEXPIRETIME", key).shown() + " " + content(server, key));
             }
         }
         server.call("SELECT", "0");
@@ -214,15 +241,16 @@ class AllTypesFileTest {
 
     private static String content(Server server, String key) throws IOException {
         String type = server.call("TYPE", key).shown();
-        return type + " " + switch (type) {
-            case "string" -> server.call("GET", key).shown();
-            case "list" -> server.call("LRANGE", key, "0", "-1").shown();
-            case "set" -> sorted(items(server.call("SMEMBERS", key)), 1);
-            case "hash" -> sorted(items(server.call("HGETALL", key)), 2);
-            case "zset" -> scores(items(server.call("ZRANGE", key, "0", "-1", "WITHSCORES")));
-            case "stream" -> stream(server, key);
-            default -> throw new IllegalStateException(type);
-        };
+        return type + " "
+                + switch (type) {
+                    case "string" -> server.call("GET", key).shown();
+                    case "list" -> server.call("LRANGE", key, "0", "-1").shown();
+                    case "set" -> sorted(items(server.call("SMEMBERS", key)), 1);
+                    case "hash" -> sorted(items(server.call("HGETALL", key)), 2);
+                    case "zset" -> scores(items(server.call("ZRANGE", key, "0", "-1", "WITHSCORES")));
+                    case "stream" -> stream(server, key);
+                    default -> throw new IllegalStateException(type);
+                };
     }
 
     private static String sorted(List<Reply> items, int step) {
@@ -237,13 +265,17 @@ class AllTypesFileTest {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < items.size(); i += 2) {
             String score = ((Reply.Bulk) items.get(i + 1)).bytes().replace("inf", "Infinity");
-            text.append(items.get(i).shown()).append(' ').append(Double.parseDouble(score)).append('\n');
+            text.append(items.get(i).shown())
+                    .append(' ')
+                    .append(Double.parseDouble(score))
+                    .append('\n');
         }
         return text.toString();
     }
 
     private static String stream(Server server, String key) throws IOException {
-        StringBuilder text = new StringBuilder(server.call("XRANGE", key, "-", "+").shown());
+        StringBuilder text =
+                new StringBuilder(server.call("XRANGE", key, "-", "+").shown());
         List<Reply> info = items(server.call("XINFO", "STREAM", key));
         for (int i = 0; i < info.size(); i += 2) {
             String name = info.get(i).shown();
@@ -256,7 +288,9 @@ class AllTypesFileTest {
             String name = ((Reply.Bulk) items(group).get(1)).bytes();
             for (Reply pending : items(server.call("XPENDING", key, name, "-", "+", "100000"))) {
                 List<Reply> of = items(pending);
-                text.append(of.get(0).shown()).append(of.get(1).shown()).append(of.get(3).shown());
+                text.append(of.get(0).shown())
+                        .append(of.get(1).shown())
+                        .append(of.get(3).shown());
             }
         }
         return text.toString();
@@ -278,7 +312,8 @@ class AllTypesFileTest {
 
     private static void check(Path file) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), file.toString())
-                .redirectErrorStream(true).start();
+                .redirectErrorStream(true)
+                .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(said).contains("RDB looks OK");

@@ -72,8 +72,12 @@ class AllTypesTest {
                     replica = saveAndGoOn(replica, requests, random, limits, "seed " + seed + ", round " + round);
                 }
                 replica.emptyItself();
-                assertThat(replica.state.keyspace().usedBytes()).as("used bytes, seed " + seed).isZero();
-                assertThat(replica.state.keyspace().heldBytes()).as("held bytes, seed " + seed).isZero();
+                assertThat(replica.state.keyspace().usedBytes())
+                        .as("used bytes, seed " + seed)
+                        .isZero();
+                assertThat(replica.state.keyspace().heldBytes())
+                        .as("held bytes, seed " + seed)
+                        .isZero();
             } finally {
                 replica.state.close();
             }
@@ -149,14 +153,18 @@ class AllTypesTest {
                         replica.run(requests.next());
                         replica.state.keyspace().reclaim(random.nextInt(10));
                     }
-                    assertThat(snapshot.digest()).as("seed %d, round %d", seed, round).isEqualTo(before);
+                    assertThat(snapshot.digest())
+                            .as("seed %d, round %d", seed, round)
+                            .isEqualTo(before);
                     snapshot.close();
                     for (int i = random.nextInt(200); i > 0; i--) {
                         replica.run(requests.next());
                     }
                 }
                 replica.emptyItself();
-                assertThat(replica.state.keyspace().usedBytes()).as("used bytes, seed " + seed).isZero();
+                assertThat(replica.state.keyspace().usedBytes())
+                        .as("used bytes, seed " + seed)
+                        .isZero();
             } finally {
                 replica.state.close();
             }

@@ -23,9 +23,36 @@ import org.junit.jupiter.api.Test;
 class BadInputTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 10_000);
     private static final List<String> BAD = List.of(
-            "", "x", "-1", "1.5", "nan", "inf", "-inf", "9223372036854775807", "9223372036854775808",
-            "-9223372036854775809", "4294967296", "2147483648", "18446744073709551616", "1e400", " 1", "1 ", "+1", "(",
-            "[", "$", "*", "1-1-1", "\0", "\u00ff", "list", "set", "string", "zset", "hash", "stream");
+            "",
+            "x",
+            "-1",
+            "1.5",
+            "nan",
+            "inf",
+            "-inf",
+            "9223372036854775807",
+            "9223372036854775808",
+            "-9223372036854775809",
+            "4294967296",
+            "2147483648",
+            "18446744073709551616",
+            "1e400",
+            " 1",
+            "1 ",
+            "+1",
+            "(",
+            "[",
+            "$",
+            "*",
+            "1-1-1",
+            "\0",
+            "\u00ff",
+            "list",
+            "set",
+            "string",
+            "zset",
+            "hash",
+            "stream");
     /** One key of every type, to provoke type errors. */
     private static final List<List<String>> OTHERS = List.of(
             List.of("RPUSH", "list", "a", "b"),
@@ -50,7 +77,8 @@ class BadInputTest {
         try (RedisConnection redis = new RedisConnection();
                 EngineServer ours = new EngineServer(System.currentTimeMillis())) {
             for (int i = 0; i < REQUESTS; i++) {
-                List<Transcript.Step> steps = transcripts.get(random.nextInt(transcripts.size())).steps();
+                List<Transcript.Step> steps =
+                        transcripts.get(random.nextInt(transcripts.size())).steps();
                 int step = random.nextInt(steps.size());
                 List<String> request = spoiled(steps.get(step).request());
                 if (steps.get(step).differs() || isNotAsked(request)) {
@@ -66,7 +94,8 @@ class BadInputTest {
                 Reply their = redis.call(request);
                 errors += our instanceof Reply.Failure ? 1 : 0;
                 // A failed script stays cached, and its earlier writes remain.
-                boolean keeps = request.getFirst().startsWith("EVAL") || request.getFirst().equals("BALSA");
+                boolean keeps = request.getFirst().startsWith("EVAL")
+                        || request.getFirst().equals("BALSA");
                 if (our instanceof Reply.Failure && !keeps && !digest(ours).equals(before)) {
                     wrong.add(request + " changed something, and said " + our.shown());
                 }
@@ -80,7 +109,8 @@ class BadInputTest {
     }
 
     /** Sets up the state of both servers before the defective request. */
-    private static void begin(List<Transcript.Step> steps, RedisConnection redis, EngineServer ours) throws IOException {
+    private static void begin(List<Transcript.Step> steps, RedisConnection redis, EngineServer ours)
+            throws IOException {
         ours.now(System.currentTimeMillis());
         List<List<String>> requests = new ArrayList<>(List.of(List.of("SELECT", "0"), List.of("FLUSHALL")));
         requests.addAll(OTHERS);
@@ -123,20 +153,23 @@ class BadInputTest {
      */
     private static boolean isNotAsked(List<String> request) {
         String name = request.getFirst().toUpperCase(Locale.ROOT);
-        return mayWait(request) || name.equals("SELECT")
+        return mayWait(request)
+                || name.equals("SELECT")
                 || request.stream().anyMatch(word -> word.matches("(?i)IF(D?)(EQ|NE)")) // since 8.4
                 || request.stream().anyMatch(word -> word.contains("os.clock")) // since 7.2
                 // Redis truncates an error at a NUL byte.
-                || name.matches("EVAL.*|FCALL.*|FUNCTION|SCRIPT") && request.stream().anyMatch(word -> word.indexOf(0) >= 0)
+                || name.matches("EVAL.*|FCALL.*|FUNCTION|SCRIPT")
+                        && request.stream().anyMatch(word -> word.indexOf(0) >= 0)
                 || name.matches("SETBIT|BITFIELD") && request.stream().anyMatch(word -> word.matches("#?[0-9]{9,10}"));
     }
 
     private boolean same(List<String> request, Reply our, Reply their) throws IOException {
         // For replies that depend on randomness, iteration order (a cursor) or a clock, only errors are compared. The
         // same holds for scripts, which may return any of these; ScriptDifferentialTest compares their replies.
-        boolean left = request.getFirst().toUpperCase(Locale.ROOT).matches("SPOP|[HSZ]?SCAN|XADD|EVAL.*|FCALL.*|FUNCTION")
-                && !(our instanceof Reply.Failure)
-                && !(their instanceof Reply.Failure);
+        boolean left =
+                request.getFirst().toUpperCase(Locale.ROOT).matches("SPOP|[HSZ]?SCAN|XADD|EVAL.*|FCALL.*|FUNCTION")
+                        && !(our instanceof Reply.Failure)
+                        && !(their instanceof Reply.Failure);
         if (their instanceof Reply.Failure(String line) && line.contains("\n")) {
             // Redis 7.2 lets a line feed of an argument into one of its errors; Balsa writes a space, as 7.0 did.
             return our.equals(new Reply.Failure(line.replace('\n', ' ')));

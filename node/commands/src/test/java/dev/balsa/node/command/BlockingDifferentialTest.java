@@ -50,7 +50,8 @@ class BlockingDifferentialTest {
         RedisServer.require();
         long seed = Seed.of(BlockingDifferentialTest.class);
         RandomBlocking random = new RandomBlocking(new Random(seed), severalKeys);
-        try (Engine ours = new Engine(); Redis redis = new Redis(CLIENTS + 1)) {
+        try (Engine ours = new Engine();
+                Redis redis = new Redis(CLIENTS + 1)) {
             for (int i = 0; i < COMMANDS; i++) {
                 List<Integer> free = new ArrayList<>();
                 for (int client = 0; client < CLIENTS; client++) {
@@ -67,9 +68,17 @@ class BlockingDifferentialTest {
 
     /** The error texts are those of Redis 7.2; 7.0 has different ones. */
     @ParameterizedTest
-    @CsvSource({"DEL s, NOGROUP", "UNLINK s, NOGROUP", "FLUSHALL, NOGROUP", "SWAPDB 0 1, NOGROUP",
-            "XGROUP DESTROY s g, NOGROUP",
-        "RENAME other s, NOGROUP", "EXPIRE s -1, NOGROUP", "SET s v, WRONGTYPE", "RENAME list s, WRONGTYPE"})
+    @CsvSource({
+        "DEL s, NOGROUP",
+        "UNLINK s, NOGROUP",
+        "FLUSHALL, NOGROUP",
+        "SWAPDB 0 1, NOGROUP",
+        "XGROUP DESTROY s g, NOGROUP",
+        "RENAME other s, NOGROUP",
+        "EXPIRE s -1, NOGROUP",
+        "SET s v, WRONGTYPE",
+        "RENAME list s, WRONGTYPE"
+    })
     void who_waits_for_a_group_that_ends_learns_why(String end, String why) {
         String error = why.equals("NOGROUP")
                 ? "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option"
@@ -78,7 +87,8 @@ class BlockingDifferentialTest {
             for (String before : List.of("XGROUP CREATE s g 0 MKSTREAM", "XADD other 1-1 f v", "RPUSH list x")) {
                 ours.run(0, List.of(List.of(before.split(" "))));
             }
-            assertThat(ours.run(1, List.of(List.of("XREADGROUP GROUP g c BLOCK 0 STREAMS s >".split(" "))))).isEmpty();
+            assertThat(ours.run(1, List.of(List.of("XREADGROUP GROUP g c BLOCK 0 STREAMS s >".split(" ")))))
+                    .isEmpty();
             Map<Integer, Reply> replies = ours.run(0, List.of(List.of(end.split(" "))));
             assertThat(replies).containsEntry(1, new Reply.Failure(error));
             assertThat(ours.waiting()).isEmpty();
@@ -93,9 +103,13 @@ class BlockingDifferentialTest {
         Map<Integer, Reply> theirs = step.unblocks() >= 0
                 ? redis.unblock(step.unblocks(), step.error(), own.size())
                 : redis.run(step.client(), step.commands(), own.size());
-        assertThat(shown(own)).as(() -> "seed and last commands:\n" + String.join("\n",
-                history.subList(Math.max(0, history.size() - 40), history.size()))).isEqualTo(shown(theirs));
-        assertThat(redis.blocked()).as(() -> "waiting after " + history.getLast()).isEqualTo(ours.waiting().size());
+        assertThat(shown(own))
+                .as(() -> "seed and last commands:\n"
+                        + String.join("\n", history.subList(Math.max(0, history.size() - 40), history.size())))
+                .isEqualTo(shown(theirs));
+        assertThat(redis.blocked())
+                .as(() -> "waiting after " + history.getLast())
+                .isEqualTo(ours.waiting().size());
     }
 
     /** Normalizes the errors for deleted streams and groups, which differ in 7.0. */
@@ -103,8 +117,8 @@ class BlockingDifferentialTest {
         Map<Integer, String> shown = new TreeMap<>();
         replies.forEach((client, reply) -> {
             String text = reply.toString();
-            boolean refused = text.contains("NOGROUP") || text.contains("no longer exists")
-                    || text.contains("WRONGTYPE");
+            boolean refused =
+                    text.contains("NOGROUP") || text.contains("no longer exists") || text.contains("WRONGTYPE");
             shown.put(client, refused ? "refused" : text);
         });
         return shown;
@@ -115,10 +129,10 @@ class BlockingDifferentialTest {
         private final ReplicaState state = new ReplicaState(new Keyspace(16, 1L << 30, true));
         private final Map<Long, Integer> clients = new HashMap<>();
         private final Map<Integer, Reply> answered = new TreeMap<>();
-        private final ReadyKeys ready = new ReadyKeys(state, state.waiters(), this,
-                new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
-        private final ReadyKeys readers = new ReadyKeys(state, state.readers(), this,
-                new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
+        private final ReadyKeys ready =
+                new ReadyKeys(state, state.waiters(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
+        private final ReadyKeys readers =
+                new ReadyKeys(state, state.readers(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
         int servedLater;
 
         boolean waits(int client) {
@@ -153,7 +167,10 @@ class BlockingDifferentialTest {
 
         Map<Integer, Reply> unblock(int client, boolean error) {
             answered.clear();
-            long id = clients.entrySet().stream().filter(e -> e.getValue() == client).findFirst().orElseThrow()
+            long id = clients.entrySet().stream()
+                    .filter(e -> e.getValue() == client)
+                    .findFirst()
+                    .orElseThrow()
                     .getKey();
             Waiters waiters = id < 0 ? state.readers() : state.waiters();
             waiters.end(Math.abs(id), error ? Waiters.End.ERROR : Waiters.End.TIMEOUT);
@@ -400,9 +417,19 @@ class BlockingDifferentialTest {
                     words.add("0");
                 }
                 case 7 -> words.addAll(List.of("BZMPOP", "0", "1", of(SETS), "MIN", "COUNT", count));
-                case 8 -> words.addAll(List.of("XREADGROUP", "GROUP", "g", "c" + random.nextInt(3), "COUNT", count,
-                        "BLOCK",
-                        "0", "STREAMS", of(STREAMS), ">"));
+                case 8 ->
+                    words.addAll(List.of(
+                            "XREADGROUP",
+                            "GROUP",
+                            "g",
+                            "c" + random.nextInt(3),
+                            "COUNT",
+                            count,
+                            "BLOCK",
+                            "0",
+                            "STREAMS",
+                            of(STREAMS),
+                            ">"));
                 default -> words.addAll(List.of("XREAD", "BLOCK", "0", "STREAMS", of(STREAMS), "$"));
             }
             return words;

@@ -67,8 +67,7 @@ class CallsFromScriptsTest {
             Reply their = theirs.remove();
             boolean any = step.differs() || step.cuts() || step.any() || isLeftOut(step.request());
             // Redis orders the entries of a map differently.
-            boolean same = Differences.sorted(our).equals(Differences.sorted(their))
-                    || Payload.sameNumbers(our, their);
+            boolean same = Differences.sorted(our).equals(Differences.sorted(their)) || Payload.sameNumbers(our, their);
             if (!any && !same && !differences.allow(step.request(), our, their)) {
                 wrong.add(transcript + " " + step.request() + "\nours   " + our.shown() + "\ntheirs " + their.shown());
             }
@@ -78,8 +77,11 @@ class CallsFromScriptsTest {
     @Test
     void a_nil_array_is_false_in_resp2_and_nil_in_resp3() throws IOException {
         try (EngineServer ours = new EngineServer(1)) {
-            for (List<String> request : List.of(List.of("LPOP", "none", "3"), List.of("LMPOP", "1", "none", "LEFT"),
-                    List.of("XREAD", "STREAMS", "none", "0"), List.of("BZMPOP", "0", "1", "none", "MIN"))) {
+            for (List<String> request : List.of(
+                    List.of("LPOP", "none", "3"),
+                    List.of("LMPOP", "1", "none", "LEFT"),
+                    List.of("XREAD", "STREAMS", "none", "0"),
+                    List.of("BZMPOP", "0", "1", "none", "MIN"))) {
                 assertThat(ours.call(fromScript(2, request)).shown()).isEqualTo("\"<false>\"");
                 assertThat(ours.call(fromScript(3, request)).shown()).isEqualTo("\"<nil>\"");
             }

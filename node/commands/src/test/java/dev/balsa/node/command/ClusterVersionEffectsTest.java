@@ -51,9 +51,13 @@ class ClusterVersionEffectsTest {
                 call(command);
             }
             Reply groups = server.call("XINFO", "GROUPS", "s");
-            Map<String, Reply> group = PeerCommands.fields(((Reply.Elements) groups).items().getFirst());
-            assertThat(Stream.of("entries-read", "lag").map(group::get).map(Reply::shown)
-                    .map(shown -> shown.replace("(integer) ", "")).collect(Collectors.joining(" ")))
+            Map<String, Reply> group =
+                    PeerCommands.fields(((Reply.Elements) groups).items().getFirst());
+            assertThat(Stream.of("entries-read", "lag")
+                            .map(group::get)
+                            .map(Reply::shown)
+                            .map(shown -> shown.replace("(integer) ", ""))
+                            .collect(Collectors.joining(" ")))
                     .isEqualTo(version == ClusterVersion.V3 ? after : before);
         }
     }
@@ -65,9 +69,10 @@ class ClusterVersionEffectsTest {
         server.call("SET", "pieces", payload);
         for (ClusterVersion version : List.of(ClusterVersion.V2, ClusterVersion.V3)) {
             server.version(version);
-            assertThat(List.of(server.call("EVAL", "return redis.call('JSON.SET', 'j', '$', '1')", "0"),
-                    server.call("RESTORE", "copy", "0", payload),
-                    server.call("RESTORE", "pieces", "0", "", "REPLACE", "INPLACE")))
+            assertThat(List.of(
+                            server.call("EVAL", "return redis.call('JSON.SET', 'j', '$', '1')", "0"),
+                            server.call("RESTORE", "copy", "0", payload),
+                            server.call("RESTORE", "pieces", "0", "", "REPLACE", "INPLACE")))
                     .allMatch(reply -> reply instanceof Reply.Failure == (version == ClusterVersion.V2));
         }
         assertThat(Commands.TABLE.at(ClusterVersion.V2).specs().all())

@@ -112,9 +112,12 @@ class CommandCommandsTest {
         try (EngineServer ours = new EngineServer(1)) {
             String list = ours.call("COMMAND", "LIST").shown();
             assertThat(list).contains("\"get\"", "\"object\"", "\"object|freq\"");
-            assertThat(ours.call("COMMAND", "COUNT")).isEqualTo(new Reply.Whole(Commands.TABLE.all().size()));
-            assertThat(((Reply.Elements) ours.call("COMMAND")).items()).hasSize(Commands.TABLE.all().size());
-            assertThat(ours.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", "STRING").shown())
+            assertThat(ours.call("COMMAND", "COUNT"))
+                    .isEqualTo(new Reply.Whole(Commands.TABLE.all().size()));
+            assertThat(((Reply.Elements) ours.call("COMMAND")).items())
+                    .hasSize(Commands.TABLE.all().size());
+            assertThat(ours.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", "STRING")
+                            .shown())
                     .contains("\"lcs\"")
                     .doesNotContain("\"ttl\"");
         }

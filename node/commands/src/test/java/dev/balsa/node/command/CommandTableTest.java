@@ -36,14 +36,39 @@ class CommandTableTest {
 
     /** Commands whose metadata differs from Redis, with the reason. */
     private static final Map<String, String> OTHERS = Map.of(
-            "debug", "has subcommands here, because DEBUG OBJECT has a key",
-            "sort", "says where STORE's key is, so that proxies need not know the command",
-            "sinterstore", "overwrites its destination, as Redis 8 reports",
-            "eval", MAY_WRITE, "evalsha", MAY_WRITE, "fcall", MAY_WRITE, "script|flush", MAY_WRITE,
-            "script|load", MAY_WRITE, "wait", MAY_WAIT, "waitaof", MAY_WAIT);
+            "debug",
+            "has subcommands here, because DEBUG OBJECT has a key",
+            "sort",
+            "says where STORE's key is, so that proxies need not know the command",
+            "sinterstore",
+            "overwrites its destination, as Redis 8 reports",
+            "eval",
+            MAY_WRITE,
+            "evalsha",
+            MAY_WRITE,
+            "fcall",
+            MAY_WRITE,
+            "script|flush",
+            MAY_WRITE,
+            "script|load",
+            MAY_WRITE,
+            "wait",
+            MAY_WAIT,
+            "waitaof",
+            MAY_WAIT);
 
-    private static final Set<String> DATA_GROUPS = Set.of("string", "hash", "list", "set", "sorted-set", "stream",
-            "bitmap", "hyperloglog", "geo", "generic", "transactions");
+    private static final Set<String> DATA_GROUPS = Set.of(
+            "string",
+            "hash",
+            "list",
+            "set",
+            "sorted-set",
+            "stream",
+            "bitmap",
+            "hyperloglog",
+            "geo",
+            "generic",
+            "transactions");
 
     @Test
     void every_row_with_a_body_has_a_transcript_and_every_transcript_a_row() throws IOException {
@@ -76,7 +101,8 @@ class CommandTableTest {
             CommandSpec spec = command.spec();
             boolean touches = spec.isWrite() || spec.isReadOnly();
             // Redis does not flag script introspection as a read, although it is served like one.
-            boolean tells = spec.categories().contains("scripting") && spec.name().contains("|");
+            boolean tells =
+                    spec.categories().contains("scripting") && spec.name().contains("|");
             if (!command.isServedElsewhere() && !spec.name().endsWith("|help") && !tells) {
                 assertThat(touches).as(spec.name()).isTrue();
             }
@@ -84,7 +110,8 @@ class CommandTableTest {
             if (command.isServedElsewhere()) {
                 // The frontend extracts the keys of WATCH and the slots of shard channels; its other commands have no
                 // keys.
-                boolean found = Set.of("ssubscribe", "sunsubscribe", "spublish", "watch").contains(spec.name());
+                boolean found = Set.of("ssubscribe", "sunsubscribe", "spublish", "watch")
+                        .contains(spec.name());
                 boolean refused = command.refusal() != null;
                 assertThat(spec.keySpecs().isEmpty() || refused).as(spec.name()).isEqualTo(!found);
                 assertThat(spec.isWrite() && !refused).as(spec.name()).isFalse();
@@ -116,7 +143,9 @@ class CommandTableTest {
     @Test
     void clients_receive_the_facts_of_redis_7_2() throws IOException {
         if (Boolean.getBoolean("balsa.transcripts.rewrite")) {
-            Files.write(FACTS, theirSpecs().values().stream().map(CommandTableTest::facts).toList());
+            Files.write(
+                    FACTS,
+                    theirSpecs().values().stream().map(CommandTableTest::facts).toList());
         }
         RespWriter reply = new RespWriter(1024);
         new CommandCommands(Commands.TABLE.specs()).run(Args.of("COMMAND"), reply);
@@ -145,17 +174,47 @@ class CommandTableTest {
         Set<String> more = new TreeSet<>();
         for (Command command : flat(Commands.TABLE.all())) {
             String name = command.spec().name();
-            if (!theirs.containsKey(name) && !name.startsWith("balsa") && !name.startsWith("debug|")
+            if (!theirs.containsKey(name)
+                    && !name.startsWith("balsa")
+                    && !name.startsWith("debug|")
                     && BuiltInModule.of(command.spec()).isEmpty()) {
                 more.add(name);
             }
         }
-        assertThat(more).containsExactly("client|no-touch", "client|setinfo", "cluster|cancelslotmigrations",
-                "cluster|getslotmigrations", "cluster|migrateslots", "cluster|migration", "cluster|myshardid", "delex",
-                "delifeq", "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire",
-                "hpexpireat", "hpexpiretime", "hpttl", "hsetex", "httl", "increx", "msetex",
-                "script|show",
-                "sentinel", "waitaof", "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack");
+        assertThat(more)
+                .containsExactly(
+                        "client|no-touch",
+                        "client|setinfo",
+                        "cluster|cancelslotmigrations",
+                        "cluster|getslotmigrations",
+                        "cluster|migrateslots",
+                        "cluster|migration",
+                        "cluster|myshardid",
+                        "delex",
+                        "delifeq",
+                        "digest",
+                        "hexpire",
+                        "hexpireat",
+                        "hexpiretime",
+                        "hgetdel",
+                        "hgetex",
+                        "hpersist",
+                        "hpexpire",
+                        "hpexpireat",
+                        "hpexpiretime",
+                        "hpttl",
+                        "hsetex",
+                        "httl",
+                        "increx",
+                        "msetex",
+                        "script|show",
+                        "sentinel",
+                        "waitaof",
+                        "xackdel",
+                        "xcfgset",
+                        "xdelex",
+                        "xidmprecord",
+                        "xnack");
     }
 
     @Integration
@@ -209,7 +268,9 @@ class CommandTableTest {
         new CommandCommands(Commands.TABLE.specs()).run(Args.of("COMMAND"), reply);
         List<CommandSpec> read = SpecReply.read(reply.copy());
         assertThat(read.stream().map(CommandTableTest::facts).toList())
-                .isEqualTo(Commands.TABLE.specs().all().stream().map(CommandTableTest::facts).toList());
+                .isEqualTo(Commands.TABLE.specs().all().stream()
+                        .map(CommandTableTest::facts)
+                        .toList());
     }
 
     private static String facts(CommandSpec spec) {
@@ -220,8 +281,9 @@ class CommandTableTest {
             }
         }
         List<String> keys = spec.keySpecs().stream()
-                .map(key -> new TreeSet<>(List.of(key.flags().toUpperCase(Locale.ROOT).split(" ")))
-                        + " " + key.keyword() + " " + key.begin() + " " + key.find())
+                .map(key -> new TreeSet<>(
+                                List.of(key.flags().toUpperCase(Locale.ROOT).split(" "))) + " " + key.keyword() + " "
+                        + key.begin() + " " + key.find())
                 .toList();
         return spec.name() + " " + spec.arity() + " " + flags + " " + spec.firstKey() + " " + spec.lastKey() + " "
                 + spec.keyStep() + " " + spec.categories() + " " + keys + " " + new TreeSet<>(spec.tips());

@@ -57,7 +57,8 @@ class CompactionTest {
             while (keyspace.reclaim(1_000)) {}
             DataDigest before = digest(keyspace);
             long used = keyspace.usedBytes();
-            assertThat(keyspace.slabs().reclaimableBytes()).isGreaterThan(2 * keyspace.slabs().usedBytes());
+            assertThat(keyspace.slabs().reclaimableBytes())
+                    .isGreaterThan(2 * keyspace.slabs().usedBytes());
 
             Compaction compaction = keyspace.compaction();
             while (compaction.hasWork()) {
@@ -77,7 +78,9 @@ class CompactionTest {
     void blobs_that_cannot_move_cause_one_pass() {
         try (Keyspace keyspace = new Keyspace(1, 64 << 20)) {
             Slabs slabs = keyspace.slabs();
-            long[] blobs = IntStream.range(0, COUNT).mapToLong(_ -> slabs.allocate(500)).toArray();
+            long[] blobs = IntStream.range(0, COUNT)
+                    .mapToLong(_ -> slabs.allocate(500))
+                    .toArray();
             IntStream.range(0, COUNT).filter(i -> i % 10 != 0).forEach(i -> slabs.free(blobs[i]));
             keyspace.compaction().automatic(false);
             assertThat(keyspace.compaction().hasWork()).isFalse();
@@ -100,7 +103,8 @@ class CompactionTest {
                 EngineServer moving = new EngineServer(NOW, true, skippedBytes + (2L << 30))) {
             Keyspace keyspace = moving.keyspace();
             long _ = keyspace.slabs().allocate(skippedBytes);
-            Iterator<List<String>> requests = TableWorkload.of(random.nextLong(), true).iterator();
+            Iterator<List<String>> requests =
+                    TableWorkload.of(random.nextLong(), true).iterator();
             while (requests.hasNext()) {
                 DataDigest expected = digest(plain.keyspace());
                 try (Snapshot view = keyspace.snapshot()) {

@@ -27,25 +27,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ComplexityTest {
     /** Above the sizes for which commands have shortcuts. */
     private static final int SMALL = 5_000;
+
     private static final int FACTOR = 10;
     private static final int WIDTH = 80;
     /** Allows for logarithms, and for nodes that are full at one size and not at the other. */
     private static final int TOLERANCE = 2;
+
     private static final int CONSTANT_STEPS = 1_000;
     private static final long NOW = 1_700_000_000_000L;
     private static final StepCounter COUNTING = new StepCounter();
 
     @Test
     void every_command_on_data_has_a_request() throws IOException {
-        Set<Command> covered = ScaledData.all().flatMap(data -> data.requests().stream())
-                .map(ScaledData.Request::row).collect(Collectors.toSet());
+        Set<Command> covered = ScaledData.all()
+                .flatMap(data -> data.requests().stream())
+                .map(ScaledData.Request::row)
+                .collect(Collectors.toSet());
 
         assertThat(Commands.TABLE.all().stream()
-                .flatMap(row -> row.subcommands().isEmpty() ? Stream.of(row) : row.subcommands().stream())
-                .filter(row -> !row.isServedElsewhere() && !covered.contains(row)).map(row -> row.spec().name()))
+                        .flatMap(row -> row.subcommands().isEmpty() ? Stream.of(row) : row.subcommands().stream())
+                        .filter(row -> !row.isServedElsewhere() && !covered.contains(row))
+                        .map(row -> row.spec().name()))
                 // These use no keys, or run a script as EVAL does.
-                .filteredOn(name -> !name.matches("(balsa|script|function)\\|.*|.*\\|help|ft\\.(alias.*|_list)"
-                        + "|(evalsha|fcall)(_ro)?"))
+                .filteredOn(name -> !name.matches(
+                        "(balsa|script|function)\\|.*|.*\\|help|ft\\.(alias.*|_list)" + "|(evalsha|fcall)(_ro)?"))
                 .isEmpty();
     }
 
@@ -53,7 +58,8 @@ class ComplexityTest {
     @MethodSource("dev.balsa.node.command.ScaledData#all")
     @Integration
     void work_grows_as_documented(ScaledData data) throws ReflectiveOperationException {
-        Object excesses = COUNTING.loadClass(Measurement.class.getName()).getMethod("excesses", String.class)
+        Object excesses = COUNTING.loadClass(Measurement.class.getName())
+                .getMethod("excesses", String.class)
                 .invoke(null, data.name());
 
         assertThat((String) excesses).isEmpty();
@@ -68,7 +74,11 @@ class ComplexityTest {
         private final ScaledData data;
         private final int count;
 
-        private enum Condition { PLAIN, OPEN_SNAPSHOT, EXPIRED_FIELDS }
+        private enum Condition {
+            PLAIN,
+            OPEN_SNAPSHOT,
+            EXPIRED_FIELDS
+        }
 
         private Measurement(ScaledData data, int count) {
             this.data = data;
@@ -79,13 +89,17 @@ class ComplexityTest {
         }
 
         public static String excesses(String name) throws IOException {
-            ScaledData data = ScaledData.all().filter(one -> one.name().equals(name)).findAny().orElseThrow();
+            ScaledData data = ScaledData.all()
+                    .filter(one -> one.name().equals(name))
+                    .findAny()
+                    .orElseThrow();
             StringBuilder found = new StringBuilder();
             for (Condition condition : Condition.values()) {
                 if (condition == Condition.EXPIRED_FIELDS && !name.equals("hash")) {
                     continue;
                 }
-                try (var small = new Measurement(data, SMALL); var large = new Measurement(data, SMALL * FACTOR)) {
+                try (var small = new Measurement(data, SMALL);
+                        var large = new Measurement(data, SMALL * FACTOR)) {
                     for (ScaledData.Request request : data.requests()) {
                         long few = small.steps(request, condition);
                         long many = large.steps(request, condition);
@@ -100,12 +114,18 @@ class ComplexityTest {
 
         /** Returns the most growing variables that a product in the documented complexity has outside logarithms. */
         private static int degree(ScaledData.Request request) {
-            String formulas = request.row().runsScript() ? "O(N)"
+            String formulas = request.row().runsScript()
+                    ? "O(N)"
                     : request.row().spec().doc().complexity().replaceAll("log ?(\\(\\w\\)|\\w)", "");
-            return (int) Pattern.compile("O\\((.*?)\\)").matcher(formulas).results()
+            return (int) Pattern.compile("O\\((.*?)\\)")
+                    .matcher(formulas)
+                    .results()
                     .flatMap(formula -> Stream.of(formula.group(1).split("\\+", -1)))
-                    .mapToLong(product -> product.chars().filter(c -> request.growing().indexOf(c) >= 0).count())
-                    .max().orElseThrow();
+                    .mapToLong(product -> product.chars()
+                            .filter(c -> request.growing().indexOf(c) >= 0)
+                            .count())
+                    .max()
+                    .orElseThrow();
         }
 
         private void fill() {

@@ -41,7 +41,9 @@ class DeclaredKeysTest {
                 Args args = Args.of(request.toArray(String[]::new));
                 var command = Commands.TABLE.find(args);
                 // Scripts are checked call by call, and SORT's patterns need permission for all keys.
-                if (command == null || command.runsScript() || request.getFirst().matches("(?i)balsa|debug|sort.*")
+                if (command == null
+                        || command.runsScript()
+                        || request.getFirst().matches("(?i)balsa|debug|sort.*")
                         || !command.spec().accepts(args.count())) {
                     continue;
                 }
@@ -61,7 +63,9 @@ class DeclaredKeysTest {
                         plant(engine, key.getKey());
                     }
                 }
-                for (String key : declared.stream().filter(key -> !planted.containsKey(key)).toList()) {
+                for (String key : declared.stream()
+                        .filter(key -> !planted.containsKey(key))
+                        .toList()) {
                     engine.call("DEL", key);
                 }
                 if (!engine.call("DBSIZE").equals(new Reply.Whole(planted.size()))) {
@@ -96,19 +100,20 @@ class DeclaredKeysTest {
 
     private static void plant(EngineServer engine, String key) throws IOException {
         engine.call("DEL", key);
-        engine.call(switch (key.substring(0, key.length() - 1)) {
-            case "string" -> List.of("SET", key, marker(key));
-            case "list" -> List.of("RPUSH", key, marker(key));
-            case "set" -> List.of("SADD", key, marker(key));
-            case "zset" -> List.of("GEOADD", key, "13", "52", marker(key));
-            case "hash" -> List.of("HSET", key, "a", marker(key));
-            case "json" -> List.of("JSON.SET", key, "$", "{\"a\":\"" + marker(key) + "\",\"b\":[1]}");
-            case "bf" -> List.of("BF.ADD", key, marker(key));
-            case "cf" -> List.of("CF.ADD", key, marker(key));
-            case "cms" -> List.of("CMS.INITBYDIM", key, "8", "2");
-            case "topk" -> List.of("TOPK.RESERVE", key, "2");
-            case "tdigest" -> List.of("TDIGEST.CREATE", key);
-            default -> List.of("XADD", key, "1-1", "a", marker(key));
-        });
+        engine.call(
+                switch (key.substring(0, key.length() - 1)) {
+                    case "string" -> List.of("SET", key, marker(key));
+                    case "list" -> List.of("RPUSH", key, marker(key));
+                    case "set" -> List.of("SADD", key, marker(key));
+                    case "zset" -> List.of("GEOADD", key, "13", "52", marker(key));
+                    case "hash" -> List.of("HSET", key, "a", marker(key));
+                    case "json" -> List.of("JSON.SET", key, "$", "{\"a\":\"" + marker(key) + "\",\"b\":[1]}");
+                    case "bf" -> List.of("BF.ADD", key, marker(key));
+                    case "cf" -> List.of("CF.ADD", key, marker(key));
+                    case "cms" -> List.of("CMS.INITBYDIM", key, "8", "2");
+                    case "topk" -> List.of("TOPK.RESERVE", key, "2");
+                    case "tdigest" -> List.of("TDIGEST.CREATE", key);
+                    default -> List.of("XADD", key, "1-1", "a", marker(key));
+                });
     }
 }

@@ -21,7 +21,8 @@ final class Differences {
         }
 
         String wordAfter(String option) {
-            List<String> words = request.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+            List<String> words =
+                    request.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
             return words.contains(option) ? word(words.indexOf(option) + 1) : "";
         }
     }
@@ -36,8 +37,19 @@ final class Differences {
     private static final List<Difference> ALLOWED = List.of(
             new Difference(
                     "sets, hashes and the keyspace have another order",
-                    List.of("smembers", "sinter", "sunion", "sdiff", "spop", "sscan", "hscan", "hgetall", "hkeys",
-                            "hvals", "keys", "scan"),
+                    List.of(
+                            "smembers",
+                            "sinter",
+                            "sunion",
+                            "sdiff",
+                            "spop",
+                            "sscan",
+                            "hscan",
+                            "hgetall",
+                            "hkeys",
+                            "hvals",
+                            "keys",
+                            "scan"),
                     asked -> sorted(asked.our).equals(sorted(asked.their))),
             new Difference(
                     "chance picks others, as many",
@@ -60,7 +72,8 @@ final class Differences {
                     asked -> asked.word(1).equals("idletime")
                             && asked.our instanceof Reply.Whole(long our)
                             && asked.their instanceof Reply.Whole(long their)
-                            && our >= 0 && our <= their),
+                            && our >= 0
+                            && our <= their),
             new Difference(
                     "payloads differ in compression, in order, and in the count that a read leaves in a HyperLogLog's"
                             + " head in Redis and not here; what they hold is compared",
@@ -74,9 +87,24 @@ final class Differences {
                     asked -> Payload.sameRegisters(asked.our, asked.their)),
             new Difference(
                     "scores are written with 17 digits in 7.0, with the fewest since 7.2; packed scores know no -0",
-                    List.of("zadd", "zincrby", "zscore", "zmscore", "zrange", "zrevrange", "zrangebyscore",
-                            "zrevrangebyscore", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "zmpop", "bzmpop",
-                            "zunion", "zinter", "zdiff"),
+                    List.of(
+                            "zadd",
+                            "zincrby",
+                            "zscore",
+                            "zmscore",
+                            "zrange",
+                            "zrevrange",
+                            "zrangebyscore",
+                            "zrevrangebyscore",
+                            "zpopmin",
+                            "zpopmax",
+                            "bzpopmin",
+                            "bzpopmax",
+                            "zmpop",
+                            "bzmpop",
+                            "zunion",
+                            "zinter",
+                            "zdiff"),
                     asked -> Payload.sameNumbers(asked.our, asked.their)),
             new Difference(
                     "as above, and another order",
@@ -84,13 +112,19 @@ final class Differences {
                     asked -> sortedNumbers(asked.our).equals(sortedNumbers(asked.their))),
             new Difference(
                     "distances are of other sines, whose last bits may round the fourth decimal otherwise",
-                    List.of("geodist", "georadius", "georadius_ro", "georadiusbymember", "georadiusbymember_ro",
+                    List.of(
+                            "geodist",
+                            "georadius",
+                            "georadius_ro",
+                            "georadiusbymember",
+                            "georadiusbymember_ro",
                             "geosearch"),
                     asked -> Payload.sameDistances(asked.our, asked.their)),
             new Difference(
                     "BITCOUNT takes a start without an end, as in Valkey",
                     List.of("bitcount"),
-                    asked -> asked.request.size() == 3 && asked.our instanceof Reply.Whole
+                    asked -> asked.request.size() == 3
+                            && asked.our instanceof Reply.Whole
                             && asked.their.equals(new Reply.Failure(CommandError.SYNTAX))),
             new Difference(
                     "ZRANK has an option since 7.2",
@@ -99,7 +133,8 @@ final class Differences {
             new Difference(
                     "without an element Redis waits and then says nil array; within MULTI, and here, nil",
                     List.of("blmove", "brpoplpush"),
-                    asked -> asked.our.shown().equals("(nil)") && asked.their.shown().equals("(nil array)")),
+                    asked -> asked.our.shown().equals("(nil)")
+                            && asked.their.shown().equals("(nil array)")),
             new Difference(
                     "SORT by numbers: Redis looks at errno, which may be that of an earlier command",
                     List.of("sort", "sort_ro"),
@@ -122,18 +157,30 @@ final class Differences {
                     asked -> asked.word(1).equals("refcount")
                             && asked.our.equals(new Reply.Whole(Integer.MAX_VALUE))
                             && asked.their.equals(new Reply.Whole(1))),
-            encoding("INCRBYFLOAT leaves a whole number as embstr until it is loaded from a file; here it is int at"
-                    + " once, so that a restored replica answers the same", "int", "embstr"),
+            encoding(
+                    "INCRBYFLOAT leaves a whole number as embstr until it is loaded from a file; here it is int at"
+                            + " once, so that a restored replica answers the same",
+                    "int",
+                    "embstr"),
             encoding("short lists are listpacks since 7.2", "listpack", "quicklist"),
             encoding("SORT unpacks a sorted set to read it; a read changes nothing here", "listpack", "skiplist"),
-            encoding("given more pairs than may be packed, 7.2 makes it a hashtable though fields repeat",
-                    "hashtable", "listpack"),
-            encoding("given more members than may be an intset, 7.2 makes it a listpack though members repeat",
-                    "listpack", "intset"),
-            encoding("given more members than may be packed, 7.2 makes it a hashtable though members repeat",
-                    "hashtable", "intset"),
-            encoding("few short strings are a listpack since 7.2; a result has the form that its members call for, in"
-                    + " Redis at times that of a larger set on the way", "listpack", "hashtable"),
+            encoding(
+                    "given more pairs than may be packed, 7.2 makes it a hashtable though fields repeat",
+                    "hashtable",
+                    "listpack"),
+            encoding(
+                    "given more members than may be an intset, 7.2 makes it a listpack though members repeat",
+                    "listpack",
+                    "intset"),
+            encoding(
+                    "given more members than may be packed, 7.2 makes it a hashtable though members repeat",
+                    "hashtable",
+                    "intset"),
+            encoding(
+                    "few short strings are a listpack since 7.2; a result has the form that its members call for, in"
+                            + " Redis at times that of a larger set on the way",
+                    "listpack",
+                    "hashtable"),
             encoding("a result has the form that its members call for, as above", "intset", "hashtable"),
             new Difference(
                     "summaries of our own",
@@ -164,9 +211,12 @@ final class Differences {
     private final TreeMap<String, Integer> met = new TreeMap<>();
 
     private static Difference encoding(String why, String our, String their) {
-        return new Difference(why, List.of("object"), asked -> asked.word(1).equals("encoding")
-                && asked.our.equals(new Reply.Bulk(our))
-                && asked.their.equals(new Reply.Bulk(their)));
+        return new Difference(
+                why,
+                List.of("object"),
+                asked -> asked.word(1).equals("encoding")
+                        && asked.our.equals(new Reply.Bulk(our))
+                        && asked.their.equals(new Reply.Bulk(their)));
     }
 
     /** Returns whether the replies are equal or differ in a permitted way. */
@@ -189,11 +239,14 @@ final class Differences {
      * that 7.2 rejects, 7.2 truncates an index to 32 bits, and both let a time overflow to a negative value.
      */
     static boolean refusedHere(List<String> request, Reply our) {
-        boolean longIndex = request.getFirst().equalsIgnoreCase("lset") && request.size() == 4
+        boolean longIndex = request.getFirst().equalsIgnoreCase("lset")
+                && request.size() == 4
                 && request.get(2).length() > 9;
         boolean endless = our instanceof Reply.Failure(String error) && error.endsWith("in 'restore' command");
-        return endless || our instanceof Reply.Failure && longIndex || our instanceof Reply.Failure(String line)
-                && line.endsWith("smaller than current max_deleted_entry_id");
+        return endless
+                || our instanceof Reply.Failure && longIndex
+                || our instanceof Reply.Failure(String line)
+                        && line.endsWith("smaller than current max_deleted_entry_id");
     }
 
     /**
@@ -229,12 +282,18 @@ final class Differences {
     }
 
     static List<String> sorted(Reply reply) {
-        return reply.shown().lines().map(line -> line.replaceAll("\\d+[)~#] ", "").strip()).sorted().toList();
+        return reply.shown()
+                .lines()
+                .map(line -> line.replaceAll("\\d+[)~#] ", "").strip())
+                .sorted()
+                .toList();
     }
 
     private static List<String> sortedNumbers(Reply reply) {
-        return reply.shown().lines()
-                .map(line -> Payload.number(line.replaceAll("\\d+\\) ", "").strip().replace("\"", "")))
+        return reply.shown()
+                .lines()
+                .map(line ->
+                        Payload.number(line.replaceAll("\\d+\\) ", "").strip().replace("\"", "")))
                 .sorted()
                 .toList();
     }

@@ -72,7 +72,8 @@ class DifferentialTest {
                 if (name.startsWith("set-max-listpack")) {
                     continue; // since 7.2
                 }
-                Reply limit = new Reply.Bulk(EncodingLimits.DEFAULT.values().get(i).toString());
+                Reply limit =
+                        new Reply.Bulk(EncodingLimits.DEFAULT.values().get(i).toString());
                 assertThat(theirs).isEqualTo(new Reply.Elements('*', List.of(new Reply.Bulk(name), limit)));
             }
         }
@@ -86,7 +87,11 @@ class DifferentialTest {
             EncodingLimits limits = new EncodingLimits(5, 8, 4, 5, 8, 6, 8, -2, 4096, 100, 3000);
             ours.limits(limits);
             for (int i = 0; i < EncodingLimits.DIRECTIVES.size(); i++) {
-                redis.call("CONFIG", "SET", EncodingLimits.DIRECTIVES.get(i), "" + limits.values().get(i));
+                redis.call(
+                        "CONFIG",
+                        "SET",
+                        EncodingLimits.DIRECTIVES.get(i),
+                        "" + limits.values().get(i));
             }
             for (int i = 0; i < 10; i++) {
                 String end = String.valueOf(i);
@@ -97,7 +102,8 @@ class DifferentialTest {
                         List.of("ZADD", "scores", end, "m" + i), List.of("ZADD", "members", "1", growing))) {
                     ours.call(request);
                     redis.call(request);
-                    assertThat(encoding(ours, request.get(1))).as(request.toString())
+                    assertThat(encoding(ours, request.get(1)))
+                            .as(request.toString())
                             .isEqualTo(encoding(redis, request.get(1)));
                 }
                 // A listpack since 7.2.
@@ -149,8 +155,14 @@ class DifferentialTest {
             done.add(shown(asked.request));
             Reply their = redis.receive();
             if (!differences.allow(asked.request, asked.our, their)) {
-                fail("seed %d, request %d\n%s\nours   %s\ntheirs %s\nbefore, on the same keys:\n%s", seed, done.size(),
-                        done.getLast(), asked.our.shown(), their.shown(), String.join("\n", sharing(asked.request)));
+                fail(
+                        "seed %d, request %d\n%s\nours   %s\ntheirs %s\nbefore, on the same keys:\n%s",
+                        seed,
+                        done.size(),
+                        done.getLast(),
+                        asked.our.shown(),
+                        their.shown(),
+                        String.join("\n", sharing(asked.request)));
             }
             if (!(their instanceof Reply.Failure)) {
                 answered.add(name(asked.request));
@@ -172,7 +184,10 @@ class DifferentialTest {
 
     /** Returns the latest requests that share a non-numeric word with this one or affect all keys. */
     private List<String> sharing(List<String> request) {
-        List<String> words = request.stream().skip(1).filter(word -> !word.matches("-?[0-9.]*")).toList();
+        List<String> words = request.stream()
+                .skip(1)
+                .filter(word -> !word.matches("-?[0-9.]*"))
+                .toList();
         List<String> sharing = done.stream()
                 .filter(line -> line.matches("(?i)\"(FLUSH|SWAPDB|SELECT).*")
                         || words.stream().anyMatch(word -> line.contains(Reply.quoted(word))))
@@ -203,7 +218,9 @@ class DifferentialTest {
         String as = at + ", key " + Reply.quoted(key);
         Reply ourTime = ours.call("PEXPIRETIME", key);
         Reply theirTime = redis.call("PEXPIRETIME", key);
-        assertThat(differences.allow(List.of("PEXPIRETIME"), ourTime, theirTime)).as(as).isTrue();
+        assertThat(differences.allow(List.of("PEXPIRETIME"), ourTime, theirTime))
+                .as(as)
+                .isTrue();
         String our = ((Reply.Bulk) ours.call("DUMP", key)).bytes();
         String their = ((Reply.Bulk) redis.call("DUMP", key)).bytes();
         String content = Payload.content(their);
@@ -224,10 +241,14 @@ class DifferentialTest {
             for (Command command : CommandTableTest.flat(Commands.TABLE.all())) {
                 String name = command.spec().name();
                 Reply known = redis.call("COMMAND", "INFO", name);
-                boolean theirs = known instanceof Reply.Elements all && all.items().getFirst() instanceof Reply.Elements;
+                boolean theirs =
+                        known instanceof Reply.Elements all && all.items().getFirst() instanceof Reply.Elements;
                 // Scripts cannot be made from random words; transcripts cover them.
                 boolean script = command.spec().doc().group().equals("scripting");
-                if (theirs && !script && !command.isServedElsewhere() && command.subcommands().isEmpty()) {
+                if (theirs
+                        && !script
+                        && !command.isServedElsewhere()
+                        && command.subcommands().isEmpty()) {
                     missing.add(name);
                 }
             }
@@ -246,8 +267,8 @@ class DifferentialTest {
     /** Returns the DUMP payloads of some values, as input for RESTORE. */
     static List<String> payloads(RedisConnection redis) throws IOException {
         List<String> payloads = new ArrayList<>();
-        for (String value : List.of("", "v", "-5", "300", "70000", "5000000000", "1.5", "x".repeat(70),
-                "abcab".repeat(3000))) {
+        for (String value :
+                List.of("", "v", "-5", "300", "70000", "5000000000", "1.5", "x".repeat(70), "abcab".repeat(3000))) {
             redis.call("SET", "strings", value);
             taken("strings", redis, payloads);
         }

@@ -109,9 +109,10 @@ final class EngineServer implements Server {
         Command command = Commands.TABLE.find(args);
         if (command == null) {
             String name = args.text(0);
-            reply.error(Commands.TABLE.specs().find(args) == null
-                    ? "ERR unknown command '" + name + "', with args beginning with: "
-                    : CommandError.unknownSubcommand(args.text(1).split("\0", 2)[0], name));
+            reply.error(
+                    Commands.TABLE.specs().find(args) == null
+                            ? "ERR unknown command '" + name + "', with args beginning with: "
+                            : CommandError.unknownSubcommand(args.text(1).split("\0", 2)[0], name));
         } else if (!command.spec().accepts(args.count())) {
             reply.error(CommandError.arity(command.spec().name()));
         } else if (command.word().equals("SELECT")) {

@@ -34,8 +34,10 @@ class EveryCommandTest {
         TreeMap<String, Integer> succeeded = new TreeMap<>();
         // The generic tests are only as good as these requests.
         List<String> required = Commands.TABLE.specs().all().stream()
-                .filter(spec -> RandomRequests.isOfModuleType(spec) && !spec.name().endsWith("loadchunk"))
-                .map(CommandSpec::name).toList();
+                .filter(spec ->
+                        RandomRequests.isOfModuleType(spec) && !spec.name().endsWith("loadchunk"))
+                .map(CommandSpec::name)
+                .toList();
         try (EngineServer engine = new EngineServer(System.currentTimeMillis())) {
             EncodingLimits limits = EncodingLimits.DEFAULT;
             for (String directive : EncodingLimits.DIRECTIVES) {
@@ -43,7 +45,9 @@ class EveryCommandTest {
             }
             engine.limits(limits);
             // A few commands succeed so seldom that some seeds need more requests.
-            for (int i = 0; i < REQUESTS || i < 10 * REQUESTS && !succeeded.keySet().containsAll(required); i++) {
+            for (int i = 0;
+                    i < REQUESTS || i < 10 * REQUESTS && !succeeded.keySet().containsAll(required);
+                    i++) {
                 List<String> request = requests.next();
                 engine.protocol(2 + i / 500 % 2);
                 try {
@@ -116,11 +120,15 @@ class EveryCommandTest {
 
     /** Returns the location of the throw, which identifies the bug. */
     private static String place(Throwable bug) {
-        return Arrays.stream(cause(bug).getStackTrace()).filter(frame -> frame.getClassName().startsWith("dev.balsa"))
-                .limit(2).toList().toString();
+        return Arrays.stream(cause(bug).getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("dev.balsa"))
+                .limit(2)
+                .toList()
+                .toString();
     }
 
     private static String trace(Throwable bug) {
-        return cause(bug) + Arrays.stream(cause(bug).getStackTrace()).limit(9).toList().toString() + "\n";
+        return cause(bug)
+                + Arrays.stream(cause(bug).getStackTrace()).limit(9).toList().toString() + "\n";
     }
 }

@@ -39,7 +39,8 @@ class GlobTest {
     void an_exponential_pattern_ends_soon() {
         String pattern = "a*".repeat(50_000) + "b";
         String text = "a".repeat(100_000);
-        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> assertThat(matches(pattern, text)).isFalse());
+        assertTimeoutPreemptively(
+                Duration.ofSeconds(20), () -> assertThat(matches(pattern, text)).isFalse());
     }
 
     /** DEBUG STRINGMATCH-LEN only measures time, so the pattern is tested with KEYS on a database with one key. */

@@ -21,27 +21,29 @@ class HostileScriptsTest {
     private static final long STACK_BYTES = 8L << 20;
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "while true do end",
-        "while true do pcall(function() while true do end end) end",
-        "while true do redis.pcall('get', 'x') end",
-        "while true do redis.pcall('nosuch') end",
-        "local i = 0 while true do i = i + 1 redis.call('set', 'k' .. i % 10, i) end",
-        "local t = {} while true do t[#t + 1] = redis.call('get', 'big') end",
-        "local t = {} while true do t[#t + 1] = redis.call('lrange', 'list', 0, -1) end",
-        "local t = {} for i = 1, 2^26 do t[i] = i end",
-        "local t = {} while true do t[{}] = true end",
-        "local s = 'x' while true do s = s .. s redis.call('echo', s) end",
-        "local t = {} t[1] = t while true do pcall(cjson.encode, t) end",
-        "local t = {} for i = 1, 100000 do t[i] = true end for i = 1, 100000 do t[i] = nil end while true do next(t) end",
-        "local t = {} for i = 1, 30 do t = {t, t} end return t",
-        "local f = {} for i = 1, 1e6 do f[i] = coroutine.create(function(...) local a, b, c, d, e, f, g, h coroutine.yield() end)"
-                + " coroutine.resume(f[i]) end",
-        "local function f(n) if n == 0 then coroutine.yield() else f(n - 1) end end local t = {} for i = 1, 1e6 do"
-                + " t[i] = coroutine.wrap(function() f(15000) end) t[i]() end",
-        "while true do redis.log(redis.LOG_DEBUG, string.rep('x', 1000000)) end",
-        "while true do redis.sha1hex(string.rep('x', 1000000)) end",
-        "while true do string.format('%99d', 1) end"})
+    @ValueSource(
+            strings = {
+                "while true do end",
+                "while true do pcall(function() while true do end end) end",
+                "while true do redis.pcall('get', 'x') end",
+                "while true do redis.pcall('nosuch') end",
+                "local i = 0 while true do i = i + 1 redis.call('set', 'k' .. i % 10, i) end",
+                "local t = {} while true do t[#t + 1] = redis.call('get', 'big') end",
+                "local t = {} while true do t[#t + 1] = redis.call('lrange', 'list', 0, -1) end",
+                "local t = {} for i = 1, 2^26 do t[i] = i end",
+                "local t = {} while true do t[{}] = true end",
+                "local s = 'x' while true do s = s .. s redis.call('echo', s) end",
+                "local t = {} t[1] = t while true do pcall(cjson.encode, t) end",
+                "local t = {} for i = 1, 100000 do t[i] = true end for i = 1, 100000 do t[i] = nil end while true do next(t) end",
+                "local t = {} for i = 1, 30 do t = {t, t} end return t",
+                "local f = {} for i = 1, 1e6 do f[i] = coroutine.create(function(...) local a, b, c, d, e, f, g, h coroutine.yield() end)"
+                        + " coroutine.resume(f[i]) end",
+                "local function f(n) if n == 0 then coroutine.yield() else f(n - 1) end end local t = {} for i = 1, 1e6 do"
+                        + " t[i] = coroutine.wrap(function() f(15000) end) t[i]() end",
+                "while true do redis.log(redis.LOG_DEBUG, string.rep('x', 1000000)) end",
+                "while true do redis.sha1hex(string.rep('x', 1000000)) end",
+                "while true do string.format('%99d', 1) end"
+            })
     void a_script_without_end_ends_by_its_limit_and_the_next_command_runs(String script) throws IOException {
         String first = ended(script);
         assertThat(first).startsWith("(error) ERR script exceeded its ");
@@ -49,30 +51,32 @@ class HostileScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "local function f() return 1 + f() end f()",
-        "local function f() pcall(f) error('x') end f()",
-        "local function f() return coroutine.wrap(f)() end f()",
-        "local function f() table.sort({3, 2, 1}, f) end f()",
-        "local function f() string.gsub('x', 'x', f) end f()",
-        "local t = setmetatable({}, {__index = function(t, k) return t[k .. 'x'] end}) return t.x",
-        "local t = setmetatable({}, {}) getmetatable(t).__index = function(a, k) return a[k] end return t.x",
-        "local t = {} for i = 1, 5000 do t = {t} end return cjson.encode(t)",
-        "local t = {} for i = 1, 5000 do t = {t} end return cmsgpack.pack(t)",
-        "return cjson.decode(('['):rep(100000))",
-        "return cmsgpack.unpack(('\\145'):rep(100000))",
-        "return loadstring(('('):rep(10000))()",
-        "return loadstring('return ' .. ('{'):rep(10000))()",
-        "return loadstring('return ' .. ('-'):rep(100000) .. '1')()",
-        "return string.find(('a'):rep(300000), ('a?'):rep(300000) .. 'b')",
-        "return string.find(('a'):rep(300000), ('(a)'):rep(1000))",
-        "error(setmetatable({}, {__tostring = error}))",
-        "xpcall(error, error)",
-        "return redis.call('x', setmetatable({}, {__index = error}))",
-        "return java.lang.System",
-        "return redis.call('debug', 'sleep', 100)",
-        "return redis.call('balsa', 'exec', '0')",
-        "return redis.call('shutdown')"})
+    @ValueSource(
+            strings = {
+                "local function f() return 1 + f() end f()",
+                "local function f() pcall(f) error('x') end f()",
+                "local function f() return coroutine.wrap(f)() end f()",
+                "local function f() table.sort({3, 2, 1}, f) end f()",
+                "local function f() string.gsub('x', 'x', f) end f()",
+                "local t = setmetatable({}, {__index = function(t, k) return t[k .. 'x'] end}) return t.x",
+                "local t = setmetatable({}, {}) getmetatable(t).__index = function(a, k) return a[k] end return t.x",
+                "local t = {} for i = 1, 5000 do t = {t} end return cjson.encode(t)",
+                "local t = {} for i = 1, 5000 do t = {t} end return cmsgpack.pack(t)",
+                "return cjson.decode(('['):rep(100000))",
+                "return cmsgpack.unpack(('\\145'):rep(100000))",
+                "return loadstring(('('):rep(10000))()",
+                "return loadstring('return ' .. ('{'):rep(10000))()",
+                "return loadstring('return ' .. ('-'):rep(100000) .. '1')()",
+                "return string.find(('a'):rep(300000), ('a?'):rep(300000) .. 'b')",
+                "return string.find(('a'):rep(300000), ('(a)'):rep(1000))",
+                "error(setmetatable({}, {__tostring = error}))",
+                "xpcall(error, error)",
+                "return redis.call('x', setmetatable({}, {__index = error}))",
+                "return java.lang.System",
+                "return redis.call('debug', 'sleep', 100)",
+                "return redis.call('balsa', 'exec', '0')",
+                "return redis.call('shutdown')"
+            })
     void what_no_script_may_do_is_an_error_on_half_a_loops_stack(String script) throws IOException {
         String first = ended(script);
         assertThat(ended(script)).isEqualTo(first);
@@ -85,7 +89,9 @@ class HostileScriptsTest {
 
     @Test
     void an_error_without_text_is_unknown() throws IOException {
-        assertThat(ended("error({code = 1})")).startsWith("(error) ERR unknown error script: ").endsWith(", on @user_script:1.");
+        assertThat(ended("error({code = 1})"))
+                .startsWith("(error) ERR unknown error script: ")
+                .endsWith(", on @user_script:1.");
     }
 
     @Test
@@ -106,7 +112,8 @@ class HostileScriptsTest {
                 + "n[#n + 1] = s .. 'Aa' n[#n + 1] = s .. 'BB' end k = n end "
                 + "for _, s in ipairs(k) do t[s] = true end return #k";
         assertThat(ended(strings)).isEqualTo("(integer) 65536");
-        String numbers = "local t = {} for i = 1, 50000 do t[struct.unpack('d', struct.pack('I4I4', i, i))] = i end return 1";
+        String numbers =
+                "local t = {} for i = 1, 50000 do t[struct.unpack('d', struct.pack('I4I4', i, i))] = i end return 1";
         assertThat(ended(numbers)).isEqualTo("(integer) 1");
     }
 
@@ -120,7 +127,9 @@ class HostileScriptsTest {
                     engine.call("RPUSH", "list", "element " + i);
                 }
                 String reply = engine.call(List.of("EVAL", script, "0")).shown();
-                assertThat(engine.call("EVAL", "return redis.call('set', 'after', 1)", "0").shown()).isEqualTo("OK");
+                assertThat(engine.call("EVAL", "return redis.call('set', 'after', 1)", "0")
+                                .shown())
+                        .isEqualTo("OK");
                 assertThat(engine.call("GET", "after").shown()).isEqualTo("\"1\"");
                 return reply;
             }

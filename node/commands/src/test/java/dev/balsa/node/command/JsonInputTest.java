@@ -24,8 +24,11 @@ class JsonInputTest {
     private static final int MUTATIONS = Integer.getInteger("balsa.requests", 20_000);
     private static final String DOCUMENT =
             "{\"a\":[1,-2.50e+3,true,null,{\"b\":\"x\\u00e9\\n\u00c3\u00a9\"}],\"c\":{}}";
-    private static final List<String> PATHS = List.of("$..a[?(@.b =~ 'x{1,3}' || length(@) >= 1) && !@[0]].*",
-            "$['a',\"c\"][-1:0:-2,1]", "$[?count(@..*) == value($.a[0]) || match(@.b, '[^a].')]", "a[0].b");
+    private static final List<String> PATHS = List.of(
+            "$..a[?(@.b =~ 'x{1,3}' || length(@) >= 1) && !@[0]].*",
+            "$['a',\"c\"][-1:0:-2,1]",
+            "$[?count(@..*) == value($.a[0]) || match(@.b, '[^a].')]",
+            "a[0].b");
     /** The bytes of a payload that precede a string of CBOR. */
     private static final String CBOR_HEAD = "078145e25238df912c0405";
 
@@ -42,7 +45,8 @@ class JsonInputTest {
         StringBuilder mutated = new StringBuilder(text);
         for (int i = random.nextInt(3); i >= 0 && !mutated.isEmpty(); i--) {
             int at = random.nextInt(mutated.length());
-            char c = random.nextInt(8) == 0 ? (char) random.nextInt(256)
+            char c = random.nextInt(8) == 0
+                    ? (char) random.nextInt(256)
                     : alphabet.charAt(random.nextInt(alphabet.length()));
             mutated.replace(at, at + random.nextInt(3), random.nextInt(3) == 0 ? "" : String.valueOf(c));
         }
@@ -58,7 +62,9 @@ class JsonInputTest {
         String before = get();
         boolean refused = server.call(request) instanceof Reply.Failure;
         String after = get();
-        assertThat(server.call("JSON.SET", "d", "$", after).shown()).as("seed %d: %s", seed, after).isEqualTo("OK");
+        assertThat(server.call("JSON.SET", "d", "$", after).shown())
+                .as("seed %d: %s", seed, after)
+                .isEqualTo("OK");
         assertThat(get()).as("seed " + seed).isEqualTo(refused ? before : after);
     }
 
@@ -82,8 +88,13 @@ class JsonInputTest {
                 case 1 -> random.nextFloat();
                 default -> (random.nextLong() >> random.nextInt(64)) / Double.parseDouble("1e" + random.nextInt(20));
             };
-            server.call("JSON.SET", "d", "$", random.nextBoolean() ? Double.toString(value)
-                    : new BigDecimal(value).add(new BigDecimal("0.0")).toPlainString());
+            server.call(
+                    "JSON.SET",
+                    "d",
+                    "$",
+                    random.nextBoolean()
+                            ? Double.toString(value)
+                            : new BigDecimal(value).add(new BigDecimal("0.0")).toPlainString());
             assertThat(get()).matches(".*[.e].*");
             assertThat(Double.parseDouble(get())).as("seed " + seed).isEqualTo(value);
         }
@@ -97,7 +108,8 @@ class JsonInputTest {
             da0001000044c03f2040                               | [1.5,2.5]
             """)
     void version_4_of_the_dump_format_is_cbor(String hex, String json) throws IOException {
-        assertThat(server.call("RESTORE", "d", "0", payload(bytes(hex))).shown()).isEqualTo("OK");
+        assertThat(server.call("RESTORE", "d", "0", payload(bytes(hex))).shown())
+                .isEqualTo("OK");
         assertThat(get()).isEqualTo(json);
     }
 
@@ -113,7 +125,8 @@ class JsonInputTest {
     void text_as_editors_save_it_is_read_or_refused_with_the_cause() throws IOException {
         server.call("JSON.SET", "d", "$", bytes("efbbbf") + "{\r\n\t\"a\" : \"\\/\\u0041\"\r\n}\r\n");
         assertThat(get()).isEqualTo("{\"a\":\"/A\"}");
-        assertThat(server.call("JSON.SET", "d", "$", bytes("fffe7b007d00")).shown()).contains("UTF-16");
+        assertThat(server.call("JSON.SET", "d", "$", bytes("fffe7b007d00")).shown())
+                .contains("UTF-16");
         assertThat(server.call("JSON.SET", "d", "$", "\"caf\u00e9\"").shown()).contains("invalid UTF-8");
         assertThat(server.call("JSON.SET", "d", "$", "{\n  // note\n}").shown()).endsWith("line 2 column 3");
     }
@@ -122,15 +135,18 @@ class JsonInputTest {
     void an_invalid_pattern_is_refused_after_the_operator_and_matches_nothing_in_a_function() throws IOException {
         server.call("JSON.SET", "d", "$", "[\"aa\"]");
 
-        assertThat(server.call("JSON.DEL", "d", "$[?!(@ =~ 'a(?=a)')]")).isInstanceOfSatisfying(Reply.Failure.class,
-                failure -> assertThat(failure.toString()).contains("ERR invalid regular expression"));
+        assertThat(server.call("JSON.DEL", "d", "$[?!(@ =~ 'a(?=a)')]"))
+                .isInstanceOfSatisfying(
+                        Reply.Failure.class,
+                        failure -> assertThat(failure.toString()).contains("ERR invalid regular expression"));
         assertThat(server.call("JSON.DEL", "d", "$[?search(@, 'a(?=a)')]")).isEqualTo(new Reply.Whole(0));
         assertThat(get()).contains("aa");
     }
 
     @Test
     void the_last_of_equal_names_wins_in_an_object_of_any_width() throws IOException {
-        String members = IntStream.range(0, 100_000).mapToObj(i -> "\"" + i + "\":0").collect(Collectors.joining(","));
+        String members =
+                IntStream.range(0, 100_000).mapToObj(i -> "\"" + i + "\":0").collect(Collectors.joining(","));
         server.call("JSON.SET", "d", "$", "{" + members + ",\"0\":1,\"0\":2}");
         assertThat(get()).isEqualTo("{" + members.replaceFirst(":0", ":2") + "}");
     }
@@ -139,13 +155,18 @@ class JsonInputTest {
     void depth_size_and_path_work_are_limited_and_change_nothing() throws IOException {
         String deepest = "[".repeat(JsonValue.DEPTH_MAX) + "]".repeat(JsonValue.DEPTH_MAX);
         server.call("JSON.SET", "d", "$", deepest);
-        assertThat(server.call("JSON.SET", "d", "$", "[" + deepest + "]").shown()).contains("128 levels");
+        assertThat(server.call("JSON.SET", "d", "$", "[" + deepest + "]").shown())
+                .contains("128 levels");
         assertThat(server.call("JSON.ARRAPPEND", "d", "$..*", "[]").shown()).contains("128 levels");
-        assertThat(server.call("JSON.ARRAPPEND", "d", "$..*", '"' + "x".repeat(600_000) + '"').shown())
+        assertThat(server.call("JSON.ARRAPPEND", "d", "$..*", '"' + "x".repeat(600_000) + '"')
+                        .shown())
                 .contains("64 MB");
         assertThat(server.call("JSON.DEL", "d", "$" + "..*".repeat(8)).shown()).contains("steps");
-        assertThat(server.call("JSON.DEL", "d", "$" + "..[?@".repeat(9) + "]".repeat(9)).shown()).contains("steps");
-        assertThat(server.call("JSON.DEL", "d", "$[?" + "(".repeat(9_000)).shown()).contains("nested expressions");
+        assertThat(server.call("JSON.DEL", "d", "$" + "..[?@".repeat(9) + "]".repeat(9))
+                        .shown())
+                .contains("steps");
+        assertThat(server.call("JSON.DEL", "d", "$[?" + "(".repeat(9_000)).shown())
+                .contains("nested expressions");
         assertThat(get()).isEqualTo(deepest);
     }
 }

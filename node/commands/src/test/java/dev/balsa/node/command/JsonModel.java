@@ -50,18 +50,21 @@ final class JsonModel {
         }
 
         Object get() {
-            return container instanceof List<?> list ? list.get((Integer) slot)
+            return container instanceof List<?> list
+                    ? list.get((Integer) slot)
                     : Objects.requireNonNull(map(container).get(slot));
         }
 
         void set(Object value) {
-            Object _ = container instanceof List<?> ? list(container).set((Integer) slot, value)
+            Object _ = container instanceof List<?>
+                    ? list(container).set((Integer) slot, value)
                     : map(container).put((String) slot, value);
         }
 
         List<Place> children() {
             Object value = get();
-            List<?> slots = value instanceof List<?> list ? IntStream.range(0, list.size()).boxed().toList()
+            List<?> slots = value instanceof List<?> list
+                    ? IntStream.range(0, list.size()).boxed().toList()
                     : value instanceof Map<?, ?> map ? List.copyOf(map.keySet()) : List.of();
             return slots.stream().map(child -> new Place(value, child, this)).toList();
         }
@@ -88,10 +91,13 @@ final class JsonModel {
 
     static String text(Object value) {
         return switch (value) {
-            case String string -> '"' + string.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+            case String string ->
+                '"' + string.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
             case List<?> list -> list.stream().map(JsonModel::text).collect(Collectors.joining(",", "[", "]"));
-            case Map<?, ?> map -> map.entrySet().stream().map(member -> text(member.getKey()) + ":"
-                    + text(member.getValue())).collect(Collectors.joining(",", "{", "}"));
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(member -> text(member.getKey()) + ":" + text(member.getValue()))
+                        .collect(Collectors.joining(",", "{", "}"));
             default -> value.toString();
         };
     }
@@ -124,9 +130,11 @@ final class JsonModel {
 
     private static void select(Place place, Step step, List<Place> selected) {
         List<Place> children = place.children();
-        Object wanted = step.selector() instanceof Integer index && index < 0 ? index + children.size()
-                : step.selector();
-        children.stream().filter(child -> wanted.equals("*") || wanted.equals(child.slot)).forEach(selected::add);
+        Object wanted =
+                step.selector() instanceof Integer index && index < 0 ? index + children.size() : step.selector();
+        children.stream()
+                .filter(child -> wanted.equals("*") || wanted.equals(child.slot))
+                .forEach(selected::add);
         if (step.descends()) {
             children.forEach(child -> select(child, step, selected));
         }
@@ -158,13 +166,17 @@ final class JsonModel {
         if (path.stream().anyMatch(step -> step.descends() || step.selector().equals("*"))) {
             return new Reply.Failure("ERR wrong static path");
         }
-        Object parent = select(path.subList(0, path.size() - 1)).stream().map(Place::get).findAny().orElse(NULL);
+        Object parent = select(path.subList(0, path.size() - 1)).stream()
+                .map(Place::get)
+                .findAny()
+                .orElse(NULL);
         if (parent instanceof Map<?, ?> && path.getLast().selector() instanceof String name) {
             map(parent).put(name, newValue.apply(NULL));
             return new Reply.Status("OK");
         }
         return parent instanceof List<?> && path.getLast().selector() instanceof Integer
-                ? new Reply.Failure("ERR array index out of range") : new Reply.Nil('$');
+                ? new Reply.Failure("ERR array index out of range")
+                : new Reply.Nil('$');
     }
 
     /** The algorithm of RFC 7396. */
@@ -174,7 +186,8 @@ final class JsonModel {
         }
         Map<String, Object> result = target instanceof Map<?, ?> ? map(target) : new LinkedHashMap<>();
         map(patch).forEach((name, value) -> {
-            Object _ = value.equals(NULL) ? result.remove(name)
+            Object _ = value.equals(NULL)
+                    ? result.remove(name)
                     : result.put(name, merged(result.getOrDefault(name, NULL), value));
         });
         return result;
@@ -184,16 +197,22 @@ final class JsonModel {
         List<Place> places = outermost(distinct(path));
         Object gone = new Object();
         places.forEach(place -> place.set(gone));
-        places.forEach(place -> (place.container instanceof List<?> list ? list : map(place.container).values())
+        places.forEach(place -> (place.container instanceof List<?> list
+                        ? list
+                        : map(place.container).values())
                 .removeIf(gone::equals));
         return new Reply.Whole(places.size());
     }
 
     Reply clear(List<Step> path) {
-        List<Place> places = outermost(distinct(path).stream().filter(place -> !place.children().isEmpty()
-                || place.get() instanceof Number number && number.doubleValue() != 0).toList());
-        places.forEach(place -> place.set(place.get() instanceof Number ? (Object) 0L
-                : place.get() instanceof List<?> ? new ArrayList<>() : new LinkedHashMap<>()));
+        List<Place> places = outermost(distinct(path).stream()
+                .filter(place -> !place.children().isEmpty()
+                        || place.get() instanceof Number number && number.doubleValue() != 0)
+                .toList());
+        places.forEach(place -> place.set(
+                place.get() instanceof Number
+                        ? (Object) 0L
+                        : place.get() instanceof List<?> ? new ArrayList<>() : new LinkedHashMap<>()));
         return new Reply.Whole(places.size());
     }
 
@@ -201,7 +220,12 @@ final class JsonModel {
     <T> Reply each(List<Step> path, boolean writes, Class<T> type, BiFunction<Place, T, Reply> action) {
         List<Place> places = writes ? distinct(path) : select(path);
         List<Object> values = places.stream().map(Place::get).toList();
-        return new Reply.Elements('*', IntStream.range(0, places.size()).mapToObj(i -> type.isInstance(values.get(i))
-                ? action.apply(places.get(i), type.cast(values.get(i))) : new Reply.Nil('$')).toList());
+        return new Reply.Elements(
+                '*',
+                IntStream.range(0, places.size())
+                        .mapToObj(i -> type.isInstance(values.get(i))
+                                ? action.apply(places.get(i), type.cast(values.get(i)))
+                                : new Reply.Nil('$'))
+                        .toList());
     }
 }

@@ -50,11 +50,14 @@ class JsonModelTest {
                 for (int i = 0; i < 20; i++) {
                     command();
                 }
-                assertThat(snapshot == null ? before : snapshot.digest()).as("seed " + seed).isEqualTo(before);
+                assertThat(snapshot == null ? before : snapshot.digest())
+                        .as("seed " + seed)
+                        .isEqualTo(before);
             }
             check(model.get(List.of()), "JSON.GET", "$");
             large += checkCopy() ? 1 : 0;
-            if (JsonModel.text(model.root().get()).length() > TEXT_MAX || model.root().children().isEmpty()) {
+            if (JsonModel.text(model.root().get()).length() > TEXT_MAX
+                    || model.root().children().isEmpty()) {
                 Object fresh = object(random.nextInt(600), 3);
                 check(model.set(List.of(), _ -> fresh), "JSON.SET", "$", JsonModel.text(fresh));
             }
@@ -90,7 +93,8 @@ class JsonModelTest {
         long ref = database.find(new byte[] {'d'}, 0, 1);
         boolean large = database.isLarge(ref);
         if (large) {
-            assertThat(new Reply.Whole(database.large(ref).size())).as("seed " + seed)
+            assertThat(new Reply.Whole(database.large(ref).size()))
+                    .as("seed " + seed)
                     .isEqualTo(server.call("JSON.DEBUG", "MEMORY", "d"));
         }
         DataDigest before = digest();
@@ -125,7 +129,10 @@ class JsonModelTest {
                 // The order in which nested matches are merged is not specified.
                 Object patch = random.nextBoolean() ? value : patch(2);
                 if (!patch.equals(JsonModel.NULL) && path.stream().noneMatch(JsonModel.Step::descends)) {
-                    check(model.set(path, old -> JsonModel.merged(old, patch)), "JSON.MERGE", at,
+                    check(
+                            model.set(path, old -> JsonModel.merged(old, patch)),
+                            "JSON.MERGE",
+                            at,
                             JsonModel.text(patch));
                 }
             }
@@ -134,16 +141,36 @@ class JsonModelTest {
                 boolean clears = random.nextInt(4) == 0;
                 check(clears ? model.clear(path) : model.get(path), clears ? "JSON.CLEAR" : "JSON.GET", at);
             }
-            case 6 -> check(model.each(path, true, String.class, (place, string) -> {
-                place.set(string + "\n");
-                return new Reply.Whole(string.length() + 1);
-            }), "JSON.STRAPPEND", at, "\"\\n\"");
-            case 7 -> check(model.each(path, true, Boolean.class, (place, truth) -> {
-                place.set(!truth);
-                return new Reply.Whole(truth ? 0 : 1);
-            }), "JSON.TOGGLE", at);
-            case 8 -> check(model.each(path, false, Map.class, (_, map) -> new Reply.Elements('*',
-                    JsonModel.map(map).keySet().stream().<Reply>map(Reply.Bulk::new).toList())), "JSON.OBJKEYS", at);
+            case 6 ->
+                check(
+                        model.each(path, true, String.class, (place, string) -> {
+                            place.set(string + "\n");
+                            return new Reply.Whole(string.length() + 1);
+                        }),
+                        "JSON.STRAPPEND",
+                        at,
+                        "\"\\n\"");
+            case 7 ->
+                check(
+                        model.each(path, true, Boolean.class, (place, truth) -> {
+                            place.set(!truth);
+                            return new Reply.Whole(truth ? 0 : 1);
+                        }),
+                        "JSON.TOGGLE",
+                        at);
+            case 8 ->
+                check(
+                        model.each(
+                                path,
+                                false,
+                                Map.class,
+                                (_, map) -> new Reply.Elements(
+                                        '*',
+                                        JsonModel.map(map).keySet().stream()
+                                                .<Reply>map(Reply.Bulk::new)
+                                                .toList())),
+                        "JSON.OBJKEYS",
+                        at);
             case 9 -> increment(path, at);
             default -> changeArrays(path, at, index, value);
         }
@@ -154,36 +181,75 @@ class JsonModelTest {
             place.set(number instanceof Long whole ? (Object) (whole + 70) : (Object) (number.doubleValue() + 70));
             return new Reply.Bulk(place.get().toString());
         });
-        check(new Reply.Bulk(((Reply.Elements) sums).items().stream()
-                .map(sum -> sum instanceof Reply.Bulk(String text) ? text : "null")
-                .collect(Collectors.joining(",", "[", "]"))), "JSON.NUMINCRBY", at, 70);
+        check(
+                new Reply.Bulk(((Reply.Elements) sums)
+                        .items().stream()
+                                .map(sum -> sum instanceof Reply.Bulk(String text) ? text : "null")
+                                .collect(Collectors.joining(",", "[", "]"))),
+                "JSON.NUMINCRBY",
+                at,
+                70);
     }
 
     private void changeArrays(List<JsonModel.Step> path, String at, int index, Object value) throws IOException {
         String json = JsonModel.text(value);
         switch (random.nextInt(8)) {
-            case 0, 1 -> check(eachArray(path, list -> {
-                list.addAll(List.of(JsonModel.copy(value), JsonModel.copy(value)));
-                return new Reply.Whole(list.size());
-            }), "JSON.ARRAPPEND", at, json, json);
-            case 2, 3, 4 -> check(model.select(path).stream()
-                    .anyMatch(place -> place.get() instanceof List<?> list && Math.abs(index) > list.size())
-                    ? new Reply.Failure("ERR index out of bounds") : eachArray(path, list -> {
-                        list.add(index < 0 ? list.size() + index : index, JsonModel.copy(value));
-                        return new Reply.Whole(list.size());
-                    }), "JSON.ARRINSERT", at, index, json);
-            case 5 -> check(eachArray(path, list -> list.isEmpty() ? new Reply.Nil('$') : new Reply.Bulk(JsonModel.text(
-                    list.remove(Math.clamp(index < 0 ? list.size() + index : index, 0, list.size() - 1))))),
-                    "JSON.ARRPOP", at, index);
-            case 6 -> check(eachArray(path, list -> {
-                int from = Math.clamp(index < 0 ? list.size() + index : index, 0, list.size());
-                list.subList(Math.min(list.size(), Math.max(from, Math.max(0, list.size() - 3) + 1)), list.size())
-                        .clear();
-                list.subList(0, from).clear();
-                return new Reply.Whole(list.size());
-            }), "JSON.ARRTRIM", at, index, -3);
-            default -> check(model.each(path, false, List.class, (_, list) -> new Reply.Whole(list.indexOf(value))),
-                    "JSON.ARRINDEX", at, json);
+            case 0, 1 ->
+                check(
+                        eachArray(path, list -> {
+                            list.addAll(List.of(JsonModel.copy(value), JsonModel.copy(value)));
+                            return new Reply.Whole(list.size());
+                        }),
+                        "JSON.ARRAPPEND",
+                        at,
+                        json,
+                        json);
+            case 2, 3, 4 ->
+                check(
+                        model.select(path).stream()
+                                        .anyMatch(place ->
+                                                place.get() instanceof List<?> list && Math.abs(index) > list.size())
+                                ? new Reply.Failure("ERR index out of bounds")
+                                : eachArray(path, list -> {
+                                    list.add(index < 0 ? list.size() + index : index, JsonModel.copy(value));
+                                    return new Reply.Whole(list.size());
+                                }),
+                        "JSON.ARRINSERT",
+                        at,
+                        index,
+                        json);
+            case 5 ->
+                check(
+                        eachArray(
+                                path,
+                                list -> list.isEmpty()
+                                        ? new Reply.Nil('$')
+                                        : new Reply.Bulk(JsonModel.text(list.remove(Math.clamp(
+                                                index < 0 ? list.size() + index : index, 0, list.size() - 1))))),
+                        "JSON.ARRPOP",
+                        at,
+                        index);
+            case 6 ->
+                check(
+                        eachArray(path, list -> {
+                            int from = Math.clamp(index < 0 ? list.size() + index : index, 0, list.size());
+                            list.subList(
+                                            Math.min(list.size(), Math.max(from, Math.max(0, list.size() - 3) + 1)),
+                                            list.size())
+                                    .clear();
+                            list.subList(0, from).clear();
+                            return new Reply.Whole(list.size());
+                        }),
+                        "JSON.ARRTRIM",
+                        at,
+                        index,
+                        -3);
+            default ->
+                check(
+                        model.each(path, false, List.class, (_, list) -> new Reply.Whole(list.indexOf(value))),
+                        "JSON.ARRINDEX",
+                        at,
+                        json);
         }
     }
 
@@ -204,9 +270,12 @@ class JsonModelTest {
                 path.add(new JsonModel.Step(false, random.nextInt(4) > 0 ? name() : random.nextInt(6) - 3));
                 break;
             }
-            place = random.ints(random.nextInt(1, 30), 0, children.size()).mapToObj(children::get)
-                    .max(Comparator.comparing(child -> child.get() instanceof List<?> list ? list.size()
-                            : child.get() instanceof Map<?, ?> map ? map.size() : 0)).orElseThrow();
+            place = random.ints(random.nextInt(1, 30), 0, children.size())
+                    .mapToObj(children::get)
+                    .max(Comparator.comparing(child -> child.get() instanceof List<?> list
+                            ? list.size()
+                            : child.get() instanceof Map<?, ?> map ? map.size() : 0))
+                    .orElseThrow();
             path.add(new JsonModel.Step(random.nextInt(25) == 0, random.nextInt(20) == 0 ? "*" : place.slot));
         } while (random.nextBoolean());
         return path;
@@ -232,8 +301,11 @@ class JsonModelTest {
     private Map<String, Object> patch(int depth) {
         Map<String, Object> patch = new LinkedHashMap<>();
         for (int i = 0; i < 3; i++) {
-            patch.put(name(), random.nextInt(3) == 0 ? JsonModel.NULL
-                    : depth > 0 && random.nextBoolean() ? patch(depth - 1) : value(0));
+            patch.put(
+                    name(),
+                    random.nextInt(3) == 0
+                            ? JsonModel.NULL
+                            : depth > 0 && random.nextBoolean() ? patch(depth - 1) : value(0));
         }
         return patch;
     }
@@ -245,8 +317,10 @@ class JsonModelTest {
             case 1 -> random.nextLong() >> random.nextInt(2, 64);
             case 2 -> random.nextBoolean() ? random.nextInt(-900, 900) / 8.0 : 1 + random.nextDouble();
             case 3, 4 -> string(depth > 0 && random.nextInt(4) == 0 ? 30_000 : 40);
-            case 5, 6, 7 -> new ArrayList<>(IntStream.range(0, size).mapToObj(_ -> value(size > 5 ? 0 : depth - 1))
-                    .toList());
+            case 5, 6, 7 ->
+                new ArrayList<>(IntStream.range(0, size)
+                        .mapToObj(_ -> value(size > 5 ? 0 : depth - 1))
+                        .toList());
             default -> object(size, depth);
         };
     }

@@ -31,6 +31,7 @@ class KeyAccessTest {
             new CommandIndex(Commands.TABLE.all().stream().map(Command::spec).toList());
     /** Foreign keys start with #. */
     private static final String RIGHTS = "-@all (~[^#]* +@all) (~* +ping)";
+
     private static final User USER = User.ofRights("app", RIGHTS, INDEX);
     private static final Pattern KEY = Pattern.compile("(" + String.join("|", RandomRequests.TYPES) + ")[0-3]");
     private static final int ROUNDS = 40;
@@ -50,9 +51,11 @@ class KeyAccessTest {
         Random random = new Random(Seed.of(KeyAccessTest.class));
         List<RandomRequests> rows = Commands.TABLE.all().stream()
                 .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().stream()))
-                .filter(row -> !row.isServedElsewhere() && row.refusal() == null).map(Command::spec)
+                .filter(row -> !row.isServedElsewhere() && row.refusal() == null)
+                .map(Command::spec)
                 .filter(spec -> !spec.keySpecs().isEmpty() && !InternalCommand.isInternal(spec.name()))
-                .map(spec -> new RandomRequests(random.nextLong(), List.of(spec), true)).toList();
+                .map(spec -> new RandomRequests(random.nextLong(), List.of(spec), true))
+                .toList();
         assertThat(rows).hasSizeGreaterThan(250);
         for (int round = 0; round < ROUNDS; round++) {
             for (RandomRequests row : rows) {
@@ -69,9 +72,15 @@ class KeyAccessTest {
 
     @Test
     void an_argument_that_is_spelled_like_an_option_hides_no_key() throws IOException {
-        for (String line : List.of("RPUSH list 1", "XGROUP CREATE stream STREAMS 0 MKSTREAM", "XADD stream 1 f v",
-                "GEOADD geo 1 1 STORE", "SORT list BY STOREDIST STORE #list", "SORT list STORE #list BY STORE ALPHA",
-                "XREADGROUP COUNT 1 GROUP STREAMS c STREAMS #stream 0", "PFMERGE #new",
+        for (String line : List.of(
+                "RPUSH list 1",
+                "XGROUP CREATE stream STREAMS 0 MKSTREAM",
+                "XADD stream 1 f v",
+                "GEOADD geo 1 1 STORE",
+                "SORT list BY STOREDIST STORE #list",
+                "SORT list STORE #list BY STORE ALPHA",
+                "XREADGROUP COUNT 1 GROUP STREAMS c STREAMS #stream 0",
+                "PFMERGE #new",
                 "GEORADIUSBYMEMBER geo STORE 1 km STORE STOREDIST STORE #geo")) {
             check(Transcript.split(line), false);
             check(Transcript.split(line), true);
@@ -93,7 +102,8 @@ class KeyAccessTest {
         if (entry == null || !entry.spec().accepts(args.count())) {
             return;
         }
-        List<String> foreign = words.stream().filter(word -> word.startsWith("#")).toList();
+        List<String> foreign =
+                words.stream().filter(word -> word.startsWith("#")).toList();
         boolean denied = USER.check(entry, args) != null;
         if (denied && foreign.isEmpty() && !words.contains("")) {
             violations.put(entry.name(), "is refused: " + words);
@@ -120,8 +130,10 @@ class KeyAccessTest {
     }
 
     private static List<String> inScript(List<String> words) {
-        return Stream.concat(Stream.of("BALSA", "AS", "app", RIGHTS, "EVAL", "return redis.pcall(unpack(ARGV))", "0"),
-                words.stream()).toList();
+        return Stream.concat(
+                        Stream.of("BALSA", "AS", "app", RIGHTS, "EVAL", "return redis.pcall(unpack(ARGV))", "0"),
+                        words.stream())
+                .toList();
     }
 
     private List<Reply> dump(List<String> keys) throws IOException {

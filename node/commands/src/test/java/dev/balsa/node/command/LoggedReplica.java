@@ -110,8 +110,8 @@ final class LoggedReplica implements AutoCloseable {
 
     /** Saves and closes a snapshot of this replica, and returns a follower that has loaded it. */
     LoggedReplica restart(StateSnapshot snapshot, Path file) throws IOException {
-        try (snapshot; FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.WRITE)) {
+        try (snapshot;
+                FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             RdbWriter.write(snapshot.data(), channel, RdbSaveOptions.plain(1, 1).withFields(snapshot));
         }
         LoggedReplica restarted = new LoggedReplica(verdicts, false);

@@ -29,8 +29,8 @@ class LongDoubleTest {
 
     @Test
     void what_strtold_does_not_take_whole_is_no_float() {
-        for (String text : List.of("", " 1", "1 ", "abc", ".", "1e", "1e+", "0x", "0x.p1", "nan", "1\0", "--1",
-                "1e5000", "1e-5000")) {
+        for (String text : List.of(
+                "", " 1", "1 ", "abc", ".", "1e", "1e+", "0x", "0x.p1", "nan", "1\0", "--1", "1e5000", "1e-5000")) {
             assertThat(parse(text)).as(Reply.quoted(text)).isNull();
         }
     }
@@ -77,12 +77,11 @@ class LongDoubleTest {
         String digits = new BigInteger(1 + random.nextInt(140), random).toString();
         int point = random.nextInt(digits.length() + 1);
         String sign = random.nextBoolean() ? "-" : "";
-        String exponent =
-                switch (kind) {
-                    case 1 -> "e" + (random.nextInt(9_960) - 5_000);
-                    case 2, 3, 4 -> "e" + (random.nextInt(80) - 40);
-                    default -> "";
-                };
+        String exponent = switch (kind) {
+            case 1 -> "e" + (random.nextInt(9_960) - 5_000);
+            case 2, 3, 4 -> "e" + (random.nextInt(80) - 40);
+            default -> "";
+        };
         return sign + digits.substring(0, point) + "." + digits.substring(point) + exponent;
     }
 

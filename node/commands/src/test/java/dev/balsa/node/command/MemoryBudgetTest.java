@@ -53,15 +53,21 @@ class MemoryBudgetTest {
 
                 boolean refused = leader.apply(entry, SMALL).startsWith("-OOM");
 
-                assertThat(follower.apply(entry, SMALL).startsWith("-OOM")).as(request.line()).isEqualTo(refused);
-                assertThat(follower.state().keyspace().account().charged()).as(request.line())
+                assertThat(follower.apply(entry, SMALL).startsWith("-OOM"))
+                        .as(request.line())
+                        .isEqualTo(refused);
+                assertThat(follower.state().keyspace().account().charged())
+                        .as(request.line())
                         .isEqualTo(leader.state().keyspace().account().charged());
                 if (refused) {
-                    assertThat(leader.state().keyspace().changeCount()).as(request.line()).isEqualTo(changes);
+                    assertThat(leader.state().keyspace().changeCount())
+                            .as(request.line())
+                            .isEqualTo(changes);
                 }
                 // An index has a guard of its own.
                 if (!request.line().startsWith("FT.CREATE")) {
-                    assertThat(neededBytes() - before).as(request.line())
+                    assertThat(neededBytes() - before)
+                            .as(request.line())
                             .isLessThanOrEqualTo(refused ? 0 : 3 * SMALL.dataBytes());
                 }
             }
@@ -69,8 +75,13 @@ class MemoryBudgetTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SETRANGE k 2000000 v", "SETBIT k 16000000 1", "BITFIELD k SET u8 16000000 1",
-        "EVAL \"local v = ('v'):rep(1000) for i = 1, 2000 do redis.call('RPUSH', 'k', v) end\" 1 k"})
+    @ValueSource(
+            strings = {
+                "SETRANGE k 2000000 v",
+                "SETBIT k 16000000 1",
+                "BITFIELD k SET u8 16000000 1",
+                "EVAL \"local v = ('v'):rep(1000) for i = 1, 2000 do redis.call('RPUSH', 'k', v) end\" 1 k"
+            })
     void a_short_command_with_a_large_result_is_refused_from_cluster_version_4_on(String line) {
         assertThat(leader.apply(new LoggedReplica.Entry(ClusterVersion.V3, 1, 1, Transcript.split(line)), SMALL))
                 .doesNotStartWith("-");
@@ -80,16 +91,25 @@ class MemoryBudgetTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'XADD', 'n' .. i, '*', 'f', 'v'", "'XGROUP', 'CREATE', 'k', 'n' .. i, 0",
-        "'XGROUP', 'CREATECONSUMER', 'k', 'g', i", "'XREADGROUP', 'GROUP', 'g', i, 'STREAMS', 'k', 0",
-        "'XCLAIM', 'k', 'g', i, 0, 1", "'XAUTOCLAIM', 'k', 'g', i, 0, 0", "'VADD', 'n' .. i, 'VALUES', 1, 1, 'e'",
-        "'COPY', 'k', 'n' .. i", "'RESTORE', 'n' .. i, 0, dump"})
+    @ValueSource(
+            strings = {
+                "'XADD', 'n' .. i, '*', 'f', 'v'",
+                "'XGROUP', 'CREATE', 'k', 'n' .. i, 0",
+                "'XGROUP', 'CREATECONSUMER', 'k', 'g', i",
+                "'XREADGROUP', 'GROUP', 'g', i, 'STREAMS', 'k', 0",
+                "'XCLAIM', 'k', 'g', i, 0, 1",
+                "'XAUTOCLAIM', 'k', 'g', i, 0, 0",
+                "'VADD', 'n' .. i, 'VALUES', 1, 1, 'e'",
+                "'COPY', 'k', 'n' .. i",
+                "'RESTORE', 'n' .. i, 0, dump"
+            })
     void an_entry_creates_only_as_many_heap_objects_as_its_budget_allows(String command) {
         MemoryBudget budget = new MemoryBudget(1 << 30, 3 << 20);
         leader.apply(entry("XGROUP CREATE k g 0 MKSTREAM"));
         String script = "local dump = redis.call('DUMP', 'k') for i = 1, ARGV[1] do redis.call(" + command + ") end";
 
-        assertThat(leader.apply(entry(List.of("EVAL", script, "0", "9000")), budget)).startsWith("-OOM")
+        assertThat(leader.apply(entry(List.of("EVAL", script, "0", "9000")), budget))
+                .startsWith("-OOM")
                 .contains("Java heap");
         assertThat(leader.state().keyspace().space().heapBytes()).isBetween(200_000L, 1L << 20);
         assertThat(leader.apply(entry("XADD next * f v"), budget)).startsWith("$");
@@ -102,14 +122,17 @@ class MemoryBudgetTest {
 
         assertThat(leader.apply(entry("XADD new * f v"), SMALLEST)).startsWith("-OOM");
         assertThat(leader.apply(entry("XADD k * f v"), SMALLEST)).startsWith("$");
-        assertThat(leader.apply(entry("XREADGROUP GROUP g new STREAMS k >"), SMALLEST)).startsWith("-OOM");
-        assertThat(leader.apply(entry("XREADGROUP GROUP g c STREAMS k >"), SMALLEST)).startsWith("*1");
+        assertThat(leader.apply(entry("XREADGROUP GROUP g new STREAMS k >"), SMALLEST))
+                .startsWith("-OOM");
+        assertThat(leader.apply(entry("XREADGROUP GROUP g c STREAMS k >"), SMALLEST))
+                .startsWith("*1");
     }
 
     @Test
     void loaded_scripts_are_refused_beyond_the_budget_and_evaluated_ones_are_evicted() throws IOException {
         List<String> loads = IntStream.range(0, 100)
-                .mapToObj(i -> leader.apply(entry(List.of("SCRIPT", "LOAD", script(i, 10_000))), SMALL)).toList();
+                .mapToObj(i -> leader.apply(entry(List.of("SCRIPT", "LOAD", script(i, 10_000))), SMALL))
+                .toList();
         assertThat(loads.subList(0, 50)).allMatch(reply -> reply.startsWith("$40"));
         assertThat(loads.subList(52, 100)).allMatch(reply -> reply.matches("(?s)-OOM .*SCRIPT FLUSH.*"));
 
@@ -126,18 +149,22 @@ class MemoryBudgetTest {
                 assertThat(replica.state().scripts().size()).isEqualTo(51 + 25);
             }
         }
-        assertThat(leader.state().heapBytes()).isGreaterThan(leader.state().scripts().bytes());
+        assertThat(leader.state().heapBytes())
+                .isGreaterThan(leader.state().scripts().bytes());
     }
 
     @Test
     void code_that_is_too_long_to_compile_within_the_budget_is_refused_unless_it_is_loaded_already() {
         String script = script(7, 100_000);
         String library = "#!lua name=%s\nredis.register_function('%<s', function() return 1 end)" + " ".repeat(40_000);
-        assertThat(leader.apply(entry(List.of("FUNCTION", "LOAD", library.formatted("a"))), SMALL)).startsWith("$");
+        assertThat(leader.apply(entry(List.of("FUNCTION", "LOAD", library.formatted("a"))), SMALL))
+                .startsWith("$");
         assertThat(leader.apply(entry(List.of("FUNCTION", "LOAD", "REPLACE", library.formatted("a"))), SMALL))
                 .startsWith("$");
 
-        for (List<String> words : List.of(List.of("EVAL", script, "0"), List.of("SCRIPT", "LOAD", script),
+        for (List<String> words : List.of(
+                List.of("EVAL", script, "0"),
+                List.of("SCRIPT", "LOAD", script),
                 List.of("FUNCTION", "LOAD", library.formatted("b")))) {
             assertThat(leader.apply(entry(words), SMALL)).startsWith("-OOM").contains("would exceed 64 KB");
         }
@@ -165,9 +192,12 @@ class MemoryBudgetTest {
 
     @Test
     void a_long_text_is_indexed_and_an_oversized_one_only_until_the_upgrade() {
-        String words = IntStream.range(0, 40_000).mapToObj(i -> "w" + i + " all").collect(Collectors.joining(" "));
-        for (List<String> request : List.of(Transcript.split("FT.CREATE i SCHEMA t TEXT NOSTEM"),
-                List.of("HSET", "long", "t", words), List.of("HSET", "oversized", "t", "all" + " ".repeat(9 << 20)))) {
+        String words =
+                IntStream.range(0, 40_000).mapToObj(i -> "w" + i + " all").collect(Collectors.joining(" "));
+        for (List<String> request : List.of(
+                Transcript.split("FT.CREATE i SCHEMA t TEXT NOSTEM"),
+                List.of("HSET", "long", "t", words),
+                List.of("HSET", "oversized", "t", "all" + " ".repeat(9 << 20)))) {
             leader.apply(new LoggedReplica.Entry(ClusterVersion.V3, 1, 1, request));
         }
         assertThat(search("all")).contains("long", "oversized");

@@ -42,17 +42,20 @@ final class Payload {
     /** Returns a key's type and value as text. */
     static String content(Server server, String key) throws IOException {
         String type = server.call("TYPE", key).shown();
-        return type + " " + switch (type) {
-            case "zset" -> numbers(server.call("ZRANGE", key, "0", "-1", "WITHSCORES"));
-            case "set" -> Differences.sorted(server.call("SMEMBERS", key)).toString();
-            case "hash" -> pairs(server.call("HGETALL", key));
-            case "list" -> server.call("LRANGE", key, "0", "-1").shown();
-            case "stream" -> withoutCuts(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
-                    + server.call("XRANGE", key, "-", "+").shown();
-            case "string" -> registers(((Reply.Bulk) server.call("GET", key)).bytes());
-            case "none" -> throw new IOException("no such key: " + key);
-            default -> server.call("DUMP", key).shown(); // The payload of a module type is canonical.
-        };
+        return type + " "
+                + switch (type) {
+                    case "zset" -> numbers(server.call("ZRANGE", key, "0", "-1", "WITHSCORES"));
+                    case "set" ->
+                        Differences.sorted(server.call("SMEMBERS", key)).toString();
+                    case "hash" -> pairs(server.call("HGETALL", key));
+                    case "list" -> server.call("LRANGE", key, "0", "-1").shown();
+                    case "stream" ->
+                        withoutCuts(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
+                                + server.call("XRANGE", key, "-", "+").shown();
+                    case "string" -> registers(((Reply.Bulk) server.call("GET", key)).bytes());
+                    case "none" -> throw new IOException("no such key: " + key);
+                    default -> server.call("DUMP", key).shown(); // The payload of a module type is canonical.
+                };
     }
 
     /** Returns the string without the cached cardinality of a HyperLogLog header. */
@@ -110,9 +113,12 @@ final class Payload {
 
     /** Returns whether the replies are equal except for distances that differ in the fourth decimal. */
     static boolean sameDistances(Reply our, Reply their) {
-        return same(our, their, (a, b) -> a.matches(DISTANCE)
-                && b.matches(DISTANCE)
-                && Math.abs(Double.parseDouble(a) - Double.parseDouble(b)) < 0.00011);
+        return same(
+                our,
+                their,
+                (a, b) -> a.matches(DISTANCE)
+                        && b.matches(DISTANCE)
+                        && Math.abs(Double.parseDouble(a) - Double.parseDouble(b)) < 0.00011);
     }
 
     /** Returns the text, in canonical form if it is a number. */
@@ -134,12 +140,11 @@ final class Payload {
     }
 
     private static String pairs(Reply reply) {
-        List<Reply> items =
-                switch (reply) {
-                    case Reply.Pairs(List<Reply> pairs) -> pairs;
-                    case Reply.Elements elements -> elements.items();
-                    default -> throw new IllegalArgumentException(reply.shown());
-                };
+        List<Reply> items = switch (reply) {
+            case Reply.Pairs(List<Reply> pairs) -> pairs;
+            case Reply.Elements elements -> elements.items();
+            default -> throw new IllegalArgumentException(reply.shown());
+        };
         TreeMap<String, String> sorted = new TreeMap<>();
         for (int i = 0; i < items.size(); i += 2) {
             sorted.put(items.get(i).shown(), items.get(i + 1).shown());

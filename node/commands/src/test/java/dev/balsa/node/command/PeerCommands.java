@@ -18,28 +18,58 @@ import java.util.regex.Pattern;
 
 /** Random requests from the command list of a Redis or Valkey, as its COMMAND DOCS describes it. */
 final class PeerCommands {
-    private static final Set<String> GROUPS = Set.of("string", "hash", "list", "set", "sorted-set", "stream", "bitmap",
-            "hyperloglog", "geo", "generic");
+    private static final Set<String> GROUPS =
+            Set.of("string", "hash", "list", "set", "sorted-set", "stream", "bitmap", "hyperloglog", "geo", "generic");
 
     /** Valid forms that random arguments seldom produce; # is a number below 4, and ? is a letter. */
-    private static final List<String> TEMPLATES = List.of("XGROUP CREATE stream# g# 0 MKSTREAM", "XADD stream# 1-* ? ?",
-            "XADD stream# * ? ?", "XREADGROUP GROUP g# ? COUNT 2 STREAMS stream# >", "XACK stream# g# 1-# 1-#",
-            "XREADGROUP GROUP g# ? COUNT 2 CLAIM 1000000 STREAMS stream# >", "XNACK stream# g# FAIL IDS 2 1-# 1-#",
-            "XNACK stream# g# SILENT IDS 1 1-# FORCE", "XNACK stream# g# FATAL IDS 1 1-#", "XPENDING stream# g# - + 9",
-            "XCLAIM stream# g# ? 0 1-# 1-#", "XAUTOCLAIM stream# g# ? 1000000 0", "XADD stream# IDMP ? ? * ? ?",
-            "XADD stream# IDMPAUTO ? * ? 1", "XCFGSET stream# IDMP-DURATION 1000# IDMP-MAXSIZE 1#",
-            "XIDMPRECORD stream# old first 1-1", "XTRIM stream# MAXLEN 1# ACKED",
+    private static final List<String> TEMPLATES = List.of(
+            "XGROUP CREATE stream# g# 0 MKSTREAM",
+            "XADD stream# 1-* ? ?",
+            "XADD stream# * ? ?",
+            "XREADGROUP GROUP g# ? COUNT 2 STREAMS stream# >",
+            "XACK stream# g# 1-# 1-#",
+            "XREADGROUP GROUP g# ? COUNT 2 CLAIM 1000000 STREAMS stream# >",
+            "XNACK stream# g# FAIL IDS 2 1-# 1-#",
+            "XNACK stream# g# SILENT IDS 1 1-# FORCE",
+            "XNACK stream# g# FATAL IDS 1 1-#",
+            "XPENDING stream# g# - + 9",
+            "XCLAIM stream# g# ? 0 1-# 1-#",
+            "XAUTOCLAIM stream# g# ? 1000000 0",
+            "XADD stream# IDMP ? ? * ? ?",
+            "XADD stream# IDMPAUTO ? * ? 1",
+            "XCFGSET stream# IDMP-DURATION 1000# IDMP-MAXSIZE 1#",
+            "XIDMPRECORD stream# old first 1-1",
+            "XTRIM stream# MAXLEN 1# ACKED",
             "XADD stream# DELREF MAXLEN 2# 1-* ? ?",
-            "XACKDEL stream# g# ACKED IDS 1 1-#", "XDELEX stream# DELREF IDS 1 1-#", "HSET hash# ? 1 ? 2 ? 3",
-            "HEXPIRE hash# 100000# FIELDS 2 ? ?", "HEXPIRE hash# 100000# FIELDS 1 ? XX", "HPERSIST hash# FIELDS 1 ?",
-            "HSETEX hash# FIELDS 2 ? 1 ? 2 EX 1000000", "HSETEX hash# XX EX 1000000 FIELDS 1 ? 1",
-            "HGETEX hash# FIELDS 1 ? EX 2000000", "SET string# 1#",
+            "XACKDEL stream# g# ACKED IDS 1 1-#",
+            "XDELEX stream# DELREF IDS 1 1-#",
+            "HSET hash# ? 1 ? 2 ? 3",
+            "HEXPIRE hash# 100000# FIELDS 2 ? ?",
+            "HEXPIRE hash# 100000# FIELDS 1 ? XX",
+            "HPERSIST hash# FIELDS 1 ?",
+            "HSETEX hash# FIELDS 2 ? 1 ? 2 EX 1000000",
+            "HSETEX hash# XX EX 1000000 FIELDS 1 ? 1",
+            "HGETEX hash# FIELDS 1 ? EX 2000000",
+            "SET string# 1#",
             "INCREX string# BYINT # UBOUND 12 SATURATE EX 99999",
-            "INCREX string# BYFLOAT 0.# LBOUND 1#", "DELIFEQ string# 1#", "ZADD zset# # ? 1# ?", "SADD set# ? ? #",
-            "RPUSH list# # ?", "ZUNIONSTORE zset# 2 zset# set# WEIGHTS 2 # AGGREGATE COUNT", "GEOADD geo 1# 3# ?",
-            "GEOSEARCHSTORE zset# geo BYPOLYGON 3 9.5 29.5 13.7 30.2 11.1 34.3", "PFADD log# ? ?", "PFCOUNT log#",
-            "PFMERGE log#", "PFMERGE log# log#", "DEL log#", "MSETEX 3 string# ? string# ? string# ? EX 1000000",
-            "ZADD lex 0 ? 0 ?", "ZRANGEBYLEX lex (? +", "ZREVRANGEBYLEX lex [? -", "ZLEXCOUNT lex [? [?",
+            "INCREX string# BYFLOAT 0.# LBOUND 1#",
+            "DELIFEQ string# 1#",
+            "ZADD zset# # ? 1# ?",
+            "SADD set# ? ? #",
+            "RPUSH list# # ?",
+            "ZUNIONSTORE zset# 2 zset# set# WEIGHTS 2 # AGGREGATE COUNT",
+            "GEOADD geo 1# 3# ?",
+            "GEOSEARCHSTORE zset# geo BYPOLYGON 3 9.5 29.5 13.7 30.2 11.1 34.3",
+            "PFADD log# ? ?",
+            "PFCOUNT log#",
+            "PFMERGE log#",
+            "PFMERGE log# log#",
+            "DEL log#",
+            "MSETEX 3 string# ? string# ? string# ? EX 1000000",
+            "ZADD lex 0 ? 0 ?",
+            "ZRANGEBYLEX lex (? +",
+            "ZREVRANGEBYLEX lex [? -",
+            "ZLEXCOUNT lex [? [?",
             "ZREMRANGEBYLEX lex (? [?");
 
     private static final Reply.Bulk END = new Reply.Bulk("end of reply");
@@ -68,22 +98,46 @@ final class PeerCommands {
             if (doc.containsKey("subcommands")) {
                 read(doc.get("subcommands"), facts);
             } else if (spec != null) {
-                specs.add(new CommandSpec(name, spec.arity(), spec.flagBits(), spec.firstKey(), spec.lastKey(),
-                        spec.keyStep(), spec.keySpecs(), spec.categories(), List.of(), new CommandSpec.Doc("",
-                                text(doc, "since"), text(doc, "group"), "", null, false, arguments(doc)), List.of()));
+                specs.add(new CommandSpec(
+                        name,
+                        spec.arity(),
+                        spec.flagBits(),
+                        spec.firstKey(),
+                        spec.lastKey(),
+                        spec.keyStep(),
+                        spec.keySpecs(),
+                        spec.categories(),
+                        List.of(),
+                        new CommandSpec.Doc(
+                                "", text(doc, "since"), text(doc, "group"), "", null, false, arguments(doc)),
+                        List.of()));
             }
         });
     }
 
     private static List<Argument> arguments(Map<String, Reply> parent) {
-        return !(parent.get("arguments") instanceof Reply.Elements all) ? List.of() : all.items().stream().map(item -> {
-            Map<String, Reply> argument = fields(item);
-            String flags = argument.containsKey("flags") ? argument.get("flags").shown() : "";
-            return new Argument(text(argument, "name"),
-                    Argument.Type.valueOf(text(argument, "type").toUpperCase(Locale.ROOT).replace('-', '_')), -1,
-                    text(argument, "token"), "", flags.contains("optional"), flags.contains("multiple"),
-                    flags.contains("multiple_token"), arguments(argument));
-        }).toList();
+        return !(parent.get("arguments") instanceof Reply.Elements all)
+                ? List.of()
+                : all.items().stream()
+                        .map(item -> {
+                            Map<String, Reply> argument = fields(item);
+                            String flags = argument.containsKey("flags")
+                                    ? argument.get("flags").shown()
+                                    : "";
+                            return new Argument(
+                                    text(argument, "name"),
+                                    Argument.Type.valueOf(text(argument, "type")
+                                            .toUpperCase(Locale.ROOT)
+                                            .replace('-', '_')),
+                                    -1,
+                                    text(argument, "token"),
+                                    "",
+                                    flags.contains("optional"),
+                                    flags.contains("multiple"),
+                                    flags.contains("multiple_token"),
+                                    arguments(argument));
+                        })
+                        .toList();
     }
 
     /** Returns a map of RESP2 or RESP3 by its keys. */
@@ -119,9 +173,11 @@ final class PeerCommands {
     }
 
     static List<String> template(Random random) {
-        return List.of(Pattern.compile("[#?]").matcher(TEMPLATES.get(random.nextInt(TEMPLATES.size())))
-                .replaceAll(hole -> hole.group().equals("#") ? "" + random.nextInt(4)
-                        : "" + (char) ('a' + random.nextInt(6))).split(" ", -1));
+        return List.of(Pattern.compile("[#?]")
+                .matcher(TEMPLATES.get(random.nextInt(TEMPLATES.size())))
+                .replaceAll(hole ->
+                        hole.group().equals("#") ? "" + random.nextInt(4) : "" + (char) ('a' + random.nextInt(6)))
+                .split(" ", -1));
     }
 
     /** Sends a request inside a transaction, so that it does not block. */
@@ -139,6 +195,8 @@ final class PeerCommands {
         }
         server.call("MULTI");
         Reply queued = server.call(request);
-        return server.call("EXEC") instanceof Reply.Elements results ? results.items().getFirst() : queued;
+        return server.call("EXEC") instanceof Reply.Elements results
+                ? results.items().getFirst()
+                : queued;
     }
 }

@@ -10,11 +10,46 @@ final class RandomBitCommands {
     private static final List<String> LOGS = List.of("x", "y", "w", "nolog");
 
     private static final List<String> INDEXES = List.of(
-            "0", "1", "-1", "2", "-2", "3", "7", "8", "9", "63", "64", "65", "-8", "-9", "100", "-100", "1000", "70000",
-            "9223372036854775807", "-9223372036854775808", "x");
+            "0",
+            "1",
+            "-1",
+            "2",
+            "-2",
+            "3",
+            "7",
+            "8",
+            "9",
+            "63",
+            "64",
+            "65",
+            "-8",
+            "-9",
+            "100",
+            "-100",
+            "1000",
+            "70000",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "x");
     private static final List<String> VALUES = List.of(
-            "0", "1", "-1", "2", "5", "127", "128", "-128", "-129", "255", "256", "65535", "-32769", "2147483648",
-            "9223372036854775807", "-9223372036854775808", "4611686018427387904", "x");
+            "0",
+            "1",
+            "-1",
+            "2",
+            "5",
+            "127",
+            "128",
+            "-128",
+            "-129",
+            "255",
+            "256",
+            "65535",
+            "-32769",
+            "2147483648",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "4611686018427387904",
+            "x");
 
     private final RandomCommands random;
 
@@ -31,8 +66,8 @@ final class RandomBitCommands {
             case 0, 1 -> List.of("SETBIT", key(), offset(), random.one("0", "1", "1", "2", "x"));
             case 2 -> List.of("GETBIT", key(), offset());
             case 3, 4 -> ranged(new ArrayList<>(List.of("BITCOUNT", key())), false);
-            case 5, 6 -> ranged(
-                    new ArrayList<>(List.of("BITPOS", key(), random.one("0", "1", "1", "0", "2", "x"))), true);
+            case 5, 6 ->
+                ranged(new ArrayList<>(List.of("BITPOS", key(), random.one("0", "1", "1", "0", "2", "x"))), true);
             case 7, 8 -> bitOp();
             case 9, 10 -> bitField();
             case 11, 12 -> List.of("GET", key());
@@ -88,15 +123,15 @@ final class RandomBitCommands {
         List<String> request = new ArrayList<>(List.of(readOnly ? "BITFIELD_RO" : "BITFIELD", key()));
         for (int i = random.below(5); i > 0; i--) {
             if (!readOnly && random.below(3) == 0) {
-                request.addAll(List.of(
-                        "OVERFLOW", random.one("WRAP", "SAT", "FAIL", "sat", "SAT", "FAIL", "FOO")));
+                request.addAll(List.of("OVERFLOW", random.one("WRAP", "SAT", "FAIL", "sat", "SAT", "FAIL", "FOO")));
             }
             String action =
                     readOnly && random.below(9) > 0 ? "GET" : random.one("GET", "SET", "INCRBY", "INCRBY", "set");
             request.add(action);
-            request.add(random.below(20) == 0
-                    ? random.one("u64", "i65", "u0", "i", "x8", "", "u8x")
-                    : random.one("u", "i") + (1 + random.below(63)));
+            request.add(
+                    random.below(20) == 0
+                            ? random.one("u64", "i65", "u0", "i", "x8", "", "u8x")
+                            : random.one("u", "i") + (1 + random.below(63)));
             request.add((random.below(3) == 0 ? "#" : "") + offset());
             if (!action.equals("GET")) {
                 request.add(random.one(VALUES));
@@ -136,7 +171,9 @@ final class RandomBitCommands {
         }
         return n == 43
                 ? List.of("DEL", random.one(LOGS))
-                : List.of("SET", "nolog",
+                : List.of(
+                        "SET",
+                        "nolog",
                         random.one("HYLL", "17", "", "HYLL" + "\1".repeat(12), "HYLL\0" + "\0".repeat(20)));
     }
 

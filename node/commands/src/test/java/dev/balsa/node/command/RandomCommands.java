@@ -16,25 +16,116 @@ final class RandomCommands {
             List.of("a", "b", "c", "k1", "k2", "key:{tag}", "", "bin\0\r\n\u00ff", "hello", "hallo", "h[llo", "n");
     /** Includes the boundaries of the integer formats in compact encodings. */
     private static final List<String> NUMBERS = List.of(
-            "0", "1", "-1", "2", "10", "12", "13", "100", "127", "128", "-128", "-129", "4095", "4096", "-4096",
+            "0",
+            "1",
+            "-1",
+            "2",
+            "10",
+            "12",
+            "13",
+            "100",
+            "127",
+            "128",
+            "-128",
+            "-129",
+            "4095",
+            "4096",
+            "-4096",
             "-4097",
-            "9999", "10000", "-10000", "32767", "32768", "-32768", "-32769", "8388607", "8388608", "-8388608",
-                    "-8388609",
-            "2147483647", "2147483648", "-2147483648", "-2147483649", "4294967296", "9223372036854775807",
-            "-9223372036854775808", "9223372036854775806", "-9223372036854775807", "4611686018427387904");
+            "9999",
+            "10000",
+            "-10000",
+            "32767",
+            "32768",
+            "-32768",
+            "-32769",
+            "8388607",
+            "8388608",
+            "-8388608",
+            "-8388609",
+            "2147483647",
+            "2147483648",
+            "-2147483648",
+            "-2147483649",
+            "4294967296",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "9223372036854775806",
+            "-9223372036854775807",
+            "4611686018427387904");
+
     private static final List<String> NO_NUMBERS = List.of(
-            "", " ", "abc", "1.5", "01", "+1", "-0", " 1", "1 ", "1e3", "9223372036854775808", "-9223372036854775809",
-            "99999999999999999999999", "0x10", "1\0", "--1", "-");
+            "",
+            " ",
+            "abc",
+            "1.5",
+            "01",
+            "+1",
+            "-0",
+            " 1",
+            "1 ",
+            "1e3",
+            "9223372036854775808",
+            "-9223372036854775809",
+            "99999999999999999999999",
+            "0x10",
+            "1\0",
+            "--1",
+            "-");
     private static final List<String> FLOATS = List.of(
-            "0.1", "0.2", "-0.3", "1e3", "3.0e2", "1.5", "-2.25", "1e-7", "1e17", "1e18", "12345678901234567",
-                    "0.00000000000000001",
-            "1e4000", "-1e4000", "1e4932", "2e4932", "1e-4950", "1e-4960", "inf", "-inf", "nan", "0x1p4", "0x1.8p-3",
-                    ".5", "5.",
-            ".", "1e", "+7", "3.141592653589793238462643383279502884197");
+            "0.1",
+            "0.2",
+            "-0.3",
+            "1e3",
+            "3.0e2",
+            "1.5",
+            "-2.25",
+            "1e-7",
+            "1e17",
+            "1e18",
+            "12345678901234567",
+            "0.00000000000000001",
+            "1e4000",
+            "-1e4000",
+            "1e4932",
+            "2e4932",
+            "1e-4950",
+            "1e-4960",
+            "inf",
+            "-inf",
+            "nan",
+            "0x1p4",
+            "0x1.8p-3",
+            ".5",
+            "5.",
+            ".",
+            "1e",
+            "+7",
+            "3.141592653589793238462643383279502884197");
     private static final List<String> PATTERNS = List.of(
-            "*", "?", "h?llo", "h[ae]llo", "h[^a]llo", "h\\[llo", "[a-c]", "[c-a]", "k*", "*1", "*[", "[", "\\",
-                    "*\\", "h*o",
-            "**", "?*?", "[^", "[]", "[\\]]", "*\u00ff", "[\u0080-\u00ff]*", "");
+            "*",
+            "?",
+            "h?llo",
+            "h[ae]llo",
+            "h[^a]llo",
+            "h\\[llo",
+            "[a-c]",
+            "[c-a]",
+            "k*",
+            "*1",
+            "*[",
+            "[",
+            "\\",
+            "*\\",
+            "h*o",
+            "**",
+            "?*?",
+            "[^",
+            "[]",
+            "[\\]]",
+            "*\u00ff",
+            "[\u0080-\u00ff]*",
+            "");
 
     private final Random random;
     private final List<String> payloads;
@@ -76,7 +167,9 @@ final class RandomCommands {
                 request.add(random(50) || request.getLast().matches("(?i)(EX|PX)(AT)?") ? key() : number());
             }
         }
-        if (request.getFirst().contains("RAND") && request.size() > 2 && request.get(2).matches("-[0-9]{4,}")) {
+        if (request.getFirst().contains("RAND")
+                && request.size() > 2
+                && request.get(2).matches("-[0-9]{4,}")) {
             request.set(2, "-9"); // avoids a huge reply of repeated elements
         }
         if (random(5)) {
@@ -122,8 +215,11 @@ final class RandomCommands {
             case 22 -> List.of("MSETNX", key(), value(), key(), value());
             case 23 -> List.of("SETNX", key(), value());
             case 24 -> List.of(random(50) ? "SETEX" : "PSETEX", key(), random(70) ? distance() : noTime(), value());
-            default -> with(List.of("LCS", key(), key()), 60,
-                    List.of(one("LEN", "IDX", "WITHMATCHLEN", "MINMATCHLEN", "FOO"), one(number(), "IDX", "LEN")));
+            default ->
+                with(
+                        List.of("LCS", key(), key()),
+                        60,
+                        List.of(one("LEN", "IDX", "WITHMATCHLEN", "MINMATCHLEN", "FOO"), one(number(), "IDX", "LEN")));
         };
     }
 
@@ -154,8 +250,8 @@ final class RandomCommands {
             case 3 -> List.of("TOUCH", key(), key());
             case 4 -> List.of("TYPE", key());
             case 5, 6 -> List.of(random(50) ? "RENAME" : "RENAMENX", key(), key());
-            case 7, 8 -> with(
-                    with(List.of("COPY", key(), key()), 40, List.of("DB", database())), 40, List.of("REPLACE"));
+            case 7, 8 ->
+                with(with(List.of("COPY", key(), key()), 40, List.of("DB", database())), 40, List.of("REPLACE"));
             case 9 -> List.of("MOVE", key(), database());
             case 10, 11 -> List.of("DUMP", key());
             case 12, 13 -> restore();
@@ -164,9 +260,10 @@ final class RandomCommands {
             case 16, 17 -> scan();
             case 18 -> List.of("DBSIZE");
             case 19 -> List.of("OBJECT", one("ENCODING", "REFCOUNT", "FREQ", "IDLETIME", "encoding", "FOO"), key());
-            case 20 -> random(80)
-                    ? List.of("MEMORY", "USAGE", key())
-                    : List.of(one("OBJECT", "XGROUP", "XINFO"), one("HELP", "help", "HELP"));
+            case 20 ->
+                random(80)
+                        ? List.of("MEMORY", "USAGE", key())
+                        : List.of(one("OBJECT", "XGROUP", "XINFO"), one("HELP", "help", "HELP"));
             default -> List.of("SELECT", String.valueOf(random.nextInt(3)));
         };
     }
@@ -193,17 +290,16 @@ final class RandomCommands {
     }
 
     private List<String> expiry() {
-        List<String> expire =
-                switch (random.nextInt(10)) {
-                    case 0, 1 -> List.of("EXPIRE", key(), distance());
-                    case 2 -> List.of("PEXPIRE", key(), distance() + "000");
-                    case 3 -> List.of("EXPIREAT", key(), instant());
-                    case 4 -> List.of("PEXPIREAT", key(), instant() + "000");
-                    case 5 -> List.of(one("EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT"), key(), odd());
-                    case 6 -> List.of(one("TTL", "PTTL"), key());
-                    case 7 -> List.of(one("EXPIRETIME", "PEXPIRETIME"), key());
-                    default -> List.of("PERSIST", key());
-                };
+        List<String> expire = switch (random.nextInt(10)) {
+            case 0, 1 -> List.of("EXPIRE", key(), distance());
+            case 2 -> List.of("PEXPIRE", key(), distance() + "000");
+            case 3 -> List.of("EXPIREAT", key(), instant());
+            case 4 -> List.of("PEXPIREAT", key(), instant() + "000");
+            case 5 -> List.of(one("EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT"), key(), odd());
+            case 6 -> List.of(one("TTL", "PTTL"), key());
+            case 7 -> List.of(one("EXPIRETIME", "PEXPIRETIME"), key());
+            default -> List.of("PERSIST", key());
+        };
         return expire.size() == 2 ? expire : with(expire, 50, List.of(one("NX", "XX", "GT", "LT", "gt", "FOO")));
     }
 

@@ -77,8 +77,8 @@ final class RandomGrowth {
 
     private List<String> sortedSet(String key) {
         return switch (random.nextInt(11)) {
-            case 0, 1, 2, 3 -> many(List.of("ZADD", key), () -> List.of(one("inf", "-inf", "0.1", "1e20", number(50)),
-                    element()));
+            case 0, 1, 2, 3 ->
+                many(List.of("ZADD", key), () -> List.of(one("inf", "-inf", "0.1", "1e20", number(50)), element()));
             case 4 -> many(List.of("ZREM", key), this::elements);
             case 5 -> List.of(one("ZPOPMIN", "ZPOPMAX"), key, number(12));
             case 6 -> List.of("ZRANDMEMBER", key, one("5", "-5"), "WITHSCORES");
@@ -104,8 +104,17 @@ final class RandomGrowth {
         return switch (random.nextInt(10)) {
             case 0, 1, 2 -> List.of("XADD", key, random(50) ? "*" : ++streamId + "-1", "f", element(), "g", element());
             case 3 -> List.of("XGROUP", "CREATE", key, "g" + random.nextInt(2), one("0", "$"), "MKSTREAM");
-            case 4, 5 -> List.of("XREADGROUP", "GROUP", "g" + random.nextInt(2), "c" + random.nextInt(3), "COUNT", "3",
-                    "STREAMS", key, ">");
+            case 4, 5 ->
+                List.of(
+                        "XREADGROUP",
+                        "GROUP",
+                        "g" + random.nextInt(2),
+                        "c" + random.nextInt(3),
+                        "COUNT",
+                        "3",
+                        "STREAMS",
+                        key,
+                        ">");
             case 6 -> List.of("XTRIM", key, "MAXLEN", random(50) ? "~" : "=", number(60));
             case 7 -> List.of("XAUTOCLAIM", key, "g0", "c" + random.nextInt(3), "0", "0", "COUNT", "2");
             case 8 -> List.of("XINFO", "STREAM", key, "FULL");

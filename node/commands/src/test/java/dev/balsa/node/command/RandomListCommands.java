@@ -22,8 +22,8 @@ final class RandomListCommands {
             case 10, 11, 12 -> List.of("LRANGE", list(), index(), index());
             case 13, 14 -> List.of("LINDEX", list(), index());
             case 15, 16, 17 -> List.of("LSET", list(), index(), element());
-            case 18, 19 -> List.of("LINSERT", list(), random.one("BEFORE", "AFTER", "after", "FOO"), element(),
-                    element());
+            case 18, 19 ->
+                List.of("LINSERT", list(), random.one("BEFORE", "AFTER", "after", "FOO"), element(), element());
             case 20, 21 -> List.of("LREM", list(), random.one("0", "1", "-1", "2", "-2", "3", "x"), element());
             case 22 -> trim();
             case 23, 24 -> position();

@@ -14,21 +14,96 @@ import java.util.Random;
  */
 public final class RandomRequests {
     /** The keys are these words with a number below 4. */
-    static final List<String> TYPES =
-            List.of("list", "set", "zset", "hash", "stream", "string", "json", "bf", "cf", "cms", "topk", "tdigest",
-                    "vectorset");
+    static final List<String> TYPES = List.of(
+            "list",
+            "set",
+            "zset",
+            "hash",
+            "stream",
+            "string",
+            "json",
+            "bf",
+            "cf",
+            "cms",
+            "topk",
+            "tdigest",
+            "vectorset");
 
-    private static final List<String> PATHS = List.of("$", "$", "$", ".", "$.a", ".a", "$.b", "$..a", "$..*", "$.*",
-            "$.b[0]", "$.b[-1]", "$.b[1:]", "$.c.a", "$..[?@ > 1]", "$..[?@.a || @ =~ 'x']", "$[", "..b");
-    private static final List<String> DOCUMENTS = List.of("1", "2.5", "null", "true", "\"x\"", "[]", "{}",
-            "{\"a\":1,\"b\":[1,\"x\",[2]],\"c\":{\"a\":false}}", "{\"a\":\"y\",\"b\":[{\"a\":[]}],\"c\":null}",
+    private static final List<String> PATHS = List.of(
+            "$",
+            "$",
+            "$",
+            ".",
+            "$.a",
+            ".a",
+            "$.b",
+            "$..a",
+            "$..*",
+            "$.*",
+            "$.b[0]",
+            "$.b[-1]",
+            "$.b[1:]",
+            "$.c.a",
+            "$..[?@ > 1]",
+            "$..[?@.a || @ =~ 'x']",
+            "$[",
+            "..b");
+    private static final List<String> DOCUMENTS = List.of(
+            "1",
+            "2.5",
+            "null",
+            "true",
+            "\"x\"",
+            "[]",
+            "{}",
+            "{\"a\":1,\"b\":[1,\"x\",[2]],\"c\":{\"a\":false}}",
+            "{\"a\":\"y\",\"b\":[{\"a\":[]}],\"c\":null}",
             "{\"a\":\"" + "long ".repeat(2_000) + "\",\"b\":[7]}");
     private static final List<String> ODD = List.of(
-            "", "x", "-1", "1.5", "nan", "inf", "-inf", "9223372036854775807", "-9223372036854775808", "4294967296",
-            "2147483647", "-2147483648", "18446744073709551615", "1e400", " 1", "+1", "(", "[", "$", ">", "*", "1-1-1",
-            "\0", "\u00ff", "list1", "set1", "zset1", "hash1", "stream1", "string1");
+            "",
+            "x",
+            "-1",
+            "1.5",
+            "nan",
+            "inf",
+            "-inf",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "4294967296",
+            "2147483647",
+            "-2147483648",
+            "18446744073709551615",
+            "1e400",
+            " 1",
+            "+1",
+            "(",
+            "[",
+            "$",
+            ">",
+            "*",
+            "1-1-1",
+            "\0",
+            "\u00ff",
+            "list1",
+            "set1",
+            "zset1",
+            "hash1",
+            "stream1",
+            "string1");
     private static final List<String> IDS = List.of(
-            "*", "0", "1-1", "1-2", "2-0", "5-5", "7", "-", "+", "$", ">", "(1-1", "9-*",
+            "*",
+            "0",
+            "1-1",
+            "1-2",
+            "2-0",
+            "5-5",
+            "7",
+            "-",
+            "+",
+            "$",
+            ">",
+            "(1-1",
+            "9-*",
             "18446744073709551615-18446744073709551615");
     private static final List<Command> COMMANDS = commands();
 
@@ -52,9 +127,13 @@ public final class RandomRequests {
 
     /** Returns requests for the commands of module types, and for some that work on keys of any type. */
     static RandomRequests ofModules(long seed) {
-        return new RandomRequests(seed, COMMANDS.stream().map(Command::spec)
-                .filter(spec -> isOfModuleType(spec) || spec.name().matches("del|copy|rename|dump|type"))
-                .toList(), false);
+        return new RandomRequests(
+                seed,
+                COMMANDS.stream()
+                        .map(Command::spec)
+                        .filter(spec -> isOfModuleType(spec) || spec.name().matches("del|copy|rename|dump|type"))
+                        .toList(),
+                false);
     }
 
     static boolean isOfModuleType(CommandSpec spec) {
@@ -66,7 +145,8 @@ public final class RandomRequests {
         for (Command command : Commands.TABLE.all()) {
             all.addAll(command.subcommands().isEmpty() ? List.of(command) : command.subcommands());
         }
-        all.removeIf(command -> command.isServedElsewhere() || command.refusal() != null
+        all.removeIf(command -> command.isServedElsewhere()
+                || command.refusal() != null
                 || command.spec().name().matches("command.*|config.*|flush.*|swapdb"));
         return all;
     }
@@ -131,8 +211,12 @@ public final class RandomRequests {
         }
         switch (argument.type()) {
             case PURE_TOKEN -> words.add(argument.token());
-            case ONEOF -> add(spec, List.of(argument.arguments().get(random.nextInt(argument.arguments().size()))),
-                    words);
+            case ONEOF ->
+                add(
+                        spec,
+                        List.of(argument.arguments()
+                                .get(random.nextInt(argument.arguments().size()))),
+                        words);
             case BLOCK -> add(spec, argument.arguments(), words);
             case KEY -> words.add(key(spec));
             case INTEGER -> {
@@ -141,34 +225,40 @@ public final class RandomRequests {
                 }
                 words.add(number(spec));
             }
-            case DOUBLE -> words.add(random.nextInt(20) == 0 ? odd(spec)
-                    : one("0", "1.5", "-2", "3e2", "0.1", "0.5", "15", "38"));
+            case DOUBLE ->
+                words.add(random.nextInt(20) == 0 ? odd(spec) : one("0", "1.5", "-2", "3e2", "0.1", "0.5", "15", "38"));
             case UNIX_TIME -> words.add(one("1", "99999999999", "4102444800000"));
             case PATTERN -> words.add(one("*", "a*", "[a-", "?", "\\"));
-            case STRING -> words.add(argument.name().matches(".*(id|start|end).*") && spec.name().startsWith("x")
-                    ? IDS.get(random.nextInt(IDS.size()))
-                    : argument.name().matches("min|max|start|stop|end")
-                    ? one("-", "+", "[a", "(c", "-inf", "+inf", "(2", "0", "-1")
-                            : word(spec));
+            case STRING ->
+                words.add(
+                        argument.name().matches(".*(id|start|end).*")
+                                        && spec.name().startsWith("x")
+                                ? IDS.get(random.nextInt(IDS.size()))
+                                : argument.name().matches("min|max|start|stop|end")
+                                        ? one("-", "+", "[a", "(c", "-inf", "+inf", "(2", "0", "-1")
+                                        : word(spec));
         }
     }
 
     private String key(CommandSpec spec) {
-        String type = random.nextInt(12) == 0 ? "" : switch (spec.doc().group()) {
-            case "list" -> "list";
-            case "set" -> "set";
-            case "sorted-set", "geo" -> "zset";
-            case "hash" -> "hash";
-            case "stream" -> "stream";
-            case "string", "bitmap", "hyperloglog" -> "string";
-            default -> TYPES.contains(spec.doc().group()) ? spec.doc().group() : "";
-        };
+        String type = random.nextInt(12) == 0
+                ? ""
+                : switch (spec.doc().group()) {
+                    case "list" -> "list";
+                    case "set" -> "set";
+                    case "sorted-set", "geo" -> "zset";
+                    case "hash" -> "hash";
+                    case "stream" -> "stream";
+                    case "string", "bitmap", "hyperloglog" -> "string";
+                    default -> TYPES.contains(spec.doc().group()) ? spec.doc().group() : "";
+                };
         return (type.isEmpty() ? TYPES.get(random.nextInt(modules ? TYPES.size() : TYPES.indexOf("json"))) : type)
                 + random.nextInt(4);
     }
 
     private String number(CommandSpec spec) {
-        return random.nextInt(12) == 0 ? odd(spec)
+        return random.nextInt(12) == 0
+                ? odd(spec)
                 : String.valueOf(random.nextInt(14) - (random.nextInt(4) == 0 ? 10 : 0));
     }
 

@@ -7,7 +7,9 @@ import java.util.Random;
 /** Random scripts: commands on a few keys, library calls on values, and replies of all kinds. */
 final class RandomScripts {
     private static final String[] TEXTS = {"a", "", "12", "3.5", "-7", "x y", "1e3", "0x10", "\\0z", "\\255", "é"};
-    private static final String[] NUMBERS = {"0", "1", "-1", "3.7", "1e15", "2^53", "1/3", "-0.5", "1e100", "100000", "12345678901"};
+    private static final String[] NUMBERS = {
+        "0", "1", "-1", "3.7", "1e15", "2^53", "1/3", "-0.5", "1e100", "100000", "12345678901"
+    };
     private static final String[] FORMATS = {"%d", "%5.1f", "%g", "%s", "%q", "%5s", "%-5s|", "%e", "%c"};
 
     private final Random random;
@@ -45,8 +47,16 @@ final class RandomScripts {
             case 2 -> "for i = 1, " + (1 + random.nextInt(3)) + " do " + command("pcall") + " end";
             case 3 -> "local ok, e = pcall(redis.call, 'incr', KEYS[1]) if not ok then " + command("pcall") + " end";
             case 4 -> "do local t = " + table(2) + " t[#t + 1] = " + value(1) + " end";
-            case 5 -> pick("error('mine')", "error({err = 'MINE of it'})", "local x = nil + 1", "undefined()", "local y = ({}).a.b",
-                    "redis.call('nosuch')", "string.rep()", "x = 1");
+            case 5 ->
+                pick(
+                        "error('mine')",
+                        "error({err = 'MINE of it'})",
+                        "local x = nil + 1",
+                        "undefined()",
+                        "local y = ({}).a.b",
+                        "redis.call('nosuch')",
+                        "string.rep()",
+                        "x = 1");
             default -> command(random.nextInt(4) == 0 ? "call" : "pcall");
         };
     }
@@ -116,19 +126,32 @@ final class RandomScripts {
             case 9 -> "{set = {[" + scalar() + "] = true}}";
             case 10 -> "{big_number = '1234567890123456789'}";
             case 11 -> "{verbatim_string = {format = 'txt', string = " + text() + "}}";
-            case 12 -> "cjson.encode({" + scalar() + ", " + scalar() + ", {" + scalar() + "}, {a = {}}, "
-                    + pick("true", "cjson.null", "{}", "nil") + "})";
-            case 13 -> "cjson.decode('" + pick("[1,2.5,\"x\",null,true]", "{\"a\":[1]}", "[", "\"\\\\u00e9\"", "1e3", "[[[]]]")
-                    + "')" + pick("", ".a", "[1]");
+            case 12 ->
+                "cjson.encode({" + scalar() + ", " + scalar() + ", {" + scalar() + "}, {a = {}}, "
+                        + pick("true", "cjson.null", "{}", "nil") + "})";
+            case 13 ->
+                "cjson.decode('" + pick("[1,2.5,\"x\",null,true]", "{\"a\":[1]}", "[", "\"\\\\u00e9\"", "1e3", "[[[]]]")
+                        + "')" + pick("", ".a", "[1]");
             case 14 -> "{cmsgpack.unpack(cmsgpack.pack({" + scalar() + ", {a = " + scalar() + "}}, " + scalar() + "))}";
             case 15 -> "struct.pack('" + pick(">I2", "<i4", "b", "s", "d", ">f", "c0", "Bxh") + "', " + number() + ")";
-            case 16 -> "bit." + pick("band", "bor", "bxor", "lshift", "rshift", "arshift", "rol") + "(" + number() + ", "
-                    + random.nextInt(40) + ")";
+            case 16 ->
+                "bit." + pick("band", "bor", "bxor", "lshift", "rshift", "arshift", "rol") + "(" + number() + ", "
+                        + random.nextInt(40) + ")";
             case 17 -> "string.format('" + pick(FORMATS) + "', " + scalar() + ")";
             case 18 -> "tostring(" + pick(number(), text(), "nil", "true") + ")";
             case 19 -> "redis.sha1hex(" + scalar() + ")";
-            case 20 -> pick("#ARGV", "KEYS", "ARGV", "#KEYS[1]", "redis.status_reply('fine')", "redis.error_reply('MY x')",
-                    "redis.error_reply('x')", "type(redis.call)", "math.floor(3.7)", "select('#', 1, nil)");
+            case 20 ->
+                pick(
+                        "#ARGV",
+                        "KEYS",
+                        "ARGV",
+                        "#KEYS[1]",
+                        "redis.status_reply('fine')",
+                        "redis.error_reply('MY x')",
+                        "redis.error_reply('x')",
+                        "type(redis.call)",
+                        "math.floor(3.7)",
+                        "select('#', 1, nil)");
             default -> scalar();
         };
     }

@@ -29,18 +29,23 @@ final class RandomSetAndHashCommands {
             case 10 -> List.of("SMISMEMBER", set(), element(), element(), element());
             case 11 -> List.of("SCARD", set());
             case 12 -> List.of("SMEMBERS", set());
-            case 13 -> random.random(30)
-                    ? List.of("SPOP", set(), random.one("100000", "0", "-1", "x"))
-                    : List.of("OBJECT", "ENCODING", set());
+            case 13 ->
+                random.random(30)
+                        ? List.of("SPOP", set(), random.one("100000", "0", "-1", "x"))
+                        : List.of("OBJECT", "ENCODING", set());
             case 14 -> random.with(List.of("SRANDMEMBER", set()), 80, List.of(count()));
             case 15, 16 -> List.of("SMOVE", set(), set(), element());
             case 17 -> random.with(List.of(random.one("SINTER", "SUNION", "SDIFF"), set(), set()), 50, List.of(set()));
-            case 18, 19 -> random.with(
-                    List.of(random.one("SINTERSTORE", "SUNIONSTORE", "SDIFFSTORE"), set(), set(), set()), 30,
-                    List.of(set()));
-            case 20 -> random.with(
-                    List.of("SINTERCARD", random.random(90) ? "2" : count(), set(), set()), 50,
-                    List.of(random.one("LIMIT", "LIMIT", "FOO"), count()));
+            case 18, 19 ->
+                random.with(
+                        List.of(random.one("SINTERSTORE", "SUNIONSTORE", "SDIFFSTORE"), set(), set(), set()),
+                        30,
+                        List.of(set()));
+            case 20 ->
+                random.with(
+                        List.of("SINTERCARD", random.random(90) ? "2" : count(), set(), set()),
+                        50,
+                        List.of(random.one("LIMIT", "LIMIT", "FOO"), count()));
             case 21, 22 -> scan("SSCAN", set());
             default -> List.of("TYPE", set());
         };
@@ -58,8 +63,8 @@ final class RandomSetAndHashCommands {
             case 15 -> List.of(random.one("HEXISTS", "HSTRLEN"), hash(), element());
             case 16, 17 -> List.of("HINCRBY", hash(), element(), random.number());
             case 18, 19 -> List.of("HINCRBYFLOAT", hash(), element(), random.floating());
-            case 20 -> random.with(
-                    List.of("HRANDFIELD", hash(), count()), 50, List.of(random.one("WITHVALUES", "FOO")));
+            case 20 ->
+                random.with(List.of("HRANDFIELD", hash(), count()), 50, List.of(random.one("WITHVALUES", "FOO")));
             case 21, 22 -> scan("HSCAN", hash());
             default -> List.of("OBJECT", "ENCODING", hash());
         };
@@ -85,7 +90,9 @@ final class RandomSetAndHashCommands {
     }
 
     private List<String> scan(String name, String key) {
-        List<String> scan = random.with(List.of(name, key, random.random(95) ? "0" : "x"), 50,
+        List<String> scan = random.with(
+                List.of(name, key, random.random(95) ? "0" : "x"),
+                50,
                 List.of("MATCH", random.one("*", "1*", "?", "[a-c]*", "*0")));
         return random.with(scan, 100, List.of("COUNT", "100000"));
     }

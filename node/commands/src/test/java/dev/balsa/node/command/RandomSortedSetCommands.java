@@ -13,8 +13,27 @@ final class RandomSortedSetCommands {
     private static final List<String> LEX_KEYS = List.of("lex1", "lex2");
     private static final List<String> GEO_KEYS = List.of("geo1", "geo2");
     private static final List<String> SCORES = List.of(
-            "0", "-0", "1", "-1", "2", "3", "10", "0.5", "-2.25", "1e3", "inf", "-inf", "+5", "0x10", "1e17", "1e23",
-            "0.1", "3.0000000000000004", "9007199254740993", "-1e-7", "1.5e300");
+            "0",
+            "-0",
+            "1",
+            "-1",
+            "2",
+            "3",
+            "10",
+            "0.5",
+            "-2.25",
+            "1e3",
+            "inf",
+            "-inf",
+            "+5",
+            "0x10",
+            "1e17",
+            "1e23",
+            "0.1",
+            "3.0000000000000004",
+            "9007199254740993",
+            "-1e-7",
+            "1.5e300");
     private static final List<String> NO_SCORES =
             List.of("", "x", "nan", "1e400", " 1", "1 ", "1e-400", "--1", "0x", "1e", ".", "infinit");
     private static final List<String> UNITS = List.of("m", "km", "KM", "ft", "mi");
@@ -83,8 +102,8 @@ final class RandomSortedSetCommands {
             case 3 -> with(limited(List.of("ZRANGE", key(), bound(), bound(), "BYSCORE")), "REV", "WITHSCORES");
             case 4 -> with(limited(List.of("ZRANGE", one(LEX_KEYS), name(), name(), "BYLEX")), "REV", "BYSCORE");
             case 5 -> with(List.of("ZREVRANGE", key(), index(), index()), "WITHSCORES", "REV");
-            case 6 -> with(
-                    limited(List.of(one("ZRANGEBYSCORE", "ZREVRANGEBYSCORE"), key(), bound(), bound())), "WITHSCORES");
+            case 6 ->
+                with(limited(List.of(one("ZRANGEBYSCORE", "ZREVRANGEBYSCORE"), key(), bound(), bound())), "WITHSCORES");
             case 7 -> limited(List.of(one("ZRANGEBYLEX", "ZREVRANGEBYLEX"), one(LEX_KEYS), name(), name()));
             case 8 -> List.of("ZREMRANGEBYRANK", key(), index(), index());
             case 9 -> List.of("ZREMRANGEBYSCORE", key(), bound(), bound());
@@ -95,12 +114,14 @@ final class RandomSortedSetCommands {
 
     private List<String> pops() {
         return switch (random.nextInt(7)) {
-            case 6 -> random(70)
-                    ? List.of(one("BZPOPMIN", "BZPOPMAX"), key(), key(), one("0.001", "0.001", "0.001", "-1", "x"))
-                    : List.of("BZMPOP", "0.001", "2", key(), key(), one("MIN", "MAX", "MAX", "FOO"));
-            case 0, 1 -> random(50)
-                    ? List.of(one("ZPOPMIN", "ZPOPMAX"), key())
-                    : List.of(one("ZPOPMIN", "ZPOPMAX"), key(), one("0", "1", "2", "5", "200", "-1", "x"));
+            case 6 ->
+                random(70)
+                        ? List.of(one("BZPOPMIN", "BZPOPMAX"), key(), key(), one("0.001", "0.001", "0.001", "-1", "x"))
+                        : List.of("BZMPOP", "0.001", "2", key(), key(), one("MIN", "MAX", "MAX", "FOO"));
+            case 0, 1 ->
+                random(50)
+                        ? List.of(one("ZPOPMIN", "ZPOPMAX"), key())
+                        : List.of(one("ZPOPMIN", "ZPOPMAX"), key(), one("0", "1", "2", "5", "200", "-1", "x"));
             case 2 -> List.of("ZMPOP", "2", key(), key(), one("MIN", "MAX", "min"));
             case 3 -> List.of("ZMPOP", one("1", "0", "3"), key(), one("MIN", "MAX"), "COUNT", one("1", "3", "0"));
             case 4 -> List.of("ZRANDMEMBER", key(), "100000");
@@ -138,11 +159,25 @@ final class RandomSortedSetCommands {
             case 0, 1, 2 -> places();
             case 3 -> List.of(one("GEOPOS", "GEOHASH"), one(GEO_KEYS), place(), place());
             case 4 -> List.of("GEODIST", one(GEO_KEYS), place(), place(), random(95) ? one(UNITS) : "x");
-            case 5 -> with(List.of(
-                    one("GEORADIUS", "GEORADIUS_RO"), one(GEO_KEYS), longitude(), latitude(), distance(), one(UNITS)),
-                    "WITHDIST", "WITHCOORD", "WITHHASH");
-            case 6 -> List.of(one("GEORADIUSBYMEMBER", "GEORADIUSBYMEMBER_RO"), one(GEO_KEYS), place(), distance(),
-                    one(UNITS));
+            case 5 ->
+                with(
+                        List.of(
+                                one("GEORADIUS", "GEORADIUS_RO"),
+                                one(GEO_KEYS),
+                                longitude(),
+                                latitude(),
+                                distance(),
+                                one(UNITS)),
+                        "WITHDIST",
+                        "WITHCOORD",
+                        "WITHHASH");
+            case 6 ->
+                List.of(
+                        one("GEORADIUSBYMEMBER", "GEORADIUSBYMEMBER_RO"),
+                        one(GEO_KEYS),
+                        place(),
+                        distance(),
+                        one(UNITS));
             default -> search();
         };
     }
@@ -160,12 +195,11 @@ final class RandomSortedSetCommands {
         boolean stores = random(25);
         search.addAll(stores ? List.of("GEOSEARCHSTORE", "geostored") : List.of("GEOSEARCH"));
         search.add(one(GEO_KEYS));
-        search.addAll(random(50)
-                ? List.of("FROMMEMBER", place())
-                : List.of("FROMLONLAT", longitude(), latitude()));
-        search.addAll(random(50)
-                ? List.of("BYRADIUS", distance(), one(UNITS))
-                : List.of("BYBOX", distance(), distance(), one(UNITS)));
+        search.addAll(random(50) ? List.of("FROMMEMBER", place()) : List.of("FROMLONLAT", longitude(), latitude()));
+        search.addAll(
+                random(50)
+                        ? List.of("BYRADIUS", distance(), one(UNITS))
+                        : List.of("BYBOX", distance(), distance(), one(UNITS)));
         if (random(30)) {
             search.add(one("ASC", "DESC"));
         }

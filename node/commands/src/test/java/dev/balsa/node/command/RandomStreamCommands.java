@@ -15,11 +15,41 @@ final class RandomStreamCommands {
     private static final List<String> GROUPS = List.of("g", "h", "", "g\0z");
     private static final List<String> CONSUMERS = List.of("alice", "bob", "c", "carol", "");
     private static final List<String> NO_IDS = List.of(
-            "", "-", "+", "$", ">", "*", "abc", "1-", "-1", "1-2-3", "1-a", "18446744073709551616", "1-*-", "(", "(1",
-            "5-*", "*-5", " 5", "+5", "5-+3", "5-  -3", "007", "x".repeat(130), "5\0x");
+            "",
+            "-",
+            "+",
+            "$",
+            ">",
+            "*",
+            "abc",
+            "1-",
+            "-1",
+            "1-2-3",
+            "1-a",
+            "18446744073709551616",
+            "1-*-",
+            "(",
+            "(1",
+            "5-*",
+            "*-5",
+            " 5",
+            "+5",
+            "5-+3",
+            "5-  -3",
+            "007",
+            "x".repeat(130),
+            "5\0x");
     private static final List<String> EDGE_IDS = List.of(
-            "0", "0-0", "0-1", "18446744073709551615-18446744073709551615", "18446744073709551615",
-            "9223372036854775808-0", "18446744073709551615-0", "255-255", "256-0", "65536-7");
+            "0",
+            "0-0",
+            "0-1",
+            "18446744073709551615-18446744073709551615",
+            "18446744073709551615",
+            "9223372036854775808-0",
+            "18446744073709551615-0",
+            "255-255",
+            "256-0",
+            "65536-7");
 
     private final Random random;
     private long top = 1;
@@ -60,9 +90,10 @@ final class RandomStreamCommands {
             case 19, 20, 21, 22, 23 -> xreadgroup();
             case 24, 25 -> create();
             case 26 -> List.of("XGROUP", "CREATECONSUMER", key(), group(), consumer());
-            case 27 -> random(30)
-                    ? List.of("XGROUP", "DELCONSUMER", key(), group(), consumer())
-                    : List.of("XGROUP", one("setid", "SETID"), key(), group(), random(30) ? "$" : id());
+            case 27 ->
+                random(30)
+                        ? List.of("XGROUP", "DELCONSUMER", key(), group(), consumer())
+                        : List.of("XGROUP", one("setid", "SETID"), key(), group(), random(30) ? "$" : id());
             case 28 -> random(15) ? List.of("XGROUP", "DESTROY", key(), group()) : create();
             case 29, 30, 31 -> ids(List.of("XACK", key(), group()));
             case 32, 33 -> xpending();

@@ -30,7 +30,8 @@ class Redis8CommandTableTest {
             List<CommandSpec> theirs = shared(redis);
             assertThat(theirs).hasSizeGreaterThan(300);
             for (CommandSpec their : theirs) {
-                Set<String> absent = new TreeSet<>(words(their.doc().arguments()).toList());
+                Set<String> absent =
+                        new TreeSet<>(words(their.doc().arguments()).toList());
                 words(ours(their).spec().doc().arguments()).forEach(absent::remove);
                 if (!absent.isEmpty()) {
                     missing.put(their.name(), absent);
@@ -47,12 +48,21 @@ class Redis8CommandTableTest {
                 EngineServer balsa = new EngineServer(1)) {
             for (CommandSpec their : shared(redis)) {
                 // A module that declares no flags gets those of a write for all its commands.
-                if (BuiltInModule.of(ours(their).spec()).isEmpty() && !flags(their).equals(flags(ours(their).spec()))) {
+                if (BuiltInModule.of(ours(their).spec()).isEmpty()
+                        && !flags(their).equals(flags(ours(their).spec()))) {
                     different.put(their.name(), flags(ours(their).spec()) + ", in Redis " + flags(their));
                 }
             }
-            for (String line : List.of("SET k v", "SET k v GET", "SET k v IFEQ a", "SET k v IFDNE a GET", "DELEX k",
-                    "DELEX k IFNE a", "DELEX k IFDEQ a", "BITFIELD k GET u8 0", "BITFIELD k INCRBY u8 0 1")) {
+            for (String line : List.of(
+                    "SET k v",
+                    "SET k v GET",
+                    "SET k v IFEQ a",
+                    "SET k v IFDNE a GET",
+                    "DELEX k",
+                    "DELEX k IFNE a",
+                    "DELEX k IFDEQ a",
+                    "BITFIELD k GET u8 0",
+                    "BITFIELD k INCRBY u8 0 1")) {
                 List<String> request = Transcript.split("COMMAND GETKEYSANDFLAGS " + line);
                 assertThat(balsa.call(request)).as(line).isEqualTo(redis.call(request));
             }
@@ -62,9 +72,10 @@ class Redis8CommandTableTest {
 
     private static List<CommandSpec> shared(RedisConnection redis) throws IOException {
         return new PeerCommands(redis, 0, spec -> {
-            Command command = Commands.TABLE.find(Args.of(spec.name().split("[|]", -1)));
-            return command != null && command.refusal() == null;
-        }).specs();
+                    Command command = Commands.TABLE.find(Args.of(spec.name().split("[|]", -1)));
+                    return command != null && command.refusal() == null;
+                })
+                .specs();
     }
 
     private static Command ours(CommandSpec their) {
@@ -73,12 +84,17 @@ class Redis8CommandTableTest {
 
     /** Returns the tokens of the arguments and markers for keys and other arguments, whose names differ. */
     private static Stream<String> words(List<Argument> arguments) {
-        return arguments.stream().flatMap(argument -> Stream.concat(words(argument.arguments()), Stream.of(
-                argument.token().toUpperCase(Locale.ROOT), argument.type() == Argument.Type.KEY ? "key" : "other")));
+        return arguments.stream()
+                .flatMap(argument -> Stream.concat(
+                        words(argument.arguments()),
+                        Stream.of(
+                                argument.token().toUpperCase(Locale.ROOT),
+                                argument.type() == Argument.Type.KEY ? "key" : "other")));
     }
 
     private static List<Set<String>> flags(CommandSpec spec) {
-        return spec.keySpecs().stream().map(keys -> Set.of(keys.flags().toUpperCase(Locale.ROOT).split(" ", -1)))
+        return spec.keySpecs().stream()
+                .map(keys -> Set.of(keys.flags().toUpperCase(Locale.ROOT).split(" ", -1)))
                 .toList();
     }
 }

@@ -33,9 +33,21 @@ import org.junit.jupiter.api.Test;
 @Integration
 class Redis8DifferentialTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 50_000);
-    private static final Set<String> ONLY_IN_8 = Set.of("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked",
-            "iids-added", "iids-duplicates", "nacked-count", "lag", "seen-time", "active-time", "idle",
-            "inactive", "radix-tree-keys", "radix-tree-nodes");
+    private static final Set<String> ONLY_IN_8 = Set.of(
+            "idmp-duration",
+            "idmp-maxsize",
+            "pids-tracked",
+            "iids-tracked",
+            "iids-added",
+            "iids-duplicates",
+            "nacked-count",
+            "lag",
+            "seen-time",
+            "active-time",
+            "idle",
+            "inactive",
+            "radix-tree-keys",
+            "radix-tree-nodes");
 
     private final long seed = Seed.of(Redis8DifferentialTest.class);
     private final Differences differences = new Differences();
@@ -60,15 +72,19 @@ class Redis8DifferentialTest {
                 String name = request.getFirst().toLowerCase(Locale.ROOT);
                 long before = System.currentTimeMillis();
                 Reply their = PeerCommands.call(redis, request);
-                ours.now(name.equals("xadd") && their instanceof Reply.Bulk(String id) && id.matches("1\\d{12}-.*")
-                        ? Long.parseLong(id.substring(0, 13)) : before);
+                ours.now(
+                        name.equals("xadd") && their instanceof Reply.Bulk(String id) && id.matches("1\\d{12}-.*")
+                                ? Long.parseLong(id.substring(0, 13))
+                                : before);
                 Reply our = ours.call(request);
                 if (!(our instanceof Reply.Failure)) {
                     unanswered.remove(name);
                 }
-                if (!isPermitted(name, request, our, their) && !readsHugeScoreAsPosition(name, request, ours)
+                if (!isPermitted(name, request, our, their)
+                        && !readsHugeScoreAsPosition(name, request, ours)
                         && !our.equals(olderReply(request, ours, older))) {
-                    unexplained.putIfAbsent(name + " " + their.getClass() + our.getClass(),
+                    unexplained.putIfAbsent(
+                            name + " " + their.getClass() + our.getClass(),
                             "%.200s ours %.200s theirs %.200s".formatted(request, flat(our), flat(their)));
                 }
                 // The bytes of a HyperLogLog differ, so no string command may read one.
@@ -108,7 +124,8 @@ class Redis8DifferentialTest {
 
     /** The STORE form of such a request may store other elements, although the replies are equal. */
     private static boolean hasUndefinedOrder(String name, List<String> request) {
-        return name.equals("sort") && request.contains("BY") || name.startsWith("geo") && request.contains("COUNT")
+        return name.equals("sort") && request.contains("BY")
+                || name.startsWith("geo") && request.contains("COUNT")
                 || name.equals("zrangestore") && request.contains("BYLEX");
     }
 
@@ -125,26 +142,47 @@ class Redis8DifferentialTest {
             // Balsa keeps the errors of Redis 7.2, and those of Redis 7.4 for field TTLs.
             return name.matches("hp?expire(at)?|h[gs]etex")
                     || name.equals("xnack") && our.shown().contains("Invalid stream ID")
-                    || isExtension(name, request, their) || isEarlierCheck(name, our);
+                    || isExtension(name, request, their)
+                    || isEarlierCheck(name, our);
         }
         return switch (name) {
-            case "dump", "spop", "object" -> our.getClass() == their.getClass();
-            case "xinfo" -> common(our).equals(common(their));
-            case "xreadgroup", "xpending", "httl", "hpttl", "hexpiretime", "hpexpiretime" -> isClose(our, their);
-            case "geopos", "geosearch", "georadius", "georadius_ro", "georadiusbymember", "georadiusbymember_ro" ->
-                rounded(our).equals(rounded(their)) || request.contains("COUNT") && !items(our).isEmpty()
-                        && items(our).size() == items(their).size();
-            // A cursor is meaningful only to the server that issued it.
-            case "hscan", "sscan", "zscan" -> !request.get(2).equals("0")
-                    || !items(our).isEmpty() && !items(their).isEmpty() && !(items(our).getFirst().shown()
-                            + items(their).getFirst().shown()).equals("\"0\"\"0\"");
-            // The order is undefined for equal weights, and for a lexicographic range over different scores.
-            case "sort", "sort_ro" -> request.contains("BY") && items(our).size() == items(their).size();
-            case "zrangebylex", "zrevrangebylex", "zlexcount", "zremrangebylex", "zrange", "zrangestore" ->
-                (name.contains("lex") || request.contains("BYLEX")) && our.getClass() == their.getClass()
-                        && !request.contains("lex");
-            default -> false;
-        } || differences.allow(request, our, their) || isExtension(name, request, their) || isEarlierCheck(name, our)
+                    case "dump", "spop", "object" -> our.getClass() == their.getClass();
+                    case "xinfo" -> common(our).equals(common(their));
+                    case "xreadgroup", "xpending", "httl", "hpttl", "hexpiretime", "hpexpiretime" ->
+                        isClose(our, their);
+                    case "geopos",
+                            "geosearch",
+                            "georadius",
+                            "georadius_ro",
+                            "georadiusbymember",
+                            "georadiusbymember_ro" ->
+                        rounded(our).equals(rounded(their))
+                                || request.contains("COUNT")
+                                        && !items(our).isEmpty()
+                                        && items(our).size() == items(their).size();
+                    // A cursor is meaningful only to the server that issued it.
+                    case "hscan", "sscan", "zscan" ->
+                        !request.get(2).equals("0")
+                                || !items(our).isEmpty()
+                                        && !items(their).isEmpty()
+                                        && !(items(our).getFirst().shown()
+                                                        + items(their)
+                                                                .getFirst()
+                                                                .shown())
+                                                .equals("\"0\"\"0\"");
+                    // The order is undefined for equal weights, and for a lexicographic range over different scores.
+                    case "sort", "sort_ro" ->
+                        request.contains("BY")
+                                && items(our).size() == items(their).size();
+                    case "zrangebylex", "zrevrangebylex", "zlexcount", "zremrangebylex", "zrange", "zrangestore" ->
+                        (name.contains("lex") || request.contains("BYLEX"))
+                                && our.getClass() == their.getClass()
+                                && !request.contains("lex");
+                    default -> false;
+                }
+                || differences.allow(request, our, their)
+                || isExtension(name, request, their)
+                || isEarlierCheck(name, our)
                 || Differences.refusedHere(request, our);
     }
 
@@ -161,9 +199,11 @@ class Redis8DifferentialTest {
 
     /** Forms that Redis 8.8 rejects and Redis 7.2 or Valkey accepts. */
     private static boolean isExtension(String name, List<String> request, Reply their) {
-        return their instanceof Reply.Failure && (name.matches("delifeq|bitcount|bitpos|sort.*")
-                || name.equals("lrem") && request.contains("" + Long.MIN_VALUE)
-                || request.contains("BYPOLYGON") || name.equals("hsetex") && request.contains("XX"));
+        return their instanceof Reply.Failure
+                && (name.matches("delifeq|bitcount|bitpos|sort.*")
+                        || name.equals("lrem") && request.contains("" + Long.MIN_VALUE)
+                        || request.contains("BYPOLYGON")
+                        || name.equals("hsetex") && request.contains("XX"));
     }
 
     /** Balsa validates these arguments before it looks up the key or starts its reply. */
@@ -174,7 +214,8 @@ class Redis8DifferentialTest {
 
     /** Coordinates have 17 decimals in Redis 7.2, and the shortest representation in Redis 8. */
     private static String rounded(Reply reply) {
-        return Pattern.compile("-?[0-9]+[.][0-9]{5,}(e-[0-9]+)?").matcher(reply.shown())
+        return Pattern.compile("-?[0-9]+[.][0-9]{5,}(e-[0-9]+)?")
+                .matcher(reply.shown())
                 .replaceAll(number -> String.format(Locale.ROOT, "%.9f", Double.parseDouble(number.group())));
     }
 
@@ -185,8 +226,10 @@ class Redis8DifferentialTest {
         }
         List<Reply> some = items(our);
         List<Reply> others = items(their);
-        return our.equals(their) || !some.isEmpty() && some.size() == others.size()
-                && IntStream.range(0, some.size()).allMatch(i -> isClose(some.get(i), others.get(i)));
+        return our.equals(their)
+                || !some.isEmpty()
+                        && some.size() == others.size()
+                        && IntStream.range(0, some.size()).allMatch(i -> isClose(some.get(i), others.get(i)));
     }
 
     /** Returns XINFO without times, and without the fields that Redis 7.2 lacks or computes differently. */
@@ -204,8 +247,9 @@ class Redis8DifferentialTest {
     }
 
     private static List<Reply> items(Reply reply) {
-        return reply instanceof Reply.Elements all ? all.items() : reply instanceof Reply.Pairs all ? all.items()
-                : List.of();
+        return reply instanceof Reply.Elements all
+                ? all.items()
+                : reply instanceof Reply.Pairs all ? all.items() : List.of();
     }
 
     private static String flat(Reply reply) {

@@ -42,7 +42,8 @@ final class RedisConnection extends RespConnection {
         Path directory = Files.createTempDirectory("balsa-redis");
         Files.copy(file, directory.resolve(DUMP));
         RedisConnection redis = new RedisConnection(reference, directory);
-        await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1))
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
                 .until(() -> redis.call("PING").equals(new Reply.Status("PONG")));
         return redis;
     }

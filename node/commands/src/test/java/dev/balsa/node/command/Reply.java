@@ -42,9 +42,8 @@ sealed interface Reply {
             case '$' -> line.equals("-1") ? new Nil('$') : new Bulk(bytes(in, Integer.parseInt(line)));
             case '=' -> new Other(type, bytes(in, Integer.parseInt(line)));
             case '_' -> new Nil('_');
-            case '*', '~', '>' -> line.equals("-1")
-                    ? new Nil('*')
-                    : new Elements(type, items(in, Integer.parseInt(line)));
+            case '*', '~', '>' ->
+                line.equals("-1") ? new Nil('*') : new Elements(type, items(in, Integer.parseInt(line)));
             case '%' -> new Pairs(items(in, 2 * Integer.parseInt(line)));
             default -> new Other(type, line);
         };
@@ -63,8 +62,8 @@ sealed interface Reply {
             case Bulk bulk -> quoted(bulk.bytes());
             case Nil nil -> nil.type() == '*' ? "(nil array)" : "(nil)";
             case Other other -> "(" + other.type() + ") " + quoted(other.text());
-            case Elements elements -> shown(
-                    elements.items(), elements.type() == '*' ? ") " : elements.type() + " ", indent);
+            case Elements elements ->
+                shown(elements.items(), elements.type() == '*' ? ") " : elements.type() + " ", indent);
             case Pairs pairs -> shown(pairs.items(), "# ", indent);
         };
     }
@@ -92,9 +91,9 @@ sealed interface Reply {
                 case '\n' -> text.append("\\n");
                 case '\r' -> text.append("\\r");
                 case '\t' -> text.append("\\t");
-                default -> text.append(c >= ' ' && c < 127
-                        ? String.valueOf(c)
-                        : String.format(Locale.ROOT, "\\x%02x", (int) c));
+                default ->
+                    text.append(
+                            c >= ' ' && c < 127 ? String.valueOf(c) : String.format(Locale.ROOT, "\\x%02x", (int) c));
             }
         }
         return text.append('"').toString();

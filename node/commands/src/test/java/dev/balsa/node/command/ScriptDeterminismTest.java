@@ -72,7 +72,8 @@ class ScriptDeterminismTest {
         assertThat(differences).isEmpty();
         assertThat(follower.digest()).isEqualTo(leader.digest());
         assertThat(TableWorkload.rows().map(row -> row.spec().name()).filter(name -> !exercised.contains(name)))
-                .as("rows that no script has called with success; add a transcript").isEmpty();
+                .as("rows that no script has called with success; add a transcript")
+                .isEmpty();
     }
 
     @Test
@@ -85,8 +86,15 @@ class ScriptDeterminismTest {
                 for name in pairs(_G) do seen[#seen + 1] = name end
                 return {seen, cjson.encode({1 / 3}), math.random(1e6), gcinfo()}""";
         leader.apply(entry(List.of("DEL", "k")));
-        assertThat(leader.read(0, 1, List.of("EVAL_RO", "cjson.encode_number_precision(3) math.randomseed(1)"
-                + " tostring(string) tostring(redis.call) " + script, "0"))).startsWith("*4");
+        assertThat(leader.read(
+                        0,
+                        1,
+                        List.of(
+                                "EVAL_RO",
+                                "cjson.encode_number_precision(3) math.randomseed(1)"
+                                        + " tostring(string) tostring(redis.call) " + script,
+                                "0")))
+                .startsWith("*4");
         Entry entry = entry(List.of("EVAL", script, "0"));
         assertThat(leader.apply(entry)).startsWith("*4").isEqualTo(follower.apply(entry));
     }
@@ -96,7 +104,9 @@ class ScriptDeterminismTest {
         follower.apply(lead(List.of("SET", "k", "v")).entry);
         leader.read(0, 20_000, List.of("GET", "k"));
         List<String> idleTime = List.of("EVAL", "return redis.call('OBJECT', 'IDLETIME', 'k')", "0");
-        assertThat(leader.apply(entry(idleTime))).as("after a read that was ahead of the log").isEqualTo(":0\r\n");
+        assertThat(leader.apply(entry(idleTime)))
+                .as("after a read that was ahead of the log")
+                .isEqualTo(":0\r\n");
         millis += 50_000;
         Entry entry = entry(idleTime);
         assertThat(List.of(leader.apply(entry), follower.apply(entry))).containsOnly(":30\r\n");
@@ -107,8 +117,11 @@ class ScriptDeterminismTest {
         follower.apply(lead(List.of("SET", "k", "v")).entry);
         leader.read(0, 20_000, List.of("GET", "k"));
         millis += 20_000;
-        Entry entry = entry(List.of("EVAL", "redis.call('SET', 'written', 1)"
-                + " if redis.call('OBJECT', 'IDLETIME', 'k') < 10 then redis.call('GET', 'foreign') end", "0"));
+        Entry entry = entry(List.of(
+                "EVAL",
+                "redis.call('SET', 'written', 1)"
+                        + " if redis.call('OBJECT', 'IDLETIME', 'k') < 10 then redis.call('GET', 'foreign') end",
+                "0"));
         for (LoggedReplica replica : List.of(leader, follower)) {
             replica.giveAway(Slots.slot(LoggedReplica.args(List.of("foreign")), 0));
             assertThat(replica.apply(entry)).contains("non local key");
@@ -118,8 +131,8 @@ class ScriptDeterminismTest {
 
     @Test
     void a_hash_enters_an_index_when_its_invalid_field_expires() {
-        for (String line : List.of("FT.CREATE i SCHEMA n NUMERIC t TEXT", "HSET k t text",
-                "HSETEX k PX 100 FIELDS 1 n invalid")) {
+        for (String line :
+                List.of("FT.CREATE i SCHEMA n NUMERIC t TEXT", "HSET k t text", "HSETEX k PX 100 FIELDS 1 n invalid")) {
             leader.apply(entry(Transcript.split(line)));
         }
         List<String> count = Transcript.split("FT.SEARCH i * LIMIT 0 0");
@@ -133,7 +146,8 @@ class ScriptDeterminismTest {
         leader.apply(entry(List.of("SET", "k", "v")));
         try (LoggedReplica restarted = leader.restart(leader.state().snapshot(), directory.resolve("dump.rdb"))) {
             millis += 7_000;
-            assertThat(restarted.apply(entry(List.of("OBJECT", "IDLETIME", "k")))).isEqualTo(":7\r\n");
+            assertThat(restarted.apply(entry(List.of("OBJECT", "IDLETIME", "k"))))
+                    .isEqualTo(":7\r\n");
         }
     }
 
@@ -158,8 +172,11 @@ class ScriptDeterminismTest {
         if (!row.spec().isWrite() && !row.isServedElsewhere()) {
             leader.read(0, random.nextInt(50), request);
         }
-        Entry entry = entry(!TableWorkload.allowsScripts(row) ? request
-                : Stream.concat(Stream.of("EVAL", STORE, "0"), request.stream()).toList());
+        Entry entry = entry(
+                !TableWorkload.allowsScripts(row)
+                        ? request
+                        : Stream.concat(Stream.of("EVAL", STORE, "0"), request.stream())
+                                .toList());
         String outcome = outcome(leader, entry);
         if (outcome.startsWith(":1") || outcome.contains("command is not allowed from script")) {
             exercised.add(row.spec().name());
@@ -180,8 +197,14 @@ class ScriptDeterminismTest {
     private void compare(Step step) {
         String outcome = outcome(follower, step.entry);
         if (!outcome.equals(step.outcome)) {
-            differences.putIfAbsent(step.name, "%s: %.200s%n  leader   %.300s%n  follower %.300s%n".formatted(
-                    step.entry.millis(), step.request, Reply.quoted(step.outcome), Reply.quoted(outcome)));
+            differences.putIfAbsent(
+                    step.name,
+                    "%s: %.200s%n  leader   %.300s%n  follower %.300s%n"
+                            .formatted(
+                                    step.entry.millis(),
+                                    step.request,
+                                    Reply.quoted(step.outcome),
+                                    Reply.quoted(outcome)));
         }
     }
 

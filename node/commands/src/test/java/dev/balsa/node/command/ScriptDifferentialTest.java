@@ -35,7 +35,9 @@ class ScriptDifferentialTest {
                 }
                 List<String> request = scripts.next();
                 String theirs = shown(redis.call(request));
-                assertThat(shown(ours.call(request))).as("script %d: %s", i, request).isEqualTo(theirs);
+                assertThat(shown(ours.call(request)))
+                        .as("script %d: %s", i, request)
+                        .isEqualTo(theirs);
                 failures += theirs.startsWith("(error)") ? 1 : 0;
             }
         }

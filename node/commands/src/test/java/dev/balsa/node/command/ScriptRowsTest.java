@@ -16,13 +16,17 @@ class ScriptRowsTest {
     @Test
     void a_frontend_reports_by_their_flags_which_commands_run_scripts() {
         List<Command> rows = Commands.TABLE.all();
-        CommandIndex frontend = new CommandIndex(rows.stream().map(Command::spec).toList());
+        CommandIndex frontend =
+                new CommandIndex(rows.stream().map(Command::spec).toList());
         List<String> known = frontend.entries().stream()
                 .filter(CommandEntry::runsScript)
                 .map(CommandEntry::name)
                 .toList();
-        assertThat(known).containsExactlyInAnyOrderElementsOf(
-                rows.stream().filter(Command::runsScript).map(row -> row.spec().name()).toList());
+        assertThat(known)
+                .containsExactlyInAnyOrderElementsOf(rows.stream()
+                        .filter(Command::runsScript)
+                        .map(row -> row.spec().name())
+                        .toList());
         assertThat(known).contains("eval", "evalsha_ro", "fcall");
     }
 }

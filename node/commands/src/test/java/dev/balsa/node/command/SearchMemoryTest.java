@@ -30,8 +30,8 @@ class SearchMemoryTest {
     }
 
     private void createIndex() throws IOException {
-        server.call(("FT.CREATE i SCHEMA v VECTOR FLAT 6 TYPE INT8 DISTANCE_METRIC L2 DIM " + DIMENSIONS)
-                .split(" ", -1));
+        server.call(
+                ("FT.CREATE i SCHEMA v VECTOR FLAT 6 TYPE INT8 DISTANCE_METRIC L2 DIM " + DIMENSIONS).split(" ", -1));
         work();
     }
 

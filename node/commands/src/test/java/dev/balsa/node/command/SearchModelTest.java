@@ -80,11 +80,22 @@ class SearchModelTest {
             case 11 -> server.call("EVAL", "return redis.call('HSET', KEYS[1], 'n', 'invalid')", "1", key);
             case 12 -> random.nextInt(8) > 0 ? "" : call(random.nextBoolean() ? "SWAPDB 0 1" : "FLUSHALL");
             case 13 -> server.keyspace().removeDue(5);
-            case 14 -> server.call("DUMP", key) instanceof Reply.Bulk(String payload)
-                    ? server.call("RESTORE", key(), "0", payload, "REPLACE") : "";
-            default -> server.call("HSET", key, "n", "" + random.nextInt(20), "g", word() + "," + word(), "t",
-                    word() + " " + word() + " " + word(), "v",
-                    "" + (char) random.nextInt(100) + (char) random.nextInt(100));
+            case 14 ->
+                server.call("DUMP", key) instanceof Reply.Bulk(String payload)
+                        ? server.call("RESTORE", key(), "0", payload, "REPLACE")
+                        : "";
+            default ->
+                server.call(
+                        "HSET",
+                        key,
+                        "n",
+                        "" + random.nextInt(20),
+                        "g",
+                        word() + "," + word(),
+                        "t",
+                        word() + " " + word() + " " + word(),
+                        "v",
+                        "" + (char) random.nextInt(100) + (char) random.nextInt(100));
         };
         server.pass(random.nextInt(3));
         for (int i = random.nextInt(4); i > 0; i--) {
@@ -99,18 +110,22 @@ class SearchModelTest {
         Query a = depth == 0 ? new Query("*", _ -> true) : query(depth - 1);
         Query b = depth == 0 ? a : query(depth - 1);
         return switch (random.nextInt(depth == 0 ? 6 : 14)) {
-            case 0 -> new Query("@g:{" + word + "}",
-                    hash -> List.of(hash.getOrDefault("g", "").split(",", -1)).contains(word));
+            case 0 ->
+                new Query(
+                        "@g:{" + word + "}",
+                        hash -> List.of(hash.getOrDefault("g", "").split(",", -1))
+                                .contains(word));
             case 1 -> new Query(word, hash -> text(hash).contains(" " + word + " "));
-            case 2 -> new Query("@t:" + word.substring(0, 2) + "*",
-                    hash -> text(hash).contains(" " + word.substring(0, 2)));
-            case 3 -> new Query('"' + word + " " + other + '"',
-                    hash -> text(hash).contains(" " + word + " " + other + " "));
+            case 2 ->
+                new Query("@t:" + word.substring(0, 2) + "*", hash -> text(hash).contains(" " + word.substring(0, 2)));
+            case 3 ->
+                new Query('"' + word + " " + other + '"', hash -> text(hash).contains(" " + word + " " + other + " "));
             case 4 -> new Query("ismissing(@n)", hash -> !hash.containsKey("n"));
-            case 5 -> new Query("@n:[(" + least + " " + (least + 6) + "]", hash -> {
-                int n = Integer.parseInt(hash.getOrDefault("n", "-1"));
-                return n > least && n <= least + 6;
-            });
+            case 5 ->
+                new Query("@n:[(" + least + " " + (least + 6) + "]", hash -> {
+                    int n = Integer.parseInt(hash.getOrDefault("n", "-1"));
+                    return n > least && n <= least + 6;
+                });
             case 6, 7 -> new Query("-(" + a.text + ")", a.accepts.negate());
             case 8, 9, 10 -> new Query("(" + a.text + " " + b.text + ")", a.accepts.and(b.accepts));
             default -> new Query("(" + a.text + "|" + b.text + ")", a.accepts.or(b.accepts));
@@ -122,8 +137,11 @@ class SearchModelTest {
     }
 
     private static List<String> strings(Reply reply) {
-        return ((Reply.Elements) reply).items().stream().filter(Reply.Bulk.class::isInstance)
-                .map(item -> ((Reply.Bulk) item).bytes()).toList();
+        return ((Reply.Elements) reply)
+                .items().stream()
+                        .filter(Reply.Bulk.class::isInstance)
+                        .map(item -> ((Reply.Bulk) item).bytes())
+                        .toList();
     }
 
     private SortedMap<String, Map<String, String>> scan(Query query) throws IOException {
@@ -154,26 +172,47 @@ class SearchModelTest {
             Query query = query(random.nextInt(3));
             SortedMap<String, Map<String, String>> expected = scan(query);
             matches += expected.size();
-            assertThat(strings(server.call("FT.SEARCH", "i", query.text, "NOCONTENT", "LIMIT", "0", "99", "DIALECT",
-                    "2")))
-                    .as("seed %d: %s", seed, query.text).containsExactlyInAnyOrderElementsOf(expected.keySet());
-            List<String> nearest = expected.entrySet().stream().filter(match -> match.getValue().containsKey("v"))
-                    .sorted(Comparator.comparingInt(
-                            match -> match.getValue().getOrDefault("v", "").chars().map(x -> x * x).sum()))
-                    .limit(3).map(Map.Entry::getKey).toList();
-            assertThat(strings(server.call("FT.SEARCH", "i", "(" + query.text + ")=>[KNN 3 @v $p]", "PARAMS", "2", "p",
-                    "\0\0", "NOCONTENT", "DIALECT", "2"))).as("seed %d: %s", seed, query.text).isEqualTo(nearest);
+            assertThat(strings(
+                            server.call("FT.SEARCH", "i", query.text, "NOCONTENT", "LIMIT", "0", "99", "DIALECT", "2")))
+                    .as("seed %d: %s", seed, query.text)
+                    .containsExactlyInAnyOrderElementsOf(expected.keySet());
+            List<String> nearest = expected.entrySet().stream()
+                    .filter(match -> match.getValue().containsKey("v"))
+                    .sorted(Comparator.comparingInt(match -> match.getValue()
+                            .getOrDefault("v", "")
+                            .chars()
+                            .map(x -> x * x)
+                            .sum()))
+                    .limit(3)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            assertThat(strings(server.call(
+                            "FT.SEARCH",
+                            "i",
+                            "(" + query.text + ")=>[KNN 3 @v $p]",
+                            "PARAMS",
+                            "2",
+                            "p",
+                            "\0\0",
+                            "NOCONTENT",
+                            "DIALECT",
+                            "2")))
+                    .as("seed %d: %s", seed, query.text)
+                    .isEqualTo(nearest);
         }
         assertThat(matches).isGreaterThan(600);
         call("FLUSHALL");
         while (server.keyspace().reclaim(100) || server.state().indexes().hasWork()) {
             server.state().indexes().step();
         }
-        assertThat(server.state().usedBytes() - server.state().scripts().bytes()).as("seed %d", seed).isZero();
+        assertThat(server.state().usedBytes() - server.state().scripts().bytes())
+                .as("seed %d", seed)
+                .isZero();
     }
 
     private Partial.Outcome part(String id, List<String> command) throws IOException {
-        Reply reply = server.call(Stream.concat(Stream.of("BALSA", "SEARCH", id, ""), command.stream()).toList());
+        Reply reply = server.call(Stream.concat(Stream.of("BALSA", "SEARCH", id, ""), command.stream())
+                .toList());
         return Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes()), 0).outcome();
     }
 
@@ -210,20 +249,23 @@ class SearchModelTest {
             }
             call(CREATE);
             String query = query(random.nextInt(3)).text;
-            List<String> command = new ArrayList<>(List.of(List.of("FT.SEARCH", "i", query, "WITHSCORES"),
-                    List.of("FT.SEARCH", "i", "*", "SORTBY", "n", "LIMIT", "0", "30"),
-                    List.of("FT.SEARCH", "i", "(" + query + ")=>[KNN 9 @v $p]", "PARAMS", "2", "p", "ab"),
-                    List.of("FT.AGGREGATE", "i", query, "GROUPBY", "1", "@g", "REDUCE", "SUM", "1", "@n"))
+            List<String> command = new ArrayList<>(List.of(
+                            List.of("FT.SEARCH", "i", query, "WITHSCORES"),
+                            List.of("FT.SEARCH", "i", "*", "SORTBY", "n", "LIMIT", "0", "30"),
+                            List.of("FT.SEARCH", "i", "(" + query + ")=>[KNN 9 @v $p]", "PARAMS", "2", "p", "ab"),
+                            List.of("FT.AGGREGATE", "i", query, "GROUPBY", "1", "@g", "REDUCE", "SUM", "1", "@n"))
                     .get(round % 4));
             command.addAll(List.of("DIALECT", "2"));
             compared += assertPausesChangeNothing(command, () -> {
-                for (int i = 0; i < 5; i++) {
-                    change();
-                }
-                if (random.nextInt(50) == 0) {
-                    assertThat(call("FT.SEARCH i * LIMIT 0 0").shown()).doesNotContain("internal");
-                }
-            }) ? 1 : 0;
+                        for (int i = 0; i < 5; i++) {
+                            change();
+                        }
+                        if (random.nextInt(50) == 0) {
+                            assertThat(call("FT.SEARCH i * LIMIT 0 0").shown()).doesNotContain("internal");
+                        }
+                    })
+                    ? 1
+                    : 0;
         }
         assertThat(compared).as("seed %d", seed).isGreaterThan(200);
     }
@@ -236,10 +278,11 @@ class SearchModelTest {
             call("HPEXPIRE d:" + i + " 100 FIELDS 1 g");
         }
         assertThat(assertPausesChangeNothing(List.of("FT.SEARCH", "i", "*", "LIMIT", "0", "40"), () -> {
-            server.pass(50);
-            call("SET other 1");
-            server.keyspace().removeDue(100);
-        })).isTrue();
+                    server.pass(50);
+                    call("SET other 1");
+                    server.keyspace().removeDue(100);
+                }))
+                .isTrue();
     }
 
     @Test
@@ -250,10 +293,14 @@ class SearchModelTest {
         }
         String query = "FT.SEARCH i *=>[KNN_9_@v_$p_AS_d] PARAMS 2 p aa LIMIT 1 2 DIALECT 2";
         Map.of("", 3, " SORTBY d", 3, " SORTBY d DESC", 9, " SORTBY n", 9).forEach((order, loaded) -> {
-            List<String> command = Stream.of((query + order).split(" ", -1)).map(word -> word.replace('_', ' '))
+            List<String> command = Stream.of((query + order).split(" ", -1))
+                    .map(word -> word.replace('_', ' '))
                     .toList();
-            assertThat(((Partial.Rows) assertDoesNotThrow(() -> part("", command))).rows()).as(order).hasSize(9)
-                    .filteredOn(row -> !row.fields().isEmpty()).hasSize(loaded);
+            assertThat(((Partial.Rows) assertDoesNotThrow(() -> part("", command))).rows())
+                    .as(order)
+                    .hasSize(9)
+                    .filteredOn(row -> !row.fields().isEmpty())
+                    .hasSize(loaded);
         });
     }
 
@@ -266,10 +313,11 @@ class SearchModelTest {
             call("JSON.SET d:" + i + " $ {\"n\":" + i + ",\"padding\":\"" + "x".repeat(padding) + "\"}");
         }
         assertThat(assertPausesChangeNothing(List.of("FT.SEARCH", "j", "*", "SORTBY", "n", "LIMIT", "0", "40"), () -> {
-            for (int i = 0; i < 10; i++) {
-                call("JSON.NUMINCRBY d:" + random.nextInt(40) + " $.n 1");
-            }
-        })).isTrue();
+                    for (int i = 0; i < 10; i++) {
+                        call("JSON.NUMINCRBY d:" + random.nextInt(40) + " $.n 1");
+                    }
+                }))
+                .isTrue();
     }
 
     /** An HNSW field with few vectors compares them all, without approximations. */
@@ -294,10 +342,23 @@ class SearchModelTest {
             String bytes = Letters.of(vector.array());
             List<Reply> replies = new ArrayList<>();
             for (String index : List.of("FLAT", "HNSW")) {
-                replies.add(server.call("FT.SEARCH", index, "*=>[KNN 3 @v $q AS d]", "PARAMS", "2", "q", bytes,
-                        "RETURN", "1", "d", "DIALECT", "2"));
+                replies.add(server.call(
+                        "FT.SEARCH",
+                        index,
+                        "*=>[KNN 3 @v $q AS d]",
+                        "PARAMS",
+                        "2",
+                        "q",
+                        bytes,
+                        "RETURN",
+                        "1",
+                        "d",
+                        "DIALECT",
+                        "2"));
             }
-            assertThat(replies.getFirst()).as("seed %d", seed).isInstanceOf(Reply.Elements.class)
+            assertThat(replies.getFirst())
+                    .as("seed %d", seed)
+                    .isInstanceOf(Reply.Elements.class)
                     .isEqualTo(replies.getLast());
             server.call("HSET", "k" + random.nextInt(200), "v", bytes);
             server.call("DEL", "k" + random.nextInt(i < 300 ? 2_000 : 200));
@@ -314,11 +375,13 @@ class SearchModelTest {
                 server.state().indexes().step();
             }
             if (i > 2_500 && i % 25 == 0) {
-                while (!server.state().indexes().complete(server.state().indexes().index("i"), false)) {
+                while (!server.state()
+                        .indexes()
+                        .complete(server.state().indexes().index("i"), false)) {
                     // Leaves the graph as it is.
                 }
-                Partial.Rows rows = (Partial.Rows) part("",
-                        List.of("FT.SEARCH", "i", "*=>[KNN 1 @v $p]", "PARAMS", "2", "p", vector));
+                Partial.Rows rows = (Partial.Rows)
+                        part("", List.of("FT.SEARCH", "i", "*=>[KNN 1 @v $p]", "PARAMS", "2", "p", vector));
                 assertThat(rows.rows()).as("seed %d", seed).map(ResultRow::key).containsExactly("d:" + i % 2_500);
             }
         }
@@ -328,20 +391,22 @@ class SearchModelTest {
     void a_malformed_query_or_expression_gets_an_error_that_is_not_internal() throws IOException {
         call(CREATE + " p GEO");
         call("HSET d:1 n 1 g red t red v ab p 1,2");
-        List<String> tokens = List.of(
-                ("@n @g @t @v @p @ : [ ] { } ( ) | - ~ * % $p $ \" ' \\ => KNN 1 inf red w' , ; < =="
-                + " VECTOR_RANGE km $weight ismissing( AS \u00c3 substr( format( %s timefmt( geodistance( ^ !")
-                .split(" ", -1));
+        List<String> tokens =
+                List.of(("@n @g @t @v @p @ : [ ] { } ( ) | - ~ * % $p $ \" ' \\ => KNN 1 inf red w' , ; < =="
+                                + " VECTOR_RANGE km $weight ismissing( AS \u00c3 substr( format( %s timefmt( geodistance( ^ !")
+                        .split(" ", -1));
         int answered = 0;
         for (int i = 0; i < 20_000; i++) {
             StringBuilder text = new StringBuilder(random.nextBoolean() ? "" : query(1).text);
             for (int n = 1 + random.nextInt(6); n > 0; n--) {
-                text.insert(random.nextBoolean() ? text.length() : random.nextInt(text.length() + 1),
+                text.insert(
+                        random.nextBoolean() ? text.length() : random.nextInt(text.length() + 1),
                         tokens.get(random.nextInt(tokens.size())) + " ".repeat(random.nextInt(2)));
             }
-            Reply reply = i % 4 == 0 ? server.call("FT.AGGREGATE", "i", "*", "APPLY", text.toString(), "AS", "x")
-                    : server.call("FT.SEARCH", "i", text.toString(), "PARAMS", "2", "p", "ab", "DIALECT",
-                    "" + (1 + i % 2));
+            Reply reply = i % 4 == 0
+                    ? server.call("FT.AGGREGATE", "i", "*", "APPLY", text.toString(), "AS", "x")
+                    : server.call(
+                            "FT.SEARCH", "i", text.toString(), "PARAMS", "2", "p", "ab", "DIALECT", "" + (1 + i % 2));
             assertThat(reply.shown()).as("seed %d: %s", seed, text).doesNotContain("internal");
             answered += reply instanceof Reply.Failure ? 0 : 1;
         }

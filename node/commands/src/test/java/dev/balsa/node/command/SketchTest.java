@@ -36,7 +36,7 @@ class SketchTest {
         List<String> request = new ArrayList<>(Transcript.split(start));
         rest.forEach(word -> request.add(word.toString()));
         Reply reply = server.call(request);
-        return reply instanceof Reply.Elements(_, List<Reply> items) ? items : List.of(reply);
+        return reply instanceof Reply.Elements(var _, List<Reply> items) ? items : List.of(reply);
     }
 
     private static List<Integer> range(int from, int to) {
@@ -85,14 +85,18 @@ class SketchTest {
     @ValueSource(strings = {"BF", "CF"})
     void a_damaged_header_chunk_is_refused_or_gives_a_filter_that_works(String type) throws IOException {
         call(type + ".INSERT k CAPACITY 4 ITEMS", range(0, 20));
-        char[] header = ((Reply.Bulk) call(type + ".SCANDUMP k 0", List.of()).getLast()).bytes().toCharArray();
+        char[] header = ((Reply.Bulk) call(type + ".SCANDUMP k 0", List.of()).getLast())
+                .bytes()
+                .toCharArray();
         for (int i = 0; i < 5_000; i++) {
             char[] damaged = header.clone();
             damaged[random.nextInt(damaged.length)] ^= (char) (1 << random.nextInt(8));
             boolean loaded = server.call(type + ".LOADCHUNK", "copy", "1", new String(damaged)) instanceof Reply.Status;
             assertThat(server.call("EXISTS", "copy")).isEqualTo(new Reply.Whole(loaded ? 1 : 0));
             if (call(type + ".INSERT copy ITEMS", range(0, 5)).getFirst().equals(new Reply.Whole(1))) {
-                assertThat(server.call(type + ".EXISTS", "copy", "0")).as("seed " + seed).isEqualTo(new Reply.Whole(1));
+                assertThat(server.call(type + ".EXISTS", "copy", "0"))
+                        .as("seed " + seed)
+                        .isEqualTo(new Reply.Whole(1));
             }
             server.call("DEL", "copy");
         }
@@ -102,37 +106,46 @@ class SketchTest {
     void a_huge_filter_takes_memory_only_where_it_is_written() throws IOException {
         call("BF.INSERT k CAPACITY 300000000 ITEMS a", List.of());
         assertThat(server.keyspace().usedBytes()).isLessThan(1 << 20);
-        assertThat(server.call("BF.RESERVE", "more", "0.01", "1000000000").shown()).contains("500 MB");
+        assertThat(server.call("BF.RESERVE", "more", "0.01", "1000000000").shown())
+                .contains("500 MB");
     }
 
     @Test
     void top_k_finds_the_heavy_hitters_and_a_copy_continues_like_its_original() throws IOException {
         call("TOPK.RESERVE k 5 60 4 0.9", List.of());
         Supplier<List<String>> items = () -> IntStream.range(0, 20_000)
-                .mapToObj(i -> i % 4 == 0 ? "heavy" + random.nextInt(5) : "light" + random.nextInt(5_000)).toList();
+                .mapToObj(i -> i % 4 == 0 ? "heavy" + random.nextInt(5) : "light" + random.nextInt(5_000))
+                .toList();
         call("TOPK.ADD k", items.get());
         server.call("RESTORE", "copy", "0", ((Reply.Bulk) server.call("DUMP", "k")).bytes());
         List<String> more = items.get();
         assertThat(call("TOPK.ADD copy", more)).isEqualTo(call("TOPK.ADD k", more));
         assertThat(server.call("DUMP", "copy")).isEqualTo(server.call("DUMP", "k"));
-        assertThat(call("TOPK.LIST k", List.of())).hasSize(5).allMatch(item -> item.shown().contains("heavy"));
+        assertThat(call("TOPK.LIST k", List.of()))
+                .hasSize(5)
+                .allMatch(item -> item.shown().contains("heavy"));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void the_quantiles_of_merged_digests_are_close_and_closest_in_the_tails(boolean ascending) throws IOException {
-        double[] values = random.doubles(100_000).map(x -> StrictMath.exp(8 * x)).toArray();
+        double[] values =
+                random.doubles(100_000).map(x -> StrictMath.exp(8 * x)).toArray();
         double[] sorted = Arrays.stream(values).sorted().toArray();
         for (int half = 0; half < 2; half++) {
             call("TDIGEST.CREATE h" + half, List.of());
-            call("TDIGEST.ADD h" + half,
-                    Arrays.stream(ascending ? sorted : values, half * 50_000, (half + 1) * 50_000).boxed().toList());
+            call(
+                    "TDIGEST.ADD h" + half,
+                    Arrays.stream(ascending ? sorted : values, half * 50_000, (half + 1) * 50_000)
+                            .boxed()
+                            .toList());
         }
         call("TDIGEST.MERGE k 2 h0 h1", List.of());
         for (double quantile : List.of(0.001, 0.01, 0.25, 0.5, 0.9, 0.99, 0.999)) {
-            double estimate = Double.parseDouble(((Reply.Bulk) call("TDIGEST.QUANTILE k", List.of(quantile))
-                    .getFirst()).bytes());
-            assertThat(Math.abs(Arrays.binarySearch(sorted, estimate)) / 1e5).as("seed " + seed)
+            double estimate = Double.parseDouble(
+                    ((Reply.Bulk) call("TDIGEST.QUANTILE k", List.of(quantile)).getFirst()).bytes());
+            assertThat(Math.abs(Arrays.binarySearch(sorted, estimate)) / 1e5)
+                    .as("seed " + seed)
                     .isCloseTo(quantile, within(0.0001 + 0.04 * quantile * (1 - quantile)));
         }
     }

@@ -26,8 +26,16 @@ class SlicedReplyTest {
     private static final long SEED = Seed.of(SlicedReplyTest.class);
     private static final int ELEMENTS = 5_000;
     private static final String[] READS = {
-        "SMEMBERS set", "HGETALL hash", "HKEYS hash", "HVALS hash", "LRANGE list 0 -1", "LRANGE list 100 -200",
-        "ZRANGE zset 0 -1", "ZRANGE zset 0 -1 WITHSCORES", "ZREVRANGE zset 10 4000", "ZRANGEBYSCORE zset 10 300"
+        "SMEMBERS set",
+        "HGETALL hash",
+        "HKEYS hash",
+        "HVALS hash",
+        "LRANGE list 0 -1",
+        "LRANGE list 100 -200",
+        "ZRANGE zset 0 -1",
+        "ZRANGE zset 0 -1 WITHSCORES",
+        "ZREVRANGE zset 10 4000",
+        "ZRANGEBYSCORE zset 10 300"
     };
 
     private final Random random = new Random(SEED);
@@ -108,7 +116,9 @@ class SlicedReplyTest {
                         + (random.nextBoolean() ? "" : " COUNT " + random.nextInt(1, 2_000));
                 ByteArrayInputStream whole = new ByteArrayInputStream(run(read).getBytes(StandardCharsets.US_ASCII));
                 Reply.read(whole);
-                assertThat(whole.available()).as("bytes beyond the announced entries").isZero();
+                assertThat(whole.available())
+                        .as("bytes beyond the announced entries")
+                        .isZero();
                 paused -= readings.size();
                 begin(read, readings);
                 paused += readings.size();
@@ -128,11 +138,12 @@ class SlicedReplyTest {
         for (int round = 0; round < 6_000; round++) {
             String element = "e" + random.nextInt(round < 2_000 ? 10_000 : 3_000);
             String vector = " VALUES 2 " + random.nextInt(1, 999) + " " + random.nextInt(1, 999) + " ";
-            run(switch (round < 2_000 ? 0 : random.nextInt(4)) {
-                case 1 -> "VREM vectors " + element;
-                case 2 -> "VSETATTR vectors " + element + " {\"n\":" + round + "}";
-                default -> "VADD vectors" + vector + element + " NOQUANT M 4 EF 4";
-            });
+            run(
+                    switch (round < 2_000 ? 0 : random.nextInt(4)) {
+                        case 1 -> "VREM vectors " + element;
+                        case 2 -> "VSETATTR vectors " + element + " {\"n\":" + round + "}";
+                        default -> "VADD vectors" + vector + element + " NOQUANT M 4 EF 4";
+                    });
             if (round > 2_500 && readings.size() < 3 && random.nextInt(40) == 0) {
                 int before = readings.size();
                 begin("VSIM vectors" + vector + "TRUTH COUNT 2000 WITHSCORES WITHATTRIBS", readings);

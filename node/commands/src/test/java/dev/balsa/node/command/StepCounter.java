@@ -46,11 +46,11 @@ public final class StepCounter extends ClassLoader {
             if (in == null) {
                 throw new ClassNotFoundException(name);
             }
-            byte[] counting = format.transformClass(format.parse(in.readAllBytes()),
-                    ClassTransform.transformingMethodBodies((code, element) -> {
+            byte[] counting = format.transformClass(
+                    format.parse(in.readAllBytes()), ClassTransform.transformingMethodBodies((code, element) -> {
                         if (element instanceof BranchInstruction) {
-                            code.invokestatic(ClassDesc.of(StepCounter.class.getName()), "step",
-                                    ConstantDescs.MTD_void);
+                            code.invokestatic(
+                                    ClassDesc.of(StepCounter.class.getName()), "step", ConstantDescs.MTD_void);
                         }
                         code.with(element);
                     }));

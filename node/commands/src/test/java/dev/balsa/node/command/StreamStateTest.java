@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The state after random stream requests: under snapshots, in files, and in memory after everything is deleted. */
 class StreamStateTest {
-    private static final EncodingLimits LIMITS =
-            new EncodingLimits(128, 64, 512, 128, 64, 128, 64, -2, 300, 5, 3000);
+    private static final EncodingLimits LIMITS = new EncodingLimits(128, 64, 512, 128, 64, 128, 64, -2, 300, 5, 3000);
     private static final int ROUNDS = 30;
     private static final int REQUESTS = 300;
 

@@ -41,7 +41,8 @@ class SyntaxTest {
     @ParameterizedTest
     @ValueSource(strings = {"[a", "a]", "x=(a", "x=(a | b c)", "|", "a )", "x=[a]", "[]"})
     void what_is_no_line_is_refused_with_its_place(String line) {
-        assertThatThrownBy(() -> Syntax.parse(line)).isInstanceOf(IllegalArgumentException.class)
+        assertThatThrownBy(() -> Syntax.parse(line))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("of '" + line + "'");
     }
 
@@ -49,9 +50,15 @@ class SyntaxTest {
     void history_follows_from_the_versions_of_arguments() {
         RespReply docs = docs("SET");
         assertThat(docs.toString()).contains("history");
-        RespReply history = items(items(docs).get(1)).get(indexOf(items(items(docs).get(1)), "history") + 1);
-        assertThat(items(history).stream().map(entry -> text(items(entry).get(0)) + " " + text(items(entry).get(1))))
-                .containsExactly("2.6.12 Added NX, XX, EX, PX.", "6.0.0 Added KEEPTTL.", "6.2.0 Added GET, EXAT, PXAT.",
+        RespReply history =
+                items(items(docs).get(1)).get(indexOf(items(items(docs).get(1)), "history") + 1);
+        assertThat(items(history).stream()
+                        .map(entry -> text(items(entry).get(0)) + " "
+                                + text(items(entry).get(1))))
+                .containsExactly(
+                        "2.6.12 Added NX, XX, EX, PX.",
+                        "6.0.0 Added KEEPTTL.",
+                        "6.2.0 Added GET, EXAT, PXAT.",
                         "8.4.0 Added IFEQ, IFNE, IFDEQ, IFDNE.");
     }
 
@@ -139,8 +146,11 @@ class SyntaxTest {
             return text(reply);
         }
         // Redis 7.0 lacks the arguments of later versions.
-        return items.stream().map(SyntaxTest::plain)
-                .filter(item -> !item.matches("\\[name, [^\\[]*since, (7[.][2-9]|[89]).*")).toList().toString();
+        return items.stream()
+                .map(SyntaxTest::plain)
+                .filter(item -> !item.matches("\\[name, [^\\[]*since, (7[.][2-9]|[89]).*"))
+                .toList()
+                .toString();
     }
 
     private static String shown(String line) {
@@ -153,7 +163,8 @@ class SyntaxTest {
 
     private static String shown(Argument a) {
         return a.name() + ":" + a.type().shown() + (a.keySpec() < 0 ? "" : "@" + a.keySpec())
-                + (a.token().isEmpty() ? "" : "'" + a.token() + "'") + (a.since().isEmpty() ? "" : "^" + a.since())
+                + (a.token().isEmpty() ? "" : "'" + a.token() + "'")
+                + (a.since().isEmpty() ? "" : "^" + a.since())
                 + (a.optional() ? "?" : "") + (a.multiple() ? "*" : "") + (a.multipleToken() ? "+" : "")
                 + (a.arguments().isEmpty() ? "" : "{" + shown(a.arguments()) + "}");
     }

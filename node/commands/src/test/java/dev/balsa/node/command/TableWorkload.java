@@ -50,12 +50,14 @@ final class TableWorkload {
     }
 
     static boolean allowsScripts(Command row) {
-        return !row.spec().has(CommandFlag.NOSCRIPT) && !InternalCommand.isInternal(row.spec().name());
+        return !row.spec().has(CommandFlag.NOSCRIPT)
+                && !InternalCommand.isInternal(row.spec().name());
     }
 
     private void add(List<String> request) {
         Command row = Commands.TABLE.find(LoggedReplica.args(request));
-        if (row != null && row.spec().accepts(request.size())
+        if (row != null
+                && row.spec().accepts(request.size())
                 && (allowsScripts(row) || row.word().startsWith("FT."))) {
             requests.add(request);
         }
@@ -67,14 +69,19 @@ final class TableWorkload {
 
     private void limits(EncodingLimits limits) {
         for (int i = 0; i < EncodingLimits.DIRECTIVES.size(); i++) {
-            requests.add(List.of("CONFIG", "SET", EncodingLimits.DIRECTIVES.get(i), "" + limits.values().get(i)));
+            requests.add(List.of(
+                    "CONFIG",
+                    "SET",
+                    EncodingLimits.DIRECTIVES.get(i),
+                    "" + limits.values().get(i)));
         }
     }
 
     private void transcripts() throws IOException {
         for (Transcript transcript : TranscriptTest.transcripts().toList()) {
             add("FLUSHALL");
-            transcript.steps().stream().filter(step -> !step.expected().startsWith("(error)"))
+            transcript.steps().stream()
+                    .filter(step -> !step.expected().startsWith("(error)"))
                     .map(Transcript.Step::request)
                     // These would build strings of hundreds of megabytes.
                     .filter(words -> !words.getFirst().matches("(?i)set(bit|range)|bitfield")
@@ -115,15 +122,19 @@ final class TableWorkload {
         addMany("ZADD zset", 1_500, i -> i * 389 % 1_009 + " m" + i);
         for (int bound = 100; bound < 1_000; bound += 10) {
             String range = " [m" + bound + " (m" + (bound + 9);
-            List.of("ZLEXCOUNT zset" + range, "ZRANGEBYLEX zset [m" + bound + " + LIMIT 0 2",
-                    "ZREVRANGEBYLEX zset (m" + bound + " - LIMIT 0 2").forEach(this::add);
+            List.of(
+                            "ZLEXCOUNT zset" + range,
+                            "ZRANGEBYLEX zset [m" + bound + " + LIMIT 0 2",
+                            "ZREVRANGEBYLEX zset (m" + bound + " - LIMIT 0 2")
+                    .forEach(this::add);
         }
         add("ZRANGESTORE stored zset [m3 [m6 BYLEX");
         add("ZREMRANGEBYLEX zset [m3 [m6");
     }
 
     private void addMany(String head, int count, IntFunction<String> words) {
-        add(head + " " + String.join(" ", IntStream.range(0, count).mapToObj(words).toList()));
+        add(head + " "
+                + String.join(" ", IntStream.range(0, count).mapToObj(words).toList()));
     }
 
     private void mixed(boolean lowersLimits) {
@@ -146,31 +157,43 @@ final class TableWorkload {
     }
 
     private String inspection() {
-        String key = one(one(RandomGrowth.TYPES) + ":", one(RandomRequests.TYPES.toArray(String[]::new)),
-                one("timed:", "short:")) + random.nextInt(3);
-        return one("DUMP", "DUMP", "MEMORY USAGE", "OBJECT " + one("ENCODING", "IDLETIME", "FREQ", "REFCOUNT"))
-                + " " + key;
+        String key = one(
+                        one(RandomGrowth.TYPES) + ":",
+                        one(RandomRequests.TYPES.toArray(String[]::new)),
+                        one("timed:", "short:"))
+                + random.nextInt(3);
+        return one("DUMP", "DUMP", "MEMORY USAGE", "OBJECT " + one("ENCODING", "IDLETIME", "FREQ", "REFCOUNT")) + " "
+                + key;
     }
 
     private String expiring() {
         String hash = " timed:" + random.nextInt(2) + " ";
         int ttl = 1 + random.nextInt(400);
-        return one("SET short:" + random.nextInt(6) + " 1 PX " + ttl, "APPEND short:" + random.nextInt(3) + " 2",
+        return one(
+                "SET short:" + random.nextInt(6) + " 1 PX " + ttl,
+                "APPEND short:" + random.nextInt(3) + " 2",
                 "HSETEX" + hash + "PX " + ttl + " FIELDS 3 a" + ttl + " v b" + ttl + " v c" + ttl + " v",
                 one("DUMP" + hash, "HSCAN" + hash + "0 COUNT 2", "HRANDFIELD" + hash + 2),
                 one("DBSIZE", "RANDOMKEY", "KEYS s*", "SCAN 0 COUNT 20"),
-                one("VADD vectorset0 VALUES 2 " + ttl % 7 + " " + ttl % 5, "VREM vectorset0", "VLINKS vectorset0",
-                        "VSIM vectorset0 ELE") + " e" + ttl % 12);
+                one(
+                                "VADD vectorset0 VALUES 2 " + ttl % 7 + " " + ttl % 5,
+                                "VREM vectorset0",
+                                "VLINKS vectorset0",
+                                "VSIM vectorset0 ELE")
+                        + " e" + ttl % 12);
     }
 
     private String search() {
         String key = " doc:" + random.nextInt(12) + " ";
         String vector = one("abcAdefB", "abcBdefA", "xyzAxyzA");
-        return one("HSET" + key + "t '" + one("red fox", "red red hen", "foxes") + "' g " + one("a", "b", "a,c")
-                        + " n " + one("0.1", "0.2", "1e16", "invalid") + " v " + vector,
+        return one(
+                "HSET" + key + "t '" + one("red fox", "red red hen", "foxes") + "' g " + one("a", "b", "a,c") + " n "
+                        + one("0.1", "0.2", "1e16", "invalid") + " v " + vector,
                 one("DEL" + key, "PEXPIRE" + key + 50, "HSETEX" + key + "PX 60 FIELDS 1 n invalid"),
-                one("FT.SEARCH docs " + one("*", "red|fox", "fo*", "@g:{a}") + " WITHSCORES LIMIT 0 3",
-                        "FT.SEARCH docs '*=>[KNN 3 @v $q]' PARAMS 2 q " + vector + " DIALECT 2", "FT.TAGVALS docs g",
+                one(
+                        "FT.SEARCH docs " + one("*", "red|fox", "fo*", "@g:{a}") + " WITHSCORES LIMIT 0 3",
+                        "FT.SEARCH docs '*=>[KNN 3 @v $q]' PARAMS 2 q " + vector + " DIALECT 2",
+                        "FT.TAGVALS docs g",
                         "FT.AGGREGATE docs * GROUPBY 1 @g REDUCE SUM 1 @n REDUCE TOLIST 1 @t"));
     }
 

@@ -73,8 +73,8 @@ final class Transcript {
             boolean cuts = before.stream().anyMatch(l -> l.equals("! moments"));
             boolean any = before.stream().anyMatch(l -> l.startsWith("! any "));
             before.add(line);
-            steps.add(new Step(before, split(line.substring(2)), String.join("\n", reply), unordered, differs, cuts,
-                    any));
+            steps.add(new Step(
+                    before, split(line.substring(2)), String.join("\n", reply), unordered, differs, cuts, any));
             before = new ArrayList<>();
         }
         after.addAll(before);
@@ -101,8 +101,8 @@ final class Transcript {
                     : same(reply.shown(), step) || !server.hasVirtualTime() && isLater(reply.shown(), step);
             boolean compared = !(reference && step.differs()) && (server.hasVirtualTime() || !step.cuts());
             if (compared && !right) {
-                wrong.add(file.getFileName() + ": " + step.before().getLast()
-                        + "\nexpected " + step.expected() + "\nbut was  " + reply.shown());
+                wrong.add(file.getFileName() + ": " + step.before().getLast() + "\nexpected " + step.expected()
+                        + "\nbut was  " + reply.shown());
             }
         }
         return wrong;
@@ -120,7 +120,8 @@ final class Transcript {
             String ourReply = ours.call(step.request()).shown();
             step.before().forEach(line -> text.append(line).append('\n'));
             if (!step.any()) {
-                text.append(step.differs() || step.cuts() ? ourReply : theirReply).append('\n');
+                text.append(step.differs() || step.cuts() ? ourReply : theirReply)
+                        .append('\n');
             }
         }
         after.forEach(line -> text.append(line).append('\n'));
@@ -180,7 +181,10 @@ final class Transcript {
     }
 
     private static List<String> sortedElements(String shown) {
-        return shown.lines().map(line -> line.replaceFirst("^(\\s*\\d+[)~#] )+", "")).sorted().toList();
+        return shown.lines()
+                .map(line -> line.replaceFirst("^(\\s*\\d+[)~#] )+", ""))
+                .sorted()
+                .toList();
     }
 
     private static List<String> lines(Path file) {

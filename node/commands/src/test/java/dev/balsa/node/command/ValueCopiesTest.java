@@ -38,7 +38,11 @@ class ValueCopiesTest {
     private long millis = 1_700_000_000_000L;
     private ClusterVersion version = ClusterVersion.NEWEST;
 
-    enum Method { INTERNAL, DUMP, COPY }
+    enum Method {
+        INTERNAL,
+        DUMP,
+        COPY
+    }
 
     @AfterEach
     void close() {
@@ -64,8 +68,10 @@ class ValueCopiesTest {
             String expected = original.apply(entry);
             String actual = copying.apply(entry);
             if (!actual.equals(expected) && !mayDiffer(method, row.spec().name(), request)) {
-                differences.putIfAbsent(row.spec().name(), "%s: %.200s%n  original %.300s%n  copy     %.300s%n"
-                        .formatted(millis, request, Reply.quoted(expected), Reply.quoted(actual)));
+                differences.putIfAbsent(
+                        row.spec().name(),
+                        "%s: %.200s%n  original %.300s%n  copy     %.300s%n"
+                                .formatted(millis, request, Reply.quoted(expected), Reply.quoted(actual)));
             }
             original.state().keyspace().removeDue(Integer.MAX_VALUE);
             copying.state().keyspace().removeDue(Integer.MAX_VALUE);
@@ -101,10 +107,12 @@ class ValueCopiesTest {
                 assertThat(ValueCopies.restore(call, copy, 0, copy.length, database, key, expiry))
                         .isEqualTo(DumpPayload.Restored.DONE);
             }
-            case DUMP -> assertThat(run("RESTORE", name, "" + expiry, dump(name), "REPLACE", "ABSTTL"))
-                    .isEqualTo("+OK\r\n");
-            case COPY -> assertThat(run("COPY", name, "the copy") + run("RENAME", "the copy", name))
-                    .isEqualTo(":1\r\n+OK\r\n");
+            case DUMP ->
+                assertThat(run("RESTORE", name, "" + expiry, dump(name), "REPLACE", "ABSTTL"))
+                        .isEqualTo("+OK\r\n");
+            case COPY ->
+                assertThat(run("COPY", name, "the copy") + run("RENAME", "the copy", name))
+                        .isEqualTo(":1\r\n+OK\r\n");
         }
     }
 
@@ -113,8 +121,12 @@ class ValueCopiesTest {
     @Integration
     void other_servers_ignore_the_trailer(Reference reference) throws IOException {
         String longWord = "x".repeat(100);
-        for (String line : List.of("XGROUP CREATE stream g $ MKSTREAM", "XGROUP CREATECONSUMER stream g c",
-                "SADD set " + longWord, "HSET hash f " + longWord, "ZADD zset 1 " + longWord,
+        for (String line : List.of(
+                "XGROUP CREATE stream g $ MKSTREAM",
+                "XGROUP CREATECONSUMER stream g c",
+                "SADD set " + longWord,
+                "HSET hash f " + longWord,
+                "ZADD zset 1 " + longWord,
                 "RPUSH list " + longWord.repeat(100))) {
             run(line.split(" ", -1));
         }

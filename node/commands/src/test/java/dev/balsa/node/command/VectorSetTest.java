@@ -76,8 +76,11 @@ class VectorSetTest {
                 assertThat(snapshot.digest()).as("seed %d", seed).isEqualTo(before);
             }
             assertThat(dump("restored")).as("seed %d", seed).isEqualTo(dump("original"));
-            assertThat(round % 2 == 0 ? server.call("RESTORE", "restored", "0", dump("original"), "REPLACE")
-                    : server.call("COPY", "original", "restored", "REPLACE")).isNotInstanceOf(Reply.Failure.class);
+            assertThat(
+                            round % 2 == 0
+                                    ? server.call("RESTORE", "restored", "0", dump("original"), "REPLACE")
+                                    : server.call("COPY", "original", "restored", "REPLACE"))
+                    .isNotInstanceOf(Reply.Failure.class);
         }
         assertAllMemoryIsFreed();
     }
@@ -91,8 +94,8 @@ class VectorSetTest {
         for (int i = 0; i < 50; i++) {
             String query = vector(8);
             List<Reply> exact = ((Reply.Elements) server.call("VSIM", "v", "FP32", query, "TRUTH")).items();
-            found += (int) ((Reply.Elements) server.call("VSIM", "v", "FP32", query, "EF", "40")).items().stream()
-                    .filter(exact::contains).count();
+            found += (int) ((Reply.Elements) server.call("VSIM", "v", "FP32", query, "EF", "40"))
+                    .items().stream().filter(exact::contains).count();
         }
         assertThat(found).as("of 500, seed %d", seed).isGreaterThanOrEqualTo(475);
     }
@@ -108,10 +111,11 @@ class VectorSetTest {
             byte[] damaged = payload.clone();
             damaged[random.nextInt(damaged.length - 10)] = (byte) random.nextInt(random.nextBoolean() ? 16 : 256);
             String checked = Payload.withChecksum(Letters.of(damaged).substring(0, damaged.length - Long.BYTES));
-            refused += server.call("RESTORE", "d", "0", checked, "REPLACE") instanceof Reply.Failure ? 1
-                    : 0;
+            refused += server.call("RESTORE", "d", "0", checked, "REPLACE") instanceof Reply.Failure ? 1 : 0;
             for (String request : List.of("VSIM d ELE e1 EF 1 COUNT 1", "VREM d e2", "VADD d VALUES 2 1 1 e3 M 4")) {
-                assertThat(server.call(request.split(" ", -1)).shown()).as("seed %d", seed).doesNotContain("internal");
+                assertThat(server.call(request.split(" ", -1)).shown())
+                        .as("seed %d", seed)
+                        .doesNotContain("internal");
             }
         }
         assertThat(refused).isBetween(1, 1_499);
@@ -121,20 +125,36 @@ class VectorSetTest {
     /** The payload is a DUMP of Redis 8.8, with two binary vectors. */
     @Test
     void a_payload_of_redis_loads() throws IOException {
-        server.call("RESTORE", "b", "0", Letters.of(HexFormat.of()
-                .parseHex("0781bde72da2bb1eb40002030202025002020005016205080300000000000000020702"
-                + "0202800100000002010220020102813faaaaab000000000280400f1bbd05016105080500000000000000020702010280"
-                + "0100000002010220020202813faaaaab000000000280406f7751000e008f4691d26703da79")));
+        server.call(
+                "RESTORE",
+                "b",
+                "0",
+                Letters.of(HexFormat.of()
+                        .parseHex("0781bde72da2bb1eb40002030202025002020005016205080300000000000000020702"
+                                + "0202800100000002010220020102813faaaaab000000000280400f1bbd05016105080500000000000000020702010280"
+                                + "0100000002010220020202813faaaaab000000000280406f7751000e008f4691d26703da79")));
         assertThat(server.call("VSIM", "b", "ELE", "a", "WITHSCORES").shown()).contains("0.3333333134651184");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', quoteCharacter = '"',
-            value = {".n > 4 and .s == 'ab';1", ".n ** 2 % 3 == 1;1", "'x' in .l;1", "'a' in .s;1",
-        "not (.n in [1, 5]);0", ".missing or .n;0", ".t && .n - 1 * 2 == 3;1", ".n == '5';1", ".n < -1;0"})
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '"',
+            value = {
+                ".n > 4 and .s == 'ab';1",
+                ".n ** 2 % 3 == 1;1",
+                "'x' in .l;1",
+                "'a' in .s;1",
+                "not (.n in [1, 5]);0",
+                ".missing or .n;0",
+                ".t && .n - 1 * 2 == 3;1",
+                ".n == '5';1",
+                ".n < -1;0"
+            })
     void a_filter_reads_the_attributes(String filter, int matches) throws IOException {
-        server.call("VADD", "v", "VALUES", "1", "1", "e", "SETATTR",
-                "{\"n\":5,\"s\":\"ab\",\"l\":[1,\"x\"],\"t\":true}");
-        assertThat(((Reply.Elements) server.call("VSIM", "v", "ELE", "e", "FILTER", filter)).items()).hasSize(matches);
+        server.call(
+                "VADD", "v", "VALUES", "1", "1", "e", "SETATTR", "{\"n\":5,\"s\":\"ab\",\"l\":[1,\"x\"],\"t\":true}");
+        assertThat(((Reply.Elements) server.call("VSIM", "v", "ELE", "e", "FILTER", filter)).items())
+                .hasSize(matches);
     }
 }

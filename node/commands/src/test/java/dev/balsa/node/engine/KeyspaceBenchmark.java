@@ -38,9 +38,14 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
-@Fork(value = 1, jvmArgsAppend = {
-    "-XX:+UseCompactObjectHeaders", "-XX:+UseSerialGC", "-Xmx1g", "--enable-native-access=ALL-UNNAMED"
-})
+@Fork(
+        value = 1,
+        jvmArgsAppend = {
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+UseSerialGC",
+            "-Xmx1g",
+            "--enable-native-access=ALL-UNNAMED"
+        })
 public class KeyspaceBenchmark {
     private static final int KEYS = 1_000_000;
     private static final int WAITING = 1_000;
@@ -70,8 +75,11 @@ public class KeyspaceBenchmark {
             set(keys[i], i % 2 == 0 ? 0 : HOUR_MILLIS + i);
         }
         for (int i = 0; i < WAITING; i++) {
-            state.waiters().add(0,
-                    new Waiters.BlockRequest(Waiters.Kind.LIST, NO_GROUP, List.of(keys[i]), HOUR_MILLIS + i, keys[i]));
+            state.waiters()
+                    .add(
+                            0,
+                            new Waiters.BlockRequest(
+                                    Waiters.Kind.LIST, NO_GROUP, List.of(keys[i]), HOUR_MILLIS + i, keys[i]));
         }
         for (int i = 0; i < blobs.length; i++) {
             blobs[i] = slabs.allocate(8 + random.nextInt(120));

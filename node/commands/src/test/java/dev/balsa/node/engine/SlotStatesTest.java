@@ -31,7 +31,12 @@ class SlotStatesTest {
 
     /** Planted protocol bugs; the search must find each. */
     enum Mistake {
-        NONE, RESUMES_BY_A_TIMEOUT, OWNS_WITHOUT_FENCE, TAKES_TWICE, PIECES_OF_ANOTHER_ATTEMPT, PIECES_OUT_OF_ORDER,
+        NONE,
+        RESUMES_BY_A_TIMEOUT,
+        OWNS_WITHOUT_FENCE,
+        TAKES_TWICE,
+        PIECES_OF_ANOTHER_ATTEMPT,
+        PIECES_OUT_OF_ORDER,
         FORGETS_A_REFUSAL
     }
 
@@ -46,8 +51,18 @@ class SlotStatesTest {
      *     yet
      * @param sent the messages to the target, one bit each; {@code heard} holds the replies
      */
-    private record World(int source, int target, int value, int copied, int written, int leader, int pieces, int dirty,
-            int last, long sent, int heard) {}
+    private record World(
+            int source,
+            int target,
+            int value,
+            int copied,
+            int written,
+            int leader,
+            int pieces,
+            int dirty,
+            int last,
+            long sent,
+            int heard) {}
 
     private final List<byte[]> states = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
@@ -96,8 +111,10 @@ class SlotStatesTest {
         boolean here = holds(world.source);
         boolean there = holds(world.target);
         boolean waits = ask(world.source, "waits", slots -> slots.isLeaving(0) ? 1 : 0)[1] == 1;
-        return here && there || !here && !there && !waits
-                || here && world.value != world.written || there && world.copied != world.written;
+        return here && there
+                || !here && !there && !waits
+                || here && world.value != world.written
+                || there && world.copied != world.written;
     }
 
     private boolean holds(int state) {
@@ -109,16 +126,46 @@ class SlotStatesTest {
     private List<World> after(World now) {
         List<World> all = new ArrayList<>();
         if (now.written < WRITES && holds(now.source)) {
-            all.add(new World(now.source, now.target, now.value + 1, now.copied, now.written + 1, now.leader,
-                    now.pieces, 3, now.last, now.sent, now.heard));
+            all.add(new World(
+                    now.source,
+                    now.target,
+                    now.value + 1,
+                    now.copied,
+                    now.written + 1,
+                    now.leader,
+                    now.pieces,
+                    3,
+                    now.last,
+                    now.sent,
+                    now.heard));
         }
         if (now.written < WRITES && holds(now.target)) {
-            all.add(new World(now.source, now.target, now.value, now.copied + 1, now.written + 1, now.leader,
-                    now.pieces, now.dirty, now.last, now.sent, now.heard));
+            all.add(new World(
+                    now.source,
+                    now.target,
+                    now.value,
+                    now.copied + 1,
+                    now.written + 1,
+                    now.leader,
+                    now.pieces,
+                    now.dirty,
+                    now.last,
+                    now.sent,
+                    now.heard));
         }
         if (now.leader == 1) {
-            all.add(new World(now.source, now.target, now.value, now.copied, now.written, 2, now.pieces, now.dirty,
-                    now.last, now.sent, now.heard));
+            all.add(new World(
+                    now.source,
+                    now.target,
+                    now.value,
+                    now.copied,
+                    now.written,
+                    2,
+                    now.pieces,
+                    now.dirty,
+                    now.last,
+                    now.sent,
+                    now.heard));
         }
         lead(now, all);
         for (int attempt = 1; attempt <= 2; attempt++) {
@@ -135,7 +182,9 @@ class SlotStatesTest {
     /** Adds the transitions that append to the log, which only the source's leader can take. */
     private void lead(World now, List<World> all) {
         int attempt = now.leader;
-        int waiting = ask(now.source, "departure",
+        int waiting = ask(
+                now.source,
+                "departure",
                 slots -> slots.outgoing() == null ? 0 : (int) slots.outgoing().attempt())[1];
         if (waiting == 0) {
             int pieces = now.pieces / (attempt == 1 ? 1 : 10) % 10;
@@ -156,8 +205,14 @@ class SlotStatesTest {
         for (Outcome outcome : new Outcome[] {Outcome.OWNED, Outcome.REFUSED}) {
             boolean told = (now.heard >>> bit(waiting, 4 + outcome.ordinal()) & 1) == 1;
             if (told || mistake == Mistake.RESUMES_BY_A_TIMEOUT && outcome == Outcome.REFUSED) {
-                all.add(source(now, ask(now.source, outcome.name() + waiting, slots ->
-                        (outcome == Outcome.OWNED ? slots.given(waiting) : slots.kept(waiting)) ? 1 : 0)[0]));
+                all.add(source(
+                        now,
+                        ask(
+                                now.source,
+                                outcome.name() + waiting,
+                                slots -> (outcome == Outcome.OWNED ? slots.given(waiting) : slots.kept(waiting))
+                                        ? 1
+                                        : 0)[0]));
             }
         }
     }
@@ -174,8 +229,18 @@ class SlotStatesTest {
         boolean there = pieces == 0 ? begun : (now.heard >>> bit(attempt, pieces) & 1) == 1;
         if (there && !fenced && pieces < 2 && (pieces == 0 || changed)) {
             World next = sent(now, message(attempt, pieces + 1, now.value, 1));
-            all.add(new World(next.source, next.target, next.value, next.copied, next.written, next.leader,
-                    next.pieces + (attempt == 1 ? 1 : 10), next.dirty & ~attempt, next.last, next.sent, next.heard));
+            all.add(new World(
+                    next.source,
+                    next.target,
+                    next.value,
+                    next.copied,
+                    next.written,
+                    next.leader,
+                    next.pieces + (attempt == 1 ? 1 : 10),
+                    next.dirty & ~attempt,
+                    next.last,
+                    next.sent,
+                    next.heard));
         }
         if (fenced) {
             int value = digit(now.last, attempt) - 1;
@@ -186,8 +251,18 @@ class SlotStatesTest {
     /** The attempt's replica applies the fence, which fixes the changes since the last piece. */
     private static World last(World now, int attempt) {
         int value = (now.dirty & attempt) != 0 ? now.value : NOTHING;
-        return new World(now.source, now.target, now.value, now.copied, now.written, now.leader, now.pieces, now.dirty,
-                now.last + (value + 1) * (attempt == 1 ? 1 : 10), now.sent, now.heard);
+        return new World(
+                now.source,
+                now.target,
+                now.value,
+                now.copied,
+                now.written,
+                now.leader,
+                now.pieces,
+                now.dirty,
+                now.last + (value + 1) * (attempt == 1 ? 1 : 10),
+                now.sent,
+                now.heard);
     }
 
     private static int digit(int of, int attempt) {
@@ -210,13 +285,33 @@ class SlotStatesTest {
     }
 
     private static World sent(World now, int message) {
-        return new World(now.source, now.target, now.value, now.copied, now.written, now.leader, now.pieces, now.dirty,
-                now.last, now.sent | 1L << message, now.heard);
+        return new World(
+                now.source,
+                now.target,
+                now.value,
+                now.copied,
+                now.written,
+                now.leader,
+                now.pieces,
+                now.dirty,
+                now.last,
+                now.sent | 1L << message,
+                now.heard);
     }
 
     private static World source(World now, int state) {
-        return new World(state, now.target, now.value, now.copied, now.written, now.leader, now.pieces, now.dirty,
-                now.last, now.sent, now.heard);
+        return new World(
+                state,
+                now.target,
+                now.value,
+                now.copied,
+                now.written,
+                now.leader,
+                now.pieces,
+                now.dirty,
+                now.last,
+                now.sent,
+                now.heard);
     }
 
     // -- the target -----------------------------------------------------------------------------------------------
@@ -235,7 +330,10 @@ class SlotStatesTest {
         if (place == 1) {
             int[] said = mistake == Mistake.FORGETS_A_REFUSAL && !holds(now.target)
                     ? new int[] {now.target, Outcome.REFUSED.ordinal()}
-                    : ask(now.target, "refuse" + attempt, slots -> slots.refuse(0, attempt).ordinal());
+                    : ask(
+                            now.target,
+                            "refuse" + attempt,
+                            slots -> slots.refuse(0, attempt).ordinal());
             return target(now, said[0], now.copied, bit(attempt, 4 + said[1]));
         }
         boolean owns = place >= 8;
@@ -244,8 +342,10 @@ class SlotStatesTest {
         int[] taken = ask(now.target, "piece" + attempt + piece, slots -> takes(slots, attempt, piece) ? 1 : 0);
         int copied = taken[1] == 1 && value != NOTHING ? value : now.copied;
         if (owns) {
-            int[] said = ask(taken[0], (taken[1] == 1 ? "own" : "refuse") + attempt, slots ->
-                    (taken[1] == 1 ? slots.own(0, attempt) : slots.refuse(0, attempt)).ordinal());
+            int[] said = ask(
+                    taken[0],
+                    (taken[1] == 1 ? "own" : "refuse") + attempt,
+                    slots -> (taken[1] == 1 ? slots.own(0, attempt) : slots.refuse(0, attempt)).ordinal());
             return target(now, said[0], copied, bit(attempt, 4 + said[1]));
         }
         int[] has = ask(taken[0], "has" + attempt + piece, slots -> slots.has(0, attempt, piece) ? 1 : 0);
@@ -263,8 +363,18 @@ class SlotStatesTest {
     }
 
     private static World target(World now, int state, int copied, int answer) {
-        return new World(now.source, state, now.value, copied, now.written, now.leader, now.pieces, now.dirty, now.last,
-                now.sent, answer < 0 ? now.heard : now.heard | 1 << answer);
+        return new World(
+                now.source,
+                state,
+                now.value,
+                copied,
+                now.written,
+                now.leader,
+                now.pieces,
+                now.dirty,
+                now.last,
+                now.sent,
+                answer < 0 ? now.heard : now.heard | 1 << answer);
     }
 
     // -- the real class, with each step memoized ------------------------------------------------------------------

@@ -23,7 +23,10 @@ class SessionTableTest {
     /** Returns the replies that RESUME reports, by sequence number. Key 0 holds the highest forgotten number. */
     private static Map<Long, String> resumed(SessionTable of, long id, long from) {
         Map<Long, String> known = new TreeMap<>();
-        long forgotten = of.resume(id, from, 0,
+        long forgotten = of.resume(
+                id,
+                from,
+                0,
                 (number, reply) -> known.put(number, reply == null ? "lost" : new String(reply, ISO_8859_1)));
         known.put(0L, Long.toString(forgotten));
         return known;
@@ -89,7 +92,9 @@ class SessionTableTest {
         for (long id = 1; id < 5; id++) {
             ran(senders, id, 20_000, ":5", 0);
             ran(restored, id, 20_000, ":5", 0);
-            assertThat(resumed(restored, id, 0)).isEqualTo(resumed(senders, id, 0)).containsEntry(20_000L, ":5");
+            assertThat(resumed(restored, id, 0))
+                    .isEqualTo(resumed(senders, id, 0))
+                    .containsEntry(20_000L, ":5");
         }
         assertThat(new SessionTable().toBytes()).isEmpty();
     }

@@ -24,19 +24,24 @@ class TransactionTableTest {
     }
 
     private static Outcome outcome(String reply) {
-        return new Outcome(List.of(1), List.of(new Change(1, 0, new byte[] {'k'}, 5, new byte[] {7})),
+        return new Outcome(
+                List.of(1),
+                List.of(new Change(1, 0, new byte[] {'k'}, 5, new byte[] {7})),
                 reply.getBytes(StandardCharsets.US_ASCII));
     }
 
     @Test
     void a_slot_is_locked_to_one_command_at_a_time() {
-        assertThat(transactions.prepare(1, new TransactionTable.Terms(2, 1_000), slots(5, 6))).isTrue();
-        assertThat(transactions.prepare(2, new TransactionTable.Terms(2, 1_000), slots(6, 7))).isFalse();
+        assertThat(transactions.prepare(1, new TransactionTable.Terms(2, 1_000), slots(5, 6)))
+                .isTrue();
+        assertThat(transactions.prepare(2, new TransactionTable.Terms(2, 1_000), slots(6, 7)))
+                .isFalse();
         assertThat(transactions.isLocked(7)).isFalse();
         assertThat(transactions.release(1)).isTrue();
         assertThat(transactions.release(1)).isFalse();
         assertThat(transactions.isEmpty()).isTrue();
-        assertThat(transactions.prepare(2, new TransactionTable.Terms(2, 1_000), slots(6, 7))).isTrue();
+        assertThat(transactions.prepare(2, new TransactionTable.Terms(2, 1_000), slots(6, 7)))
+                .isTrue();
     }
 
     @Test
@@ -80,7 +85,8 @@ class TransactionTableTest {
     @Test
     void everything_is_in_a_snapshot() {
         assertThat(transactions.toBytes()).isEmpty();
-        assertThat(transactions.prepare(1, new TransactionTable.Terms(2, 1_000), slots(5))).isTrue();
+        assertThat(transactions.prepare(1, new TransactionTable.Terms(2, 1_000), slots(5)))
+                .isTrue();
         assertThat(transactions.outcome(3, NOW)).isNull();
         transactions.commit(4, outcome("$1\r\na\r\n"));
         transactions.passOver(true);

@@ -42,6 +42,8 @@ class UndeclaredKeyUsesTest {
         uses.record("old", new byte[] {'a'}, 0);
         uses.record("new", new byte[] {'a'}, DAY_MILLIS);
 
-        assertThat(uses.recent(7 * DAY_MILLIS)).extracting(UndeclaredKeyUses.Use::script).containsExactly("new");
+        assertThat(uses.recent(7 * DAY_MILLIS))
+                .extracting(UndeclaredKeyUses.Use::script)
+                .containsExactly("new");
     }
 }

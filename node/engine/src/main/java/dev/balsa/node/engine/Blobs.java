@@ -38,6 +38,7 @@ final class Blobs implements ExtendibleTable.Names {
     static final int INTSET = 2;
     /** The form of a hash whose fields have TTLs; see {@link FieldExpiry}. */
     static final int TIMED = 2;
+
     static final int LARGE = 3;
 
     static final int LARGE_BYTES = 2 * Refs.BYTES;

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 public final class Compaction {
     /** A pass starts when it could release this many bytes, and a tenth of the data. */
     private static final long WORTHWHILE_BYTES = 2 << 20;
+
     private static final int WORTHWHILE_SHARE = 10;
 
     private final Keyspace keyspace;
@@ -83,8 +84,9 @@ public final class Compaction {
 
     private boolean isWorthwhile() {
         long bytes = releasableBytes();
-        return bytes >= WORTHWHILE_BYTES && (keyspace.freeBytes() < keyspace.reserveBytes()
-                || (automatic && bytes >= slabs.usedBytes() / WORTHWHILE_SHARE));
+        return bytes >= WORTHWHILE_BYTES
+                && (keyspace.freeBytes() < keyspace.reserveBytes()
+                        || (automatic && bytes >= slabs.usedBytes() / WORTHWHILE_SHARE));
     }
 
     /** Visits about {@code limit} blobs. This invalidates references, like any change to the keyspace. */

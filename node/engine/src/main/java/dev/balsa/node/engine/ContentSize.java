@@ -13,6 +13,7 @@ import java.lang.foreign.MemorySegment;
 public final class ContentSize implements LargeValue.Content, ModuleOutput {
     /** Smaller collections get a flat rate, because a replica may have packed them. */
     private static final int MEASURED_FROM_BYTES = 64 << 10;
+
     private static final int SMALL_BYTES = 1 << 10;
 
     private long total;
@@ -26,8 +27,11 @@ public final class ContentSize implements LargeValue.Content, ModuleOutput {
         }
         ContentSize size = new ContentSize();
         if (db.type(ref) == ValueType.HASH) {
-            db.hashes().forEach(ref,
-                    (field, value) -> size.total += MemoryAccount.ELEMENT_BYTES + field.length() + value.length());
+            db.hashes()
+                    .forEach(
+                            ref,
+                            (field, value) ->
+                                    size.total += MemoryAccount.ELEMENT_BYTES + field.length() + value.length());
         } else if (db.type(ref) == ValueType.MODULE) {
             size.add(db.entry(ref).module());
         } else if (db.isLarge(ref)) {

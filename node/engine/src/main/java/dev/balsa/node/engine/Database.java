@@ -88,7 +88,10 @@ public final class Database extends KeyPlaces {
         }
         int form = valueLength <= EMBSTR_MAX_BYTES ? Blobs.EMBSTR : Blobs.RAW;
         int kind = Blobs.kind(ValueType.STRING, form);
-        fill(put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis), value, valueOffset,
+        fill(
+                put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis),
+                value,
+                valueOffset,
                 valueLength);
     }
 
@@ -96,14 +99,17 @@ public final class Database extends KeyPlaces {
     public void setRaw(
             byte[] key, int offset, int length, byte[] value, int valueOffset, int valueLength, long deadlineMillis) {
         int kind = Blobs.kind(ValueType.STRING, Blobs.RAW);
-        fill(put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis), value, valueOffset,
+        fill(
+                put(locateForWrite(key, offset, length), kind, valueLength, deadlineMillis),
+                value,
+                valueOffset,
                 valueLength);
     }
 
     /** Sets a raw string, and returns its memory for the caller to fill. */
     public MemorySegment putString(byte[] key, int length, long deadlineMillis) {
-        long ref = put(locateForWrite(key, 0, key.length), Blobs.kind(ValueType.STRING, Blobs.RAW), length,
-                deadlineMillis);
+        long ref = put(
+                locateForWrite(key, 0, key.length), Blobs.kind(ValueType.STRING, Blobs.RAW), length, deadlineMillis);
         return segment().asSlice(valueOffset(ref), length);
     }
 
@@ -328,7 +334,8 @@ public final class Database extends KeyPlaces {
      *     the cursors of all groups share one order
      */
     public long scan(long cursor, int count, KeyVisitor visitor) {
-        return table == null ? KeyOrder.afterOwnSlots(keyspace.slots(), cursor)
+        return table == null
+                ? KeyOrder.afterOwnSlots(keyspace.slots(), cursor)
                 : new KeyOrder(keyspace, table).scan(cursor, count, visitor);
     }
 

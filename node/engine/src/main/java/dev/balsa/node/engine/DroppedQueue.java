@@ -16,6 +16,7 @@ final class DroppedQueue {
     private final ArrayDeque<Dropped> structures = new ArrayDeque<>();
     /** The roots of {@link TableValue}s in pairs, because there may be too many to have an object each. */
     private final RefStack roots;
+
     private @Nullable Dropped current;
     private long estimatedBytes;
     private long heapBytes;

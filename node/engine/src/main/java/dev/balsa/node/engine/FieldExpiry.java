@@ -57,8 +57,7 @@ final class FieldExpiry {
     long nextChange(long at, LargeValues.View large, long millis) {
         long due = blobs.expireAt(at);
         // The slot may still hold the expiry time of expired fields that this replica has not yet removed.
-        return due != 0 && blobs.hasFieldExpiry(at)
-                ? earlier(blobs.ownExpiry(at), nextAfter(at, large, millis)) : due;
+        return due != 0 && blobs.hasFieldExpiry(at) ? earlier(blobs.ownExpiry(at), nextAfter(at, large, millis)) : due;
     }
 
     /** The earliest expiry time of a field after {@code millis}; Long.MAX_VALUE if there is none. */

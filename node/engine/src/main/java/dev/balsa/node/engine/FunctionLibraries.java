@@ -27,7 +27,9 @@ public final class FunctionLibraries {
     public void add(byte[] code) {
         String first = new String(code, StandardCharsets.ISO_8859_1).split("\n", 2)[0];
         int at = first.indexOf("name=");
-        String name = at < 0 ? "" : first.substring(at + "name=".length()).replaceAll("[\"']", "").split("\\s", 2)[0];
+        String name = at < 0
+                ? ""
+                : first.substring(at + "name=".length()).replaceAll("[\"']", "").split("\\s", 2)[0];
         TreeMap<String, byte[]> all = new TreeMap<>(byName);
         all.put(name, code);
         replaceAll(all);

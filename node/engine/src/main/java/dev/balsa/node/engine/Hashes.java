@@ -331,7 +331,8 @@ public final class Hashes {
             place = placeOf(deadlineMillis) - pack(ref);
         }
         int bytes = PackedFields.entryBytes(name, offset, length)
-                + PackedFields.entryBytes(to, toOffset, toLength) + PackedFields.numberBytes(deadlineMillis);
+                + PackedFields.entryBytes(to, toOffset, toLength)
+                + PackedFields.numberBytes(deadlineMillis);
         long at = packs.put(resize(place, 0, bytes), name, offset, length);
         var _ = packs.put(packs.put(at, to, toOffset, toLength), deadlineMillis);
     }

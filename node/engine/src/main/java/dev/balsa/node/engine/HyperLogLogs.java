@@ -64,7 +64,8 @@ public final class HyperLogLogs {
         HyperLogLog.merge(memory, at, bytes, registers);
         resize(HyperLogLog.DENSE_BYTES);
         memory.set(BYTE, at + HyperLogLog.AT_ENCODING, (byte) HyperLogLog.DENSE);
-        memory.asSlice(at + HyperLogLog.HEAD_BYTES, bytes - HyperLogLog.HEAD_BYTES).fill((byte) 0);
+        memory.asSlice(at + HyperLogLog.HEAD_BYTES, bytes - HyperLogLog.HEAD_BYTES)
+                .fill((byte) 0);
         for (int i = 0; i < registers.length; i++) {
             if (registers[i] != 0) {
                 HyperLogLog.dense(memory, at, i, registers[i]);
@@ -84,7 +85,8 @@ public final class HyperLogLogs {
         long before = at + HyperLogLog.HEAD_BYTES;
         long p = before;
         int first = 0;
-        for (int run = HyperLogLog.runLength(memory, p); register >= first + run;
+        for (int run = HyperLogLog.runLength(memory, p);
+                register >= first + run;
                 run = HyperLogLog.runLength(memory, p)) {
             before = p;
             p += HyperLogLog.runBytes(memory, p);

@@ -16,6 +16,7 @@ public final class KeyChanges {
     private final List<byte[]> told = new ArrayList<>();
     /** The command's events that do not follow from its name, in order. */
     private final List<Side> sides = new ArrayList<>();
+
     private final KeyEventSink sink;
     private final boolean named;
     private final boolean tracked;

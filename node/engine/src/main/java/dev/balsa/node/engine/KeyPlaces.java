@@ -16,11 +16,16 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class KeyPlaces extends References permits Database {
     /** The maximum number of expired fields of a large hash that a write removes as a side effect. */
     private static final int DEAD_FIELDS_MAX = 64;
+
     static final byte[] NO_KEY = {};
 
     private int viewIndex;
-    @Nullable SlotTable table;
-    @Nullable ExpiryIndex expiry;
+
+    @Nullable
+    SlotTable table;
+
+    @Nullable
+    ExpiryIndex expiry;
 
     // The key of the current call, set by locate().
     byte[] key = NO_KEY;
@@ -273,8 +278,9 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (!keyspace.slots().hides(slot)) {
             long own = blobs.hasFieldExpiry(at(ref)) ? blobs.ownExpiry(at(ref)) : blobs.expireAt(at(ref));
             if (own == 0 || own > keyspace.logMillis()) {
-                keyspace.listener().lastFieldsExpired(index, blobs.key(at(ref)),
-                        keyspace.fields().count(at(ref), keyspace.large()::get));
+                keyspace.listener()
+                        .lastFieldsExpired(
+                                index, blobs.key(at(ref)), keyspace.fields().count(at(ref), keyspace.large()::get));
             } else {
                 keyspace.listener().expired(index, blobs.key(at(ref)));
             }
@@ -378,7 +384,8 @@ abstract sealed class KeyPlaces extends References permits Database {
         this.viewIndex = viewIndex;
     }
 
-    @Nullable SlotTable table() {
+    @Nullable
+    SlotTable table() {
         return table;
     }
 

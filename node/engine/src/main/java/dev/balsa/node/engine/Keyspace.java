@@ -37,6 +37,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** Above the size of an ordinary log entry. */
     private static final int KEPT_BUFFER_BYTES = 2 << 20;
+
     private static final int RESERVE_SHARE = 8;
 
     private final Slabs slabs;
@@ -402,7 +403,10 @@ public final class Keyspace implements AutoCloseable {
 
     /** True if {@link #reclaim} would do something. */
     public boolean hasGarbage() {
-        return !snapshotOpen() && !dropped.isEmpty() || !leaving.isEmpty() || !slots.left().isEmpty() || slabs.trim(0);
+        return !snapshotOpen() && !dropped.isEmpty()
+                || !leaving.isEmpty()
+                || !slots.left().isEmpty()
+                || slabs.trim(0);
     }
 
     /** The account of the running command. */
@@ -554,8 +558,9 @@ public final class Keyspace implements AutoCloseable {
             databases[i].viewIndex(i);
         }
         slabs.seal();
-        view = new SnapshotView(blobs, large.view(), limits, logMillis, databases, libraries.byName(), indexDefinitions,
-                (BitSet) slots.left().clone());
+        view = new SnapshotView(
+                blobs, large.view(), limits, logMillis, databases, libraries.byName(), indexDefinitions, (BitSet)
+                        slots.left().clone());
         space.viewOpened();
         leaving.viewOpened();
         return view;

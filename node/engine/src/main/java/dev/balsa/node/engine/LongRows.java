@@ -78,10 +78,12 @@ public final class LongRows {
         long left = get(a, column);
         long right = get(b, column);
         long common = Math.min(get(a, column + 1), get(b, column + 1));
-        long i = common <= 0 ? -1
-                : MemorySegment.mismatch(segment, left, left + common, segment, right, right + common);
-        return i < 0 ? Long.compare(get(a, column + 1), get(b, column + 1)) : Byte.compareUnsigned(
-                segment.get(ValueLayout.JAVA_BYTE, left + i), segment.get(ValueLayout.JAVA_BYTE, right + i));
+        long i =
+                common <= 0 ? -1 : MemorySegment.mismatch(segment, left, left + common, segment, right, right + common);
+        return i < 0
+                ? Long.compare(get(a, column + 1), get(b, column + 1))
+                : Byte.compareUnsigned(
+                        segment.get(ValueLayout.JAVA_BYTE, left + i), segment.get(ValueLayout.JAVA_BYTE, right + i));
     }
 
     /** Sorts by bottom-up merge sort, which is stable. {@code order} compares two rows by their numbers. */

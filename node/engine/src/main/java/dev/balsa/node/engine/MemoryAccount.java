@@ -102,8 +102,8 @@ public final class MemoryAccount {
     /** Throws {@link ExceededException} unless a temporary structure of this size may be on the heap. */
     public void requireHeap(long bytes) {
         if (!fitsHeap(bytes)) {
-            throw new ExceededException("OOM command not allowed when it needs more than "
-                    + (heapBytes() >> 20) + " MB of the Java heap: use less data, or raise -Xmx");
+            throw new ExceededException("OOM command not allowed when it needs more than " + (heapBytes() >> 20)
+                    + " MB of the Java heap: use less data, or raise -Xmx");
         }
     }
 }

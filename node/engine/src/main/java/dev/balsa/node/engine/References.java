@@ -20,6 +20,7 @@ public abstract sealed class References permits KeyPlaces {
     int index;
     /** True while expired data is being removed. That changes no reply, and each replica does it at its own pace. */
     boolean housekeeping;
+
     private final BlobView entry;
 
     References(Keyspace keyspace, int index) {
@@ -195,7 +196,9 @@ public abstract sealed class References permits KeyPlaces {
      * Parts that are changed or removed meanwhile occupy memory twice.
      */
     public Held hold(long ref) {
-        return isLarge(ref) ? keyspace.large().hold(at(ref)) : keyspace.strings().hold(ref);
+        return isLarge(ref)
+                ? keyspace.large().hold(at(ref))
+                : keyspace.strings().hold(ref);
     }
 
     /** The key and value as stored in memory. The view is reused, and is valid as long as the reference. */
@@ -216,7 +219,8 @@ public abstract sealed class References permits KeyPlaces {
         boolean deadline = Blobs.hasExpiry(flags);
         int length = isInteger(ref) ? 0 : valueLength(ref);
         int fitted = Blobs.flags(Blobs.kind(flags), keyLength(ref), length, deadline);
-        return Slabs.capacityFor(Blobs.bytes(fitted, keyLength(ref), length)) + Long.BYTES
+        return Slabs.capacityFor(Blobs.bytes(fitted, keyLength(ref), length))
+                + Long.BYTES
                 + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
     }
 

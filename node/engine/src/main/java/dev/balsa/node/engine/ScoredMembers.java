@@ -175,9 +175,9 @@ public final class ScoredMembers {
         int right = middle;
         for (int at = from; at < to; at++) {
             boolean takeLeft = right >= to
-                    || (left < middle && (byScore
-                            ? compare(order[left], order[right])
-                            : compareNames(order[left], order[right])) <= 0);
+                    || (left < middle
+                            && (byScore ? compare(order[left], order[right]) : compareNames(order[left], order[right]))
+                                    <= 0);
             merged[at] = takeLeft ? order[left++] : order[right++];
         }
     }

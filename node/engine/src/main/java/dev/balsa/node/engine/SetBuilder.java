@@ -47,8 +47,9 @@ public final class SetBuilder {
             return;
         }
         few.add(member);
-        if (!staysPacked && (few.size() > Math.max(limits.setMaxIntsetEntries(), limits.setMaxListpackEntries())
-                || member.length > Math.max(BUFFERED_MAX_BYTES, limits.setMaxListpackValueBytes()))) {
+        if (!staysPacked
+                && (few.size() > Math.max(limits.setMaxIntsetEntries(), limits.setMaxListpackEntries())
+                        || member.length > Math.max(BUFFERED_MAX_BYTES, limits.setMaxListpackValueBytes()))) {
             makeLarge();
         }
     }

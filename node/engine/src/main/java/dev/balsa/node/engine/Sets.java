@@ -219,8 +219,7 @@ public final class Sets {
             toLarge();
             return false;
         }
-        int widest = Math.max(
-                Decimal.length(intsets.get(at, 0)), Decimal.length(intsets.get(at, count - 1)));
+        int widest = Math.max(Decimal.length(intsets.get(at, 0)), Decimal.length(intsets.get(at, count - 1)));
         if (count < limits.setMaxListpackEntries()
                 && length <= limits.setMaxListpackValueBytes()
                 && widest <= limits.setMaxListpackValueBytes()) {

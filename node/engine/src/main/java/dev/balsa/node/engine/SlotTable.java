@@ -25,6 +25,7 @@ final class SlotTable {
     private final long[] roots = new long[KeyHash.SLOTS];
     /** The handle of the table of {@link #slot}. */
     private final ExtendibleTable table;
+
     private int slot;
     private long size;
 

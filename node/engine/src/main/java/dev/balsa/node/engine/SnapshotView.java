@@ -52,8 +52,15 @@ final class SnapshotView implements Snapshot {
     private volatile boolean abandoned;
     private boolean used;
 
-    SnapshotView(Blobs blobs, LargeValues.View large, EncodingLimits limits, long logMillis, Database[] databases,
-            SortedMap<String, byte[]> libraries, byte[] indexDefinitions, BitSet leftOut) {
+    SnapshotView(
+            Blobs blobs,
+            LargeValues.View large,
+            EncodingLimits limits,
+            long logMillis,
+            Database[] databases,
+            SortedMap<String, byte[]> libraries,
+            byte[] indexDefinitions,
+            BitSet leftOut) {
         this.libraries = libraries;
         this.indexDefinitions = indexDefinitions;
         this.leftOut = leftOut;
@@ -154,7 +161,8 @@ final class SnapshotView implements Snapshot {
     private @Nullable ListedKeys list(int database, Arena arena) {
         long[] tables = roots[database];
         int first = database * KeyHash.SLOTS;
-        ListedKeys keys = tables == null ? null
+        ListedKeys keys = tables == null
+                ? null
                 : new ListedKeys(blobs.memory(), tables, arena, slot -> listed = first + slot + 1);
         listed = first + KeyHash.SLOTS;
         return keys;

@@ -119,8 +119,9 @@ public final class SortedSetResult implements AutoCloseable {
         complete();
         EncodingLimits limits = database.keyspace.limits();
         if (large == null) {
-            database.keyspace.account().charge(
-                    (long) MemoryAccount.ELEMENT_BYTES * buffer.count() + buffer.offset(buffer.count()));
+            database.keyspace
+                    .account()
+                    .charge((long) MemoryAccount.ELEMENT_BYTES * buffer.count() + buffer.offset(buffer.count()));
             sets.store(database, key, offset, length, buffer, buffer.byScore());
         } else if (large.size() <= limits.zsetMaxListpackEntries() && longest <= limits.zsetMaxListpackValueBytes()) {
             ScoredMembers few = new ScoredMembers();

@@ -374,9 +374,10 @@ public final class SortedSets {
         return switch (bound.kind) {
             case LOWEST -> 0;
             case HIGHEST -> (int) set.size();
-            case NAME -> byRank
-                    ? set.tree().bisectRanks(array, bound.offset, bound.length, orEqual)
-                    : set.tree().countBelow(array, bound.offset, bound.length, orEqual);
+            case NAME ->
+                byRank
+                        ? set.tree().bisectRanks(array, bound.offset, bound.length, orEqual)
+                        : set.tree().countBelow(array, bound.offset, bound.length, orEqual);
         };
     }
 
@@ -422,8 +423,10 @@ public final class SortedSets {
 
     /** Sets the score of the member just passed to {@link #find}, adding the member if it was not found. */
     public void set(byte[] member, int offset, int length, double score) {
-        if (large == null && !found && (size >= keyspace.limits().zsetMaxListpackEntries()
-                || length > keyspace.limits().zsetMaxListpackValueBytes())) {
+        if (large == null
+                && !found
+                && (size >= keyspace.limits().zsetMaxListpackEntries()
+                        || length > keyspace.limits().zsetMaxListpackValueBytes())) {
             enlarge();
             element = present().find(member, offset, length);
         }
@@ -633,8 +636,7 @@ public final class SortedSets {
         listpack.init(at);
         for (int i = 0; i < members.count(); i++) {
             int member = order[i];
-            listpack.insert(
-                    at, listpack.end(at), members.bytes(), members.offset(member), members.length(member));
+            listpack.insert(at, listpack.end(at), members.bytes(), members.offset(member), members.length(member));
             readScore(members.score(member));
             insertScore(listpack.end(at), members.score(member));
         }

@@ -65,14 +65,19 @@ public final class Streams {
      *     read them; it is then derived from the stream, or becomes unknown
      */
     public static void deliver(
-            Stream stream, StreamGroup group, StreamConsumer consumer, StreamCursor entry, boolean pends,
-            boolean recounts, long nowMillis) {
+            Stream stream,
+            StreamGroup group,
+            StreamConsumer consumer,
+            StreamCursor entry,
+            boolean pends,
+            boolean recounts,
+            long nowMillis) {
         long ms = entry.ms();
         long seq = entry.seq();
         if (IdMap.compare(ms, seq, group.last().ms(), group.last().seq()) > 0) {
             StreamId id = entry.id();
-            boolean stale = recounts
-                    && (group.last().compareTo(stream.first()) < 0 || deletedFrom(stream, group.last()));
+            boolean stale =
+                    recounts && (group.last().compareTo(stream.first()) < 0 || deletedFrom(stream, group.last()));
             if (!stale && group.entriesRead() != StreamGroup.UNKNOWN && !deletedFrom(stream, id)) {
                 group.entriesRead(group.entriesRead() + 1);
             } else if (stream.entriesAdded() != 0) {

@@ -27,7 +27,8 @@ class KeyHashTest {
     @Test
     void the_hash_never_changes_because_snapshots_and_cursors_depend_on_it() {
         long all = 0;
-        byte[] key = "The order of SCAN depends on this hash; a change needs a new format.".getBytes(StandardCharsets.US_ASCII);
+        byte[] key = "The order of SCAN depends on this hash; a change needs a new format."
+                .getBytes(StandardCharsets.US_ASCII);
         for (int length = 0; length <= key.length; length++) {
             all = all * 31 + KeyHash.hash(key, 0, length);
         }

@@ -93,7 +93,10 @@ final class KeyspaceMeasurement {
         long start = System.nanoTime();
         CompletableFuture<Long> writer = CompletableFuture.supplyAsync(() -> {
             try (snapshot) {
-                return RdbWriter.save(snapshot, file, RdbSaveOptions.plain(NOW / 1000, usedBefore).withProgress(progress));
+                return RdbWriter.save(
+                        snapshot,
+                        file,
+                        RdbSaveOptions.plain(NOW / 1000, usedBefore).withProgress(progress));
             } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
             }
@@ -131,8 +134,15 @@ final class KeyspaceMeasurement {
         System.out.printf(
                 "snapshot of %d keys: %.2f s, %d MB; %d SETs meanwhile, worst 64 SETs %.1f ms (CPU %.1f ms); used +%.1f %%, resident +%.1f %% "
                         + "(%d MB); reclaim %.1f ms%n",
-                keys, nanos / 1e9, bytes >> 20, sets, worst / 1e6, worstCpu / 1e6, 100.0 * (usedMax - usedBefore) / usedBefore,
-                100.0 * (residentMax - residentBefore) / residentBefore, (residentMax - residentBefore) >> 20,
+                keys,
+                nanos / 1e9,
+                bytes >> 20,
+                sets,
+                worst / 1e6,
+                worstCpu / 1e6,
+                100.0 * (usedMax - usedBefore) / usedBefore,
+                100.0 * (residentMax - residentBefore) / residentBefore,
+                (residentMax - residentBefore) >> 20,
                 (System.nanoTime() - reclaimStart) / 1e6);
     }
 

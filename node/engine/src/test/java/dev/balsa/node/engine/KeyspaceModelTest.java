@@ -227,7 +227,9 @@ class KeyspaceModelTest {
                     entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
             String text = entry.isInteger()
                     ? Long.toString(entry.integer())
-                    : string(entry.segment().asSlice(entry.valueOffset(), entry.valueLength()).toArray(ValueLayout.JAVA_BYTE));
+                    : string(entry.segment()
+                            .asSlice(entry.valueOffset(), entry.valueLength())
+                            .toArray(ValueLayout.JAVA_BYTE));
             seen.get(database).put(string(key), new Value(text, entry.expireAtMillis()));
         });
         assertThat(seen).isEqualTo(frozen);
@@ -291,7 +293,9 @@ class KeyspaceModelTest {
     }
 
     private static byte[] key(Database database, long ref) {
-        return database.segment().asSlice(database.keyOffset(ref), database.keyLength(ref)).toArray(ValueLayout.JAVA_BYTE);
+        return database.segment()
+                .asSlice(database.keyOffset(ref), database.keyLength(ref))
+                .toArray(ValueLayout.JAVA_BYTE);
     }
 
     private String text() {

@@ -37,17 +37,20 @@ class KeyspaceTest {
 
     @Test
     void a_scan_stops_at_the_first_slot_of_another_group_also_in_a_database_that_was_never_used() {
-        keyspace.attach(KeyObserver.NONE, new SlotFilter() {
-            @Override
-            public boolean isActive() {
-                return true;
-            }
+        keyspace.attach(
+                KeyObserver.NONE,
+                new SlotFilter() {
+                    @Override
+                    public boolean isActive() {
+                        return true;
+                    }
 
-            @Override
-            public boolean hides(int slot) {
-                return slot < 100 || slot >= 200;
-            }
-        }, () -> false);
+                    @Override
+                    public boolean hides(int slot) {
+                        return slot < 100 || slot >= 200;
+                    }
+                },
+                () -> false);
         assertThat(database.scan(100L << 33, 10, _ -> {})).isEqualTo(200L << 33);
         set("a", "x", 0);
         assertThat(database.scan(100L << 33, 10, _ -> {})).isEqualTo(200L << 33);
@@ -180,7 +183,8 @@ class KeyspaceTest {
                 database.remove(bytes(key), 0, key.length());
             }
             List<String> order = new ArrayList<>();
-            assertThat(database.scan(0, Integer.MAX_VALUE, ref -> order.add(key(ref)))).isZero();
+            assertThat(database.scan(0, Integer.MAX_VALUE, ref -> order.add(key(ref))))
+                    .isZero();
             List<String> shuffled = new ArrayList<>(order);
             java.util.Collections.shuffle(shuffled, random);
             for (String key : shuffled) {

@@ -32,9 +32,9 @@ class ScoredMembersTest {
     }
 
     private static Comparator<Integer> byScore(ScoredMembers members) {
-        return (a, b) -> members.score(a) < members.score(b) ? -1
-                : members.score(a) > members.score(b) ? 1
-                : Arrays.compareUnsigned(name(members, a), name(members, b));
+        return (a, b) -> members.score(a) < members.score(b)
+                ? -1
+                : members.score(a) > members.score(b) ? 1 : Arrays.compareUnsigned(name(members, a), name(members, b));
     }
 
     private static byte[] name(ScoredMembers members, int i) {

@@ -41,6 +41,7 @@ class SetsAndHashesTest {
     private final Map<String, Map<String, String>> hashes = new TreeMap<>();
     /** Expiry times by key and field. */
     private final Map<String, Long> deadlines = new TreeMap<>();
+
     private long now = 1_000;
 
     @Test
@@ -289,7 +290,8 @@ class SetsAndHashesTest {
         } else if (engine.exists()) {
             engine.random(engine.ref(), random.nextLong());
             String picked = string(engine.field().copy());
-            assertThat(string(engine.value().copy()).equals(model.get(picked)) || !modelled).isTrue();
+            assertThat(string(engine.value().copy()).equals(model.get(picked)) || !modelled)
+                    .isTrue();
         }
     }
 
@@ -328,7 +330,8 @@ class SetsAndHashesTest {
             long ref = db.find(bytes(key), 0, key.length());
             assertThat(db.sets().size(ref)).isEqualTo(members.size());
             for (String member : members) {
-                assertThat(db.sets().contains(ref, bytes(member), 0, member.length())).isTrue();
+                assertThat(db.sets().contains(ref, bytes(member), 0, member.length()))
+                        .isTrue();
             }
             assertThat(db.sets().contains(ref, bytes("nosuch"), 0, 6)).isFalse();
             Set<String> scanned = new HashSet<>();
@@ -342,7 +345,8 @@ class SetsAndHashesTest {
             long ref = db.find(bytes(key), 0, key.length());
             assertThat(db.hashes().size(ref)).isEqualTo(fields.size());
             fields.forEach((field, value) -> {
-                assertThat(db.hashes().find(ref, bytes(field), 0, field.length())).isTrue();
+                assertThat(db.hashes().find(ref, bytes(field), 0, field.length()))
+                        .isTrue();
                 assertThat(string(db.hashes().value().copy())).isEqualTo(value);
                 assertThat(db.hashes().expireAt()).isEqualTo(deadlines.getOrDefault(key + "/" + field, 0L));
             });
@@ -367,14 +371,22 @@ class SetsAndHashesTest {
             Map<String, Map<String, String>> seenHashes = new TreeMap<>();
             Database db = loaded.database(0);
             db.scan(0, Integer.MAX_VALUE, ref -> {
-                String key = string(db.segment().asSlice(db.keyOffset(ref), db.keyLength(ref))
+                String key = string(db.segment()
+                        .asSlice(db.keyOffset(ref), db.keyLength(ref))
                         .toArray(java.lang.foreign.ValueLayout.JAVA_BYTE));
                 if (db.type(ref) == ValueType.SET) {
-                    db.sets().forEach(ref, member -> seenSets.computeIfAbsent(key, _ -> new HashSet<>())
-                            .add(string(member.copy())));
+                    db.sets()
+                            .forEach(
+                                    ref,
+                                    member -> seenSets.computeIfAbsent(key, _ -> new HashSet<>())
+                                            .add(string(member.copy())));
                 } else {
-                    db.hashes().forEach(ref, (field, value) -> seenHashes.computeIfAbsent(key, _ -> new HashMap<>())
-                            .put(string(field.copy()), string(value.copy())));
+                    db.hashes()
+                            .forEach(
+                                    ref,
+                                    (field, value) -> seenHashes
+                                            .computeIfAbsent(key, _ -> new HashMap<>())
+                                            .put(string(field.copy()), string(value.copy())));
                 }
             });
             return shown(seenSets, seenHashes);

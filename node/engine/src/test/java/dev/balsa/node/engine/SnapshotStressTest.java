@@ -79,7 +79,8 @@ class SnapshotStressTest {
 
     @Test
     void tables_are_not_copied_for_a_view_that_is_being_read() {
-        byte[][] keys = IntStream.range(0, 25 * KEYS).mapToObj(SnapshotStressTest::key).toArray(byte[][]::new);
+        byte[][] keys =
+                IntStream.range(0, 25 * KEYS).mapToObj(SnapshotStressTest::key).toArray(byte[][]::new);
         Database database = keyspace.database(0);
         Arrays.stream(keys).forEach(key -> database.setInteger(key, 0, key.length, 1, 0));
         long[] replaced = {-1};
@@ -92,8 +93,11 @@ class SnapshotStressTest {
                 }
             });
         }
-        assertThat(replaced[0]).as("only the blobs of the keys").isEqualTo(Arrays.stream(keys, 0, KEYS)
-                .mapToLong(key -> keyspace.slabs().capacity(database.find(key, 0, key.length))).sum());
+        assertThat(replaced[0])
+                .as("only the blobs of the keys")
+                .isEqualTo(Arrays.stream(keys, 0, KEYS)
+                        .mapToLong(key -> keyspace.slabs().capacity(database.find(key, 0, key.length)))
+                        .sum());
     }
 
     @Test
@@ -115,7 +119,8 @@ class SnapshotStressTest {
         reading.await();
         other.close();
         closed.countDown();
-        assertThatThrownBy(read::get).isInstanceOf(ExecutionException.class)
+        assertThatThrownBy(read::get)
+                .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(IllegalStateException.class);
         snapshot.close();
     }

@@ -17,10 +17,16 @@ class SortedSetResultTest {
 
     /** Subtraction reveals any change in the order of the aggregation. */
     @ParameterizedTest
-    @CsvSource({"100, 30, 8, listpack", "4096, 30, 8, listpack", "10000, 30, 8, listpack", "1000, 500, 8, skiplist",
-        "10000, 6000, 8, skiplist", "1000, 30, 1000, skiplist"})
-    void the_result_does_not_depend_on_whether_it_fits_the_buffer(int additions, int names, int width,
-            String encoding) {
+    @CsvSource({
+        "100, 30, 8, listpack",
+        "4096, 30, 8, listpack",
+        "10000, 30, 8, listpack",
+        "1000, 500, 8, skiplist",
+        "10000, 6000, 8, skiplist",
+        "1000, 30, 1000, skiplist"
+    })
+    void the_result_does_not_depend_on_whether_it_fits_the_buffer(
+            int additions, int names, int width, String encoding) {
         Random random = new Random(Seed.of(SortedSetResultTest.class));
         Map<String, Double> model = new TreeMap<>();
         try (Keyspace keyspace = new Keyspace(1, 1L << 30, true)) {
@@ -39,7 +45,10 @@ class SortedSetResultTest {
                 result.store(sets, KEY, 0, 1);
             }
 
-            assertThat(visited).isEqualTo(model.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList());
+            assertThat(visited)
+                    .isEqualTo(model.entrySet().stream()
+                            .sorted(Map.Entry.comparingByValue())
+                            .toList());
             sets.open(database, database.find(KEY, 0, 1));
             assertThat(sets.size()).isEqualTo(model.size());
             assertThat(database.encoding(sets.ref())).isEqualTo(encoding);

@@ -10,11 +10,13 @@ public final class Budget {
     private long instructions;
     /** Instructions left after that. */
     private long later;
+
     private long each = Long.MAX_VALUE;
     private Runnable pause = Budget::nothing;
     private long memory;
     /** Bytes granted beyond the limit. */
     private long grown;
+
     private LongPredicate more = _ -> false;
 
     public Budget(Limits limits) {

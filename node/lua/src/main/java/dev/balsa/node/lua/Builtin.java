@@ -14,7 +14,11 @@ public final class Builtin extends LuaFunction {
     private final Steps steps;
 
     /** Identifies the iterator functions that loops can inline. */
-    enum Steps { NONE, NEXT, INDEX }
+    enum Steps {
+        NONE,
+        NEXT,
+        INDEX
+    }
 
     /** {@code name} appears in argument errors. */
     public Builtin(String name, Body body) {

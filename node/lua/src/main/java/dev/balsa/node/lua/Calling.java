@@ -38,13 +38,35 @@ final class Calling {
         int wanted = code[pc + 3];
         e.at(pc);
         if (count >= 0) {
-            e.x().f().load(a).load(a).number(count).call(Calls.class, "argumentArray", Emitter.OBJECTS, Emitter.OBJECT, Emitter.INT)
-                    .fill(a + 1, count).number(count).call(Calls.class, "call", Emitter.OBJECT, Emitter.STATE,
-                            Emitter.FRAME, Emitter.OBJECT, Emitter.OBJECTS, Emitter.INT);
+            e.x().f()
+                    .load(a)
+                    .load(a)
+                    .number(count)
+                    .call(Calls.class, "argumentArray", Emitter.OBJECTS, Emitter.OBJECT, Emitter.INT)
+                    .fill(a + 1, count)
+                    .number(count)
+                    .call(
+                            Calls.class,
+                            "call",
+                            Emitter.OBJECT,
+                            Emitter.STATE,
+                            Emitter.FRAME,
+                            Emitter.OBJECT,
+                            Emitter.OBJECTS,
+                            Emitter.INT);
         } else {
             e.save(a, 1 + Flow.fixed(count));
-            e.x().f().number(a).number(count).call(Calls.class, "callOpen", Emitter.OBJECT, Emitter.STATE,
-                    Emitter.FRAME, Emitter.INT, Emitter.INT);
+            e.x().f()
+                    .number(a)
+                    .number(count)
+                    .call(
+                            Calls.class,
+                            "callOpen",
+                            Emitter.OBJECT,
+                            Emitter.STATE,
+                            Emitter.FRAME,
+                            Emitter.INT,
+                            Emitter.INT);
         }
         BitSet needed = (BitSet) liveness.before(pc + Op.SIZE).clone();
         Flow.mark(p, pc, needed, false);
@@ -61,8 +83,16 @@ final class Calling {
     private void deliver(int pc, int a, int wanted) {
         e.f();
         out.swap();
-        e.number(a).number(wanted).call(Interpreter.class, "deliver", Emitter.VOID, Emitter.FRAME, Emitter.OBJECT,
-                Emitter.INT, Emitter.INT);
+        e.number(a)
+                .number(wanted)
+                .call(
+                        Interpreter.class,
+                        "deliver",
+                        Emitter.VOID,
+                        Emitter.FRAME,
+                        Emitter.OBJECT,
+                        Emitter.INT,
+                        Emitter.INT);
         restore(pc, a, wanted);
     }
 
@@ -79,16 +109,27 @@ final class Calling {
         Label done = out.newLabel();
         e.at(pc);
         e.save(a, 1 + Flow.fixed(count));
-        e.x().f().number(a).number(count).call(Calls.class, "tailCall", Emitter.OBJECT, Emitter.STATE, Emitter.FRAME,
-                Emitter.INT, Emitter.INT);
+        e.x().f()
+                .number(a)
+                .number(count)
+                .call(Calls.class, "tailCall", Emitter.OBJECT, Emitter.STATE, Emitter.FRAME, Emitter.INT, Emitter.INT);
         out.dup().ifnull(done).areturn().labelBinding(done).pop();
     }
 
     private void returns(int a, int count) {
         if (count < 0) {
             e.save(a, Flow.fixed(count));
-            e.x().f().number(a).number(count).call(Calls.class, "leaveOpen", Emitter.OBJECT, Emitter.STATE,
-                    Emitter.FRAME, Emitter.INT, Emitter.INT);
+            e.x().f()
+                    .number(a)
+                    .number(count)
+                    .call(
+                            Calls.class,
+                            "leaveOpen",
+                            Emitter.OBJECT,
+                            Emitter.STATE,
+                            Emitter.FRAME,
+                            Emitter.INT,
+                            Emitter.INT);
         } else {
             e.x().f();
             if (count == 1) {
@@ -106,8 +147,12 @@ final class Calling {
         int a = code[pc + 1];
         int variables = code[pc + 3];
         e.save(a, 3);
-        e.at(pc).x().f().number(a).number(variables).call(Calls.class, "iterate", Emitter.TRUTH, Emitter.STATE,
-                Emitter.FRAME, Emitter.INT, Emitter.INT);
+        e.at(pc)
+                .x()
+                .f()
+                .number(a)
+                .number(variables)
+                .call(Calls.class, "iterate", Emitter.TRUTH, Emitter.STATE, Emitter.FRAME, Emitter.INT, Emitter.INT);
         out.ifeq(over);
         e.saved(a + 3).store(a + 2);
         restore(pc, a + 3, variables);
@@ -118,17 +163,47 @@ final class Calling {
         int b = code[pc + 2];
         int c = code[pc + 3];
         switch (code[pc]) {
-            case Op.TABLE -> e.x().number(b).number(c)
-                    .call(Calls.class, "table", Emitter.OBJECT, Emitter.STATE, Emitter.INT, Emitter.INT).store(a);
+            case Op.TABLE ->
+                e.x().number(b)
+                        .number(c)
+                        .call(Calls.class, "table", Emitter.OBJECT, Emitter.STATE, Emitter.INT, Emitter.INT)
+                        .store(a);
             case Op.SET_LIST -> {
                 e.save(a, 1 + Flow.fixed(c));
-                e.x().f().number(a).number(b).number(c).call(Interpreter.class, "setList", Emitter.VOID,
-                        Emitter.STATE, Emitter.FRAME, Emitter.INT, Emitter.INT, Emitter.INT);
+                e.x().f()
+                        .number(a)
+                        .number(b)
+                        .number(c)
+                        .call(
+                                Interpreter.class,
+                                "setList",
+                                Emitter.VOID,
+                                Emitter.STATE,
+                                Emitter.FRAME,
+                                Emitter.INT,
+                                Emitter.INT,
+                                Emitter.INT);
             }
-            case Op.CLOSURE -> e.x().f().number(b).call(Calls.class, "closure", Emitter.OBJECT, Emitter.STATE,
-                    Emitter.FRAME, Emitter.INT).store(a);
-            case Op.CONCAT -> e.at(pc).x().array(b, c).number(0).number(c).call(Metatables.class, "concat",
-                    Emitter.OBJECT, Emitter.STATE, Emitter.OBJECTS, Emitter.INT, Emitter.INT).store(a);
+            case Op.CLOSURE ->
+                e.x().f()
+                        .number(b)
+                        .call(Calls.class, "closure", Emitter.OBJECT, Emitter.STATE, Emitter.FRAME, Emitter.INT)
+                        .store(a);
+            case Op.CONCAT ->
+                e.at(pc)
+                        .x()
+                        .array(b, c)
+                        .number(0)
+                        .number(c)
+                        .call(
+                                Metatables.class,
+                                "concat",
+                                Emitter.OBJECT,
+                                Emitter.STATE,
+                                Emitter.OBJECTS,
+                                Emitter.INT,
+                                Emitter.INT)
+                        .store(a);
             default -> varargs(pc, a, b);
         }
     }

@@ -14,6 +14,7 @@ public final class CompileState {
 
     /** The number of deoptimizations after which no arithmetic is assumed to operate on numbers. */
     private static final int SURPRISES_MAX = 2;
+
     private static final int COMPILED_MAX = 8;
     private static final int NEVER = Integer.MIN_VALUE;
 
@@ -25,7 +26,8 @@ public final class CompileState {
     private @Nullable Throwable failure;
     private final BitSet genericAt = new BitSet();
 
-    @Nullable Code code() {
+    @Nullable
+    Code code() {
         return code;
     }
 
@@ -72,13 +74,15 @@ public final class CompileState {
     }
 
     /** Records a compilation failure, which should never happen. */
-    @Nullable Code failed(Throwable why) {
+    @Nullable
+    Code failed(Throwable why) {
         failure = why;
         return null;
     }
 
     /** The cause of the compilation failure, or null. */
-    @Nullable Throwable failure() {
+    @Nullable
+    Throwable failure() {
         return failure;
     }
 

@@ -19,12 +19,13 @@ final class Compiler {
     private static final int BYTES_MAX = 8000;
     /** A function with more instructions never fits. */
     private static final int INSTRUCTIONS_MAX = 800;
+
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final ClassDesc THIS = ClassDesc.of(Compiler.class.getPackageName(), "Compiled");
     private static final ClassDesc CODE = Emitter.descriptor(Code.class);
     private static final MethodTypeDesc RUN = MethodTypeDesc.of(ConstantDescs.CD_Object, Emitter.STATE, Emitter.FRAME);
-    private static final ClassFile CLASS_FILE = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
-            ClassHierarchyResolver.ofClassLoading(LOOKUP)));
+    private static final ClassFile CLASS_FILE =
+            ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(ClassHierarchyResolver.ofClassLoading(LOOKUP)));
 
     private Compiler() {}
 
@@ -38,7 +39,8 @@ final class Compiler {
             if (lengthOf(bytes) > BYTES_MAX) {
                 return null;
             }
-            Class<?> made = LOOKUP.defineHiddenClassWithClassData(bytes, p.constants(), true).lookupClass();
+            Class<?> made = LOOKUP.defineHiddenClassWithClassData(bytes, p.constants(), true)
+                    .lookupClass();
             return (Code) made.getDeclaredConstructor().newInstance();
         } catch (IllegalArgumentException | LinkageError | ReflectiveOperationException e) {
             // The method is too long, or the compiler has a bug. The interpreter can still run the function.
@@ -51,13 +53,23 @@ final class Compiler {
         return CLASS_FILE.build(THIS, type -> {
             type.withFlags(ClassFile.ACC_FINAL | ClassFile.ACC_SUPER).withSuperclass(CODE);
             for (int i = 0; i < constants.length; i++) {
-                type.withField(Emitter.constantName(i), Emitter.typeOf(constants[i]),
+                type.withField(
+                        Emitter.constantName(i),
+                        Emitter.typeOf(constants[i]),
                         ClassFile.ACC_STATIC | ClassFile.ACC_FINAL);
             }
-            type.withMethodBody("<clinit>", MethodTypeDesc.of(ConstantDescs.CD_void), ClassFile.ACC_STATIC,
+            type.withMethodBody(
+                    "<clinit>",
+                    MethodTypeDesc.of(ConstantDescs.CD_void),
+                    ClassFile.ACC_STATIC,
                     out -> constants(out, constants));
-            type.withMethodBody("<init>", MethodTypeDesc.of(ConstantDescs.CD_void), 0, out -> out.aload(0)
-                    .invokespecial(CODE, "<init>", MethodTypeDesc.of(ConstantDescs.CD_void)).return_());
+            type.withMethodBody(
+                    "<init>",
+                    MethodTypeDesc.of(ConstantDescs.CD_void),
+                    0,
+                    out -> out.aload(0)
+                            .invokespecial(CODE, "<init>", MethodTypeDesc.of(ConstantDescs.CD_void))
+                            .return_());
             type.withMethodBody("run", RUN, 0, out -> new Translator(p, compileState, out, THIS).translate());
         });
     }
@@ -69,12 +81,18 @@ final class Compiler {
         out.invokestatic(handles, "lookup", MethodTypeDesc.of(lookup))
                 .loadConstant(ConstantDescs.DEFAULT_NAME)
                 .loadConstant(Emitter.OBJECTS)
-                .invokestatic(handles, "classData", MethodTypeDesc.of(ConstantDescs.CD_Object, lookup,
-                        ConstantDescs.CD_String, ConstantDescs.CD_Class))
+                .invokestatic(
+                        handles,
+                        "classData",
+                        MethodTypeDesc.of(
+                                ConstantDescs.CD_Object, lookup, ConstantDescs.CD_String, ConstantDescs.CD_Class))
                 .checkcast(Emitter.OBJECTS)
                 .astore(0);
         for (int i = 0; i < constants.length; i++) {
-            out.aload(0).loadConstant(i).aaload().checkcast(Emitter.typeOf(constants[i]))
+            out.aload(0)
+                    .loadConstant(i)
+                    .aaload()
+                    .checkcast(Emitter.typeOf(constants[i]))
                     .putstatic(THIS, Emitter.constantName(i), Emitter.typeOf(constants[i]));
         }
         out.return_();
@@ -85,6 +103,7 @@ final class Compiler {
                 .flatMap(method -> method.code().stream())
                 .filter(CodeAttribute.class::isInstance)
                 .mapToInt(code -> ((CodeAttribute) code).codeLength())
-                .max().orElse(0);
+                .max()
+                .orElse(0);
     }
 }

@@ -4,11 +4,21 @@ import org.jspecify.annotations.Nullable;
 
 /** A coroutine: its suspended frames and its status. */
 public final class Coroutine {
-    enum Status { SUSPENDED, RUNNING, NORMAL, DEAD }
+    enum Status {
+        SUSPENDED,
+        RUNNING,
+        NORMAL,
+        DEAD
+    }
 
     final @Nullable LuaFunction body;
-    @Nullable Frame frame;
-    @Nullable Coroutine resumer;
+
+    @Nullable
+    Frame frame;
+
+    @Nullable
+    Coroutine resumer;
+
     boolean started;
     Status status = Status.SUSPENDED;
     /** The Java nesting level at which it was resumed. */
@@ -17,6 +27,7 @@ public final class Coroutine {
     Object[] yielded = LuaFunction.NONE;
     /** Bytes of frames that were charged for it. */
     long chargedBytes;
+
     private long id;
 
     Coroutine(@Nullable LuaFunction body) {

@@ -37,6 +37,7 @@ final class Emitter {
     private static final int UPVALUES = 5;
     /** A temporary for a number. */
     private static final int SPARE = 6;
+
     private static final int FIRST = 8;
 
     private final CodeBuilder out;
@@ -75,8 +76,12 @@ final class Emitter {
     /** Emits the prologue, which caches frequently used references in local variables. */
     void begin() {
         out.aload(F).getfield(FRAME, "registers", OBJECTS).astore(REGISTERS);
-        out.aload(X).invokevirtual(STATE, "budget", MethodTypeDesc.of(BUDGET_TYPE)).astore(BUDGET);
-        out.aload(F).getfield(FRAME, "function", CLOSURE).getfield(CLOSURE, "upvalues", CELL.arrayType())
+        out.aload(X)
+                .invokevirtual(STATE, "budget", MethodTypeDesc.of(BUDGET_TYPE))
+                .astore(BUDGET);
+        out.aload(F)
+                .getfield(FRAME, "function", CLOSURE)
+                .getfield(CLOSURE, "upvalues", CELL.arrayType())
                 .astore(UPVALUES);
     }
 
@@ -121,7 +126,8 @@ final class Emitter {
 
     /** Charges instructions to the budget. */
     Emitter step(int cost) {
-        out.aload(BUDGET).loadConstant((long) cost)
+        out.aload(BUDGET)
+                .loadConstant((long) cost)
                 .invokevirtual(BUDGET_TYPE, "step", MethodTypeDesc.of(VOID, ConstantDescs.CD_long));
         return this;
     }
@@ -209,7 +215,8 @@ final class Emitter {
 
     /** Boxes the number in a register. */
     private void box(int register) {
-        out.dload(numberPlace(register)).invokestatic(DOUBLE, "valueOf", MethodTypeDesc.of(DOUBLE, NUMBER))
+        out.dload(numberPlace(register))
+                .invokestatic(DOUBLE, "valueOf", MethodTypeDesc.of(DOUBLE, NUMBER))
                 .astore(place(register));
     }
 

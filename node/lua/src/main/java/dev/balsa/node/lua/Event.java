@@ -24,6 +24,7 @@ enum Event {
 
     @SuppressWarnings("ImmutableEnumChecker") // its bytes never change
     private final LuaString key;
+
     private final int bit;
 
     Event(String key) {

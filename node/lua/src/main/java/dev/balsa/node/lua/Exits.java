@@ -17,7 +17,11 @@ final class Exits {
     private final Emitter e;
     private final List<Exit> exits = new ArrayList<>();
 
-    private enum Kind { SURPRISE, MARK, BOXING }
+    private enum Kind {
+        SURPRISE,
+        MARK,
+        BOXING
+    }
 
     /** @param numbers the subset of the registers that holds numbers */
     private record Exit(Kind kind, BitSet registers, BitSet numbers, Label label, Label target) {}

@@ -14,14 +14,33 @@ final class Flow {
         int c = code[pc + 3];
         switch (code[pc]) {
             case Op.BOX -> to.set(a);
-            case Op.MOVE, Op.GET_CELL, Op.SET_UPVALUE, Op.SET_GLOBAL, Op.SELF, Op.NEGATE, Op.NOT, Op.LENGTH, Op.IF_TRUE,
+            case Op.MOVE,
+                    Op.GET_CELL,
+                    Op.SET_UPVALUE,
+                    Op.SET_GLOBAL,
+                    Op.SELF,
+                    Op.NEGATE,
+                    Op.NOT,
+                    Op.LENGTH,
+                    Op.IF_TRUE,
                     Op.IF_FALSE -> operand(b, to);
             case Op.SET_CELL -> {
                 to.set(a);
                 operand(b, to);
             }
-            case Op.GET_INDEX, Op.ADD, Op.SUB, Op.MUL, Op.DIV, Op.MOD, Op.POW, Op.IF_EQ, Op.IF_NE, Op.IF_LT,
-                    Op.IF_NOT_LT, Op.IF_LE, Op.IF_NOT_LE -> {
+            case Op.GET_INDEX,
+                    Op.ADD,
+                    Op.SUB,
+                    Op.MUL,
+                    Op.DIV,
+                    Op.MOD,
+                    Op.POW,
+                    Op.IF_EQ,
+                    Op.IF_NE,
+                    Op.IF_LT,
+                    Op.IF_NOT_LT,
+                    Op.IF_LE,
+                    Op.IF_NOT_LE -> {
                 operand(b, to);
                 operand(c, to);
             }
@@ -77,8 +96,22 @@ final class Flow {
                 written.set(a + 3, as);
             }
             case Op.FOR_CALL -> written.set(a + 2, a + 3 + c, as);
-            case Op.SET_CELL, Op.SET_UPVALUE, Op.SET_GLOBAL, Op.SET_INDEX, Op.SET_LIST, Op.JUMP, Op.LOOP, Op.IF_TRUE,
-                    Op.IF_FALSE, Op.IF_EQ, Op.IF_NE, Op.IF_LT, Op.IF_NOT_LT, Op.IF_LE, Op.IF_NOT_LE, Op.TAIL_CALL,
+            case Op.SET_CELL,
+                    Op.SET_UPVALUE,
+                    Op.SET_GLOBAL,
+                    Op.SET_INDEX,
+                    Op.SET_LIST,
+                    Op.JUMP,
+                    Op.LOOP,
+                    Op.IF_TRUE,
+                    Op.IF_FALSE,
+                    Op.IF_EQ,
+                    Op.IF_NE,
+                    Op.IF_LT,
+                    Op.IF_NOT_LT,
+                    Op.IF_LE,
+                    Op.IF_NOT_LE,
+                    Op.TAIL_CALL,
                     Op.RETURN -> {
                 // Write no register.
             }

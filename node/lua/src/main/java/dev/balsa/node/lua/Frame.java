@@ -39,7 +39,8 @@ final class Frame {
     }
 
     /** The expression that the current instruction calls, or null. */
-    @Nullable Expr called() {
+    @Nullable
+    Expr called() {
         if (function == null) {
             return null;
         }

@@ -11,8 +11,8 @@ record Growth(int array, int nodes, int total) {
     private static final int ARRAY_BITS_MAX = 26;
 
     /** Computes the sizes for a table with the given array part and the first {@code used} nodes of the hash part. */
-    static Growth of(@Nullable Object[] array, @Nullable Object[] keys, @Nullable Object[] values, int used,
-            Object extra) {
+    static Growth of(
+            @Nullable Object[] array, @Nullable Object[] keys, @Nullable Object[] values, int used, Object extra) {
         int[] counts = new int[ARRAY_BITS_MAX + 1];
         int inArray = 0;
         for (int i = 0; i < array.length; i++) {

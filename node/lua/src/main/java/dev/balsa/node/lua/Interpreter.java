@@ -173,7 +173,9 @@ final class Interpreter {
     static boolean iterate(LuaState x, Object[] r, int a, int variables) {
         Object callee = r[a];
         Object results;
-        if (callee instanceof Builtin step && step.steps() != Builtin.Steps.NONE && r[a + 1] instanceof LuaTable table) {
+        if (callee instanceof Builtin step
+                && step.steps() != Builtin.Steps.NONE
+                && r[a + 1] instanceof LuaTable table) {
             if (step.steps() == Builtin.Steps.NEXT) {
                 return Iteration.next(x, r, a, table, variables);
             }
@@ -185,7 +187,8 @@ final class Interpreter {
         if (function == null) {
             throw x.typeError("call", callee, -1);
         }
-        results = function == callee ? x.invoke(function, r[a + 1], r[a + 2])
+        results = function == callee
+                ? x.invoke(function, r[a + 1], r[a + 2])
                 : x.invoke(function, callee, r[a + 1], r[a + 2]);
         if (results instanceof Object[] several) {
             for (int i = 0; i < variables; i++) {

@@ -26,11 +26,17 @@ public final class LuaState {
     private final DoubleSupplier clockSeconds;
     private final int callDepth;
     private final boolean before72;
-    @Nullable Frame frame;
+
+    @Nullable
+    Frame frame;
+
     int javaLevels;
-    @Nullable Coroutine coroutine;
+
+    @Nullable
+    Coroutine coroutine;
     /** The total call depth of the resumers of the running coroutine. */
     int depthBelow;
+
     private long ids;
     private final List<Object> kept = new ArrayList<>();
     private int compileAfter = CompileState.COMPILE_AFTER;
@@ -303,7 +309,8 @@ public final class LuaState {
     }
 
     /** The frame at a stack level, where 1 is the caller of the running Java function; null if there is none. */
-    @Nullable Frame level(int level) {
+    @Nullable
+    Frame level(int level) {
         int left = level - 1;
         for (Frame f = frame; f != null; f = f.caller) {
             if (left == 0) {
@@ -332,8 +339,10 @@ public final class LuaState {
     /** A runtime error of the language, with the position if Lua code is running. */
     public LuaError runtimeError(String message) {
         Frame at = frame;
-        return new LuaError(at == null || at.function == null ? message
-                : at.function.proto.source() + ":" + at.line() + ": " + message);
+        return new LuaError(
+                at == null || at.function == null
+                        ? message
+                        : at.function.proto.source() + ":" + at.line() + ": " + message);
     }
 
     /** An error of a Java function, with the position of its caller. */
@@ -359,7 +368,8 @@ public final class LuaState {
 
     LuaError concatError(Object value, int part) {
         Frame at = frame;
-        Expr whole = at == null || at.function == null ? null : at.function.proto.operands()[at.pc / 2];
+        Expr whole =
+                at == null || at.function == null ? null : at.function.proto.operands()[at.pc / 2];
         Expr expr = whole instanceof Expr.Concat concat ? concat.parts().get(part) : null;
         return typeError("concatenate", value, expr);
     }

@@ -35,9 +35,11 @@ public final class LuaTable {
     private static final int BYTES = 72;
     /** Includes the boxed objects of a numeric key and value. */
     private static final int NODE_BYTES = 48;
+
     private static final int SLOT_BYTES = 20;
     /** The additional cost of a node if there is a NodeVector. */
     private static final int VECTOR_BYTES = 32;
+
     private static final int ROOM_MIN = 4;
 
     private @Nullable Object[] array = EMPTY;
@@ -49,13 +51,16 @@ public final class LuaTable {
     private int capacity;
     /** Null while the insertions into {@link #begun} empty nodes can be replayed. */
     private @Nullable NodeVector vector;
+
     private int begun;
     private @Nullable LuaTable metatable;
     /** Bit {@code e} is set if this table, used as a metatable, is known to lack event {@code e}. */
     private int absent;
+
     private boolean readOnly;
     /** True if the nodes are shared with other tables. */
     private boolean shared;
+
     private long id;
     /** The number of nodes when they were last put into C's order; the order holds while the number is unchanged. */
     private int arranged;
@@ -126,7 +131,8 @@ public final class LuaTable {
     }
 
     /** This metatable's handler for an event, or null. */
-    @Nullable Object event(Event event) {
+    @Nullable
+    Object event(Event event) {
         if ((absent & event.bit()) != 0) {
             return null;
         }

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** The operations that depend on metatables. */
 public final class Metatables {
     private static final int CHAIN_MAX = 100;
-    private static final Event[] ARITHMETIC = {Event.ADD, Event.SUB, Event.MUL, Event.DIV, Event.MOD, Event.POW,
-            Event.UNM};
+    private static final Event[] ARITHMETIC = {
+        Event.ADD, Event.SUB, Event.MUL, Event.DIV, Event.MOD, Event.POW, Event.UNM
+    };
 
     private Metatables() {}
 
@@ -201,8 +202,10 @@ public final class Metatables {
     private static LuaError orderError(LuaState x, Object a, Object b) {
         String first = TypeNames.of(a);
         String second = TypeNames.of(b);
-        return x.runtimeError(first.equals(second) ? "attempt to compare two " + first + " values"
-                : "attempt to compare " + first + " with " + second);
+        return x.runtimeError(
+                first.equals(second)
+                        ? "attempt to compare two " + first + " values"
+                        : "attempt to compare " + first + " with " + second);
     }
 
     /** {@code #value}. */

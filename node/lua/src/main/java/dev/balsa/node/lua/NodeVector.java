@@ -24,6 +24,7 @@ final class NodeVector {
     private int[] hashes;
     /** All nodes from this index on have keys. */
     private int lastFree;
+
     private int objects;
     private int taken;
     private int hash;
@@ -157,7 +158,8 @@ final class NodeVector {
 
     private int main(@Nullable Object key, int hashOfKey) {
         int last = entries.length - 1;
-        return key instanceof LuaString || key instanceof Boolean ? hashOfKey & last
+        return key instanceof LuaString || key instanceof Boolean
+                ? hashOfKey & last
                 : Integer.remainderUnsigned(hashOfKey, last | 1);
     }
 

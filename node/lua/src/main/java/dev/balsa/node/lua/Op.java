@@ -37,6 +37,7 @@ public final class Op {
     public static final int SET_LIST = 14;
     /** R[a] = RK[b] + RK[c], and so on. */
     public static final int ADD = 15;
+
     static final int SUB = 16;
     static final int MUL = 17;
     static final int DIV = 18;
@@ -44,6 +45,7 @@ public final class Op {
     static final int POW = 20;
     /** R[a] = -RK[b]. */
     public static final int NEGATE = 21;
+
     public static final int NOT = 22;
     public static final int LENGTH = 23;
     /** R[a] = R[b] .. R[b + 1] .. and so on, c values. */
@@ -54,9 +56,11 @@ public final class Op {
     public static final int LOOP = 26;
     /** Jumps to a if RK[b] is true. */
     public static final int IF_TRUE = 27;
+
     public static final int IF_FALSE = 28;
     /** Jumps to a if the comparison of RK[b] and RK[c] holds. */
     public static final int IF_EQ = 29;
+
     public static final int IF_NE = 30;
     public static final int IF_LT = 31;
     public static final int IF_NOT_LT = 32;

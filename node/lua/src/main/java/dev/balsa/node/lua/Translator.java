@@ -132,7 +132,10 @@ final class Translator {
             }
             case Op.BOX -> {
                 // Store the cell in the frame too, because closures created later capture it from there.
-                e.registers().number(a).x().load(a)
+                e.registers()
+                        .number(a)
+                        .x()
+                        .load(a)
                         .call(Dispatch.class, "box", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT);
                 out.dup_x2().aastore();
                 e.store(a);
@@ -144,9 +147,16 @@ final class Translator {
             case Op.TABLE, Op.SET_LIST, Op.CLOSURE, Op.CONCAT, Op.VARARGS -> calling.make(pc);
             case Op.GET_GLOBAL, Op.SET_GLOBAL, Op.GET_INDEX, Op.SET_INDEX, Op.SELF -> access(pc, a, b, c);
             case Op.ADD, Op.SUB, Op.MUL, Op.DIV, Op.MOD, Op.POW, Op.NEGATE -> arithmetic(pc);
-            case Op.NOT -> e.load(b).call(Arithmetic.class, "not", Emitter.OBJECT, Emitter.OBJECT).store(a);
-            case Op.LENGTH -> e.at(pc).x().load(b)
-                    .call(Metatables.class, "length", Emitter.NUMBER, Emitter.STATE, Emitter.OBJECT).storeNumber(a);
+            case Op.NOT ->
+                e.load(b)
+                        .call(Arithmetic.class, "not", Emitter.OBJECT, Emitter.OBJECT)
+                        .store(a);
+            case Op.LENGTH ->
+                e.at(pc)
+                        .x()
+                        .load(b)
+                        .call(Metatables.class, "length", Emitter.NUMBER, Emitter.STATE, Emitter.OBJECT)
+                        .storeNumber(a);
             case Op.JUMP -> out.goto_(way(a, numbers));
             case Op.LOOP -> {
                 e.step(b);
@@ -209,26 +219,46 @@ final class Translator {
     private void access(int pc, int a, int b, int c) {
         e.at(pc).x();
         switch (code[pc]) {
-            case Op.GET_GLOBAL -> e.f().load(~b).call(Access.class, "global", Emitter.OBJECT, Emitter.STATE,
-                    Emitter.FRAME, Emitter.STRING).store(a);
-            case Op.SET_GLOBAL -> e.f().load(~a).load(b).call(Access.class, "setGlobal", Emitter.VOID, Emitter.STATE,
-                    Emitter.FRAME, Emitter.OBJECT, Emitter.OBJECT);
+            case Op.GET_GLOBAL ->
+                e.f().load(~b)
+                        .call(Access.class, "global", Emitter.OBJECT, Emitter.STATE, Emitter.FRAME, Emitter.STRING)
+                        .store(a);
+            case Op.SET_GLOBAL ->
+                e.f().load(~a)
+                        .load(b)
+                        .call(
+                                Access.class,
+                                "setGlobal",
+                                Emitter.VOID,
+                                Emitter.STATE,
+                                Emitter.FRAME,
+                                Emitter.OBJECT,
+                                Emitter.OBJECT);
             case Op.GET_INDEX -> {
                 e.load(b);
                 ClassDesc key = loadKey(c);
-                e.call(Access.class, "index", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT, key).store(a);
+                e.call(Access.class, "index", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT, key)
+                        .store(a);
             }
             case Op.SELF -> {
                 e.load(b);
                 out.dup().astore(Emitter.place(a + 1));
-                e.load(~c).call(Access.class, "index", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT, Emitter.STRING)
+                e.load(~c)
+                        .call(Access.class, "index", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT, Emitter.STRING)
                         .store(a);
             }
             default -> {
                 e.load(a);
                 ClassDesc key = loadKey(b);
-                e.load(c).call(Access.class, "setIndex", Emitter.VOID, Emitter.STATE, Emitter.OBJECT, key,
-                        Emitter.OBJECT);
+                e.load(c)
+                        .call(
+                                Access.class,
+                                "setIndex",
+                                Emitter.VOID,
+                                Emitter.STATE,
+                                Emitter.OBJECT,
+                                key,
+                                Emitter.OBJECT);
             }
         }
     }
@@ -270,7 +300,8 @@ final class Translator {
     private void generic(int pc, int a, int first, int second) {
         e.at(pc).x().load(first);
         if (code[pc] == Op.NEGATE) {
-            e.call(Arithmetic.class, "negate", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT).store(a);
+            e.call(Arithmetic.class, "negate", Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT)
+                    .store(a);
             return;
         }
         String name = switch (code[pc]) {
@@ -281,7 +312,8 @@ final class Translator {
             case Op.MOD -> "mod";
             default -> "pow";
         };
-        e.load(second).call(Arithmetic.class, name, Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT, Emitter.OBJECT)
+        e.load(second)
+                .call(Arithmetic.class, name, Emitter.OBJECT, Emitter.STATE, Emitter.OBJECT, Emitter.OBJECT)
                 .store(a);
     }
 
@@ -294,11 +326,15 @@ final class Translator {
             out.dcmpl();
             branch(!when, to);
         } else if (e.isNumber(b) || e.isNumber(c)) {
-            e.load(e.isNumber(b) ? c : b).loadNumber(e.isNumber(b) ? b : c)
+            e.load(e.isNumber(b) ? c : b)
+                    .loadNumber(e.isNumber(b) ? b : c)
                     .call(Arithmetic.class, "equal", Emitter.TRUTH, Emitter.OBJECT, Emitter.NUMBER);
             branch(when, to);
         } else {
-            e.at(pc).x().load(b).load(c)
+            e.at(pc)
+                    .x()
+                    .load(b)
+                    .load(c)
                     .call(Arithmetic.class, "equal", Emitter.TRUTH, Emitter.STATE, Emitter.OBJECT, Emitter.OBJECT);
             branch(when, to);
         }
@@ -342,7 +378,9 @@ final class Translator {
         } else {
             e.save(a, 3);
             e.at(pc).x();
-            e.registers().number(a).call(Interpreter.class, "prepareFor", Emitter.VOID, Emitter.STATE, Emitter.OBJECTS, Emitter.INT);
+            e.registers()
+                    .number(a)
+                    .call(Interpreter.class, "prepareFor", Emitter.VOID, Emitter.STATE, Emitter.OBJECTS, Emitter.INT);
             for (int i = 0; i < 3; i++) {
                 e.restoreNumber(a + i);
             }

@@ -24,7 +24,9 @@ class CompiledTest {
     private static void same(String program, Limits limits, String what, int... compileAfter) {
         var interpreted = LuaHost.measured(program, limits, NEVER);
         for (int threshold : compileAfter) {
-            assertThat(LuaHost.measured(program, limits, threshold)).as("%s\n%s", what, program).isEqualTo(interpreted);
+            assertThat(LuaHost.measured(program, limits, threshold))
+                    .as("%s\n%s", what, program)
+                    .isEqualTo(interpreted);
         }
     }
 
@@ -52,42 +54,44 @@ class CompiledTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "local x = 0 for i = 1, 100 do x = x + i % 7 end return x",
-        "local s = '' for i = 1, 10 do s = s .. i .. ',' end return s",
-        "local t = {} for i = 1, 100 do t[i] = i * i end local s = 0 for i, v in ipairs(t) do s = s + v end return s",
-        "local t = {a = 1, b = 2, c = 3} local s = 0 for k, v in pairs(t) do s = s + v end return s",
-        "local function fib(n) return n < 2 and n or fib(n - 1) + fib(n - 2) end return fib(15)",
-        "local f = {} for i = 1, 3 do f[i] = function() i = i + 1 return i end end f[1]() return f[1]() + f[2]()",
-        "local x = 5 x = x + {} return x",
-        "local x for i = 1, 3 do x = x + i end",
-        "local x = -0 return 1 / x, 1 / (0 * -1)",
-        "return 1 / -0.0, -0 == 0",
-        "for i = 'a', 2 do end",
-        "for i = 1, {} do end",
-        "for i = '1', '3' do print(i) end",
-        "local n = 0 while true do n = n + 1 if n > 50 then break end end return n",
-        "local n = 0 repeat local m = n n = n + 1 until m >= 50 return n",
-        "return (function(...) return select('#', ...), ... end)(1, nil, nil)",
-        "return (function(...) local a, b, c = ... return c, b, a, arg end)(1, 2)",
-        "local t = {(function() return 1, 2, 3 end)()} return #t",
-        "return pcall(function() local t t.x = 1 end)",
-        "return pcall(function() return #5 end)",
-        "return pcall(function() return 1 < 'x' end)",
-        "return 0 / 0 == 0 / 0, 0 / 0 < 1, not (0 / 0 < 1), 1 <= 0 / 0",
-        "local a = '5' for i = 1, 4 do a = a + 1 end return a",
-        "local a = 1 for i = 1, 10 do if i == 5 then a = 'x' end end return a",
-        "local co = coroutine.wrap(function() for i = 1, 200 do coroutine.yield(i) end end)"
-                + " local s = 0 for i = 1, 200 do s = s + co() end return s",
-        "local function gen(n) if n > 0 then coroutine.yield(n) return gen(n - 1) end return 'end' end"
-                + " local co = coroutine.wrap(function() local x = 3 local y = gen(150) return x, y end)"
-                + " local last for i = 1, 151 do last = co() end return last",
-        "local function walk(n) if n > 0 then walk(n - 1) coroutine.yield(n) walk(n - 1) end return n end"
-                + " local t = {} for n in coroutine.wrap(function() walk(7) end) do t[#t + 1] = n end return #t",
-        "local function deep(n) if n == 0 then return 0 end return 1 + deep(n - 1) end return deep(3000)",
-        "local function deep(n) return 1 + deep(n + 1) end return pcall(deep, 1)",
-        "local function even(n) if n == 0 then return true end return (function(m) return even(m) end)(n - 1) end"
-                + " return even(500)"})
+    @ValueSource(
+            strings = {
+                "local x = 0 for i = 1, 100 do x = x + i % 7 end return x",
+                "local s = '' for i = 1, 10 do s = s .. i .. ',' end return s",
+                "local t = {} for i = 1, 100 do t[i] = i * i end local s = 0 for i, v in ipairs(t) do s = s + v end return s",
+                "local t = {a = 1, b = 2, c = 3} local s = 0 for k, v in pairs(t) do s = s + v end return s",
+                "local function fib(n) return n < 2 and n or fib(n - 1) + fib(n - 2) end return fib(15)",
+                "local f = {} for i = 1, 3 do f[i] = function() i = i + 1 return i end end f[1]() return f[1]() + f[2]()",
+                "local x = 5 x = x + {} return x",
+                "local x for i = 1, 3 do x = x + i end",
+                "local x = -0 return 1 / x, 1 / (0 * -1)",
+                "return 1 / -0.0, -0 == 0",
+                "for i = 'a', 2 do end",
+                "for i = 1, {} do end",
+                "for i = '1', '3' do print(i) end",
+                "local n = 0 while true do n = n + 1 if n > 50 then break end end return n",
+                "local n = 0 repeat local m = n n = n + 1 until m >= 50 return n",
+                "return (function(...) return select('#', ...), ... end)(1, nil, nil)",
+                "return (function(...) local a, b, c = ... return c, b, a, arg end)(1, 2)",
+                "local t = {(function() return 1, 2, 3 end)()} return #t",
+                "return pcall(function() local t t.x = 1 end)",
+                "return pcall(function() return #5 end)",
+                "return pcall(function() return 1 < 'x' end)",
+                "return 0 / 0 == 0 / 0, 0 / 0 < 1, not (0 / 0 < 1), 1 <= 0 / 0",
+                "local a = '5' for i = 1, 4 do a = a + 1 end return a",
+                "local a = 1 for i = 1, 10 do if i == 5 then a = 'x' end end return a",
+                "local co = coroutine.wrap(function() for i = 1, 200 do coroutine.yield(i) end end)"
+                        + " local s = 0 for i = 1, 200 do s = s + co() end return s",
+                "local function gen(n) if n > 0 then coroutine.yield(n) return gen(n - 1) end return 'end' end"
+                        + " local co = coroutine.wrap(function() local x = 3 local y = gen(150) return x, y end)"
+                        + " local last for i = 1, 151 do last = co() end return last",
+                "local function walk(n) if n > 0 then walk(n - 1) coroutine.yield(n) walk(n - 1) end return n end"
+                        + " local t = {} for n in coroutine.wrap(function() walk(7) end) do t[#t + 1] = n end return #t",
+                "local function deep(n) if n == 0 then return 0 end return 1 + deep(n - 1) end return deep(3000)",
+                "local function deep(n) return 1 + deep(n + 1) end return pcall(deep, 1)",
+                "local function even(n) if n == 0 then return true end return (function(m) return even(m) end)(n - 1) end"
+                        + " return even(500)"
+            })
     void these_programs_do_so_too(String program) {
         String source = "print((function(...) print(select('#', ...), ...) end)((function() " + program + " end)()))";
         same(source, Limits.DEFAULT, "", 0, 1, 40);
@@ -108,7 +112,9 @@ class CompiledTest {
     private static void compile(Proto p, String what) {
         Code code = Compiler.compile(p, p.compileState());
         if (p.code().length < 100 * Op.SIZE) {
-            assertThat(p.compileState().failure()).as("%s line %s", what, p.line()).isNull();
+            assertThat(p.compileState().failure())
+                    .as("%s line %s", what, p.line())
+                    .isNull();
             assertThat(code).as("%s line %s", what, p.line()).isNotNull();
         }
         for (Proto child : p.children()) {
@@ -141,7 +147,8 @@ class CompiledTest {
     }
 
     private static Class<?> typeOfSomeFunction() {
-        Proto p = LuaSource.compile(LuaString.of("return 1"), "=main", new Budget(Limits.DEFAULT)).main();
+        Proto p = LuaSource.compile(LuaString.of("return 1"), "=main", new Budget(Limits.DEFAULT))
+                .main();
         return Objects.requireNonNull(Compiler.compile(p, p.compileState())).getClass();
     }
 }

@@ -13,52 +13,56 @@ class HostileScriptTest {
     private static final Limits SMALL = new Limits(20_000_000, 64L << 20, 20_000, 16 << 20);
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "while true do end",
-        "repeat until false",
-        "for i = 1, math.huge do end",
-        "local co = coroutine.wrap(function() while true do end end) co()",
-        "local co = coroutine.wrap(function() while true do coroutine.yield() end end) while true do co() end",
-        "local t = setmetatable({}, {__index = function() while true do end end}) return t.x",
-        "while true do pcall(function() while true do end end) end",
-        "local function f() return f() end f()",
-        "string.find(('a'):rep(30000), ('a-'):rep(100) .. 'b')",
-        "string.find(('a'):rep(30000), '.-.-.-.-b')",
-        "local t = {} for i = 1, 100 do t[i] = i end table.sort(t, function() while true do end end)",
-        "local s = 'x' while true do s = s .. s end",
-        "local t = {} while true do t[#t + 1] = {} end",
-        "local t = {} local i = 0 while true do i = i + 1 t['k' .. i] = i end",
-        "string.rep('x', 2^31 - 1)",
-        "string.gsub(('x'):rep(1000), '.', function() while true do end end)",
-        "while true do loadstring(('x = 1 '):rep(1000)) end",
-        "while true do coroutine.create(function() end) end",
-        "local t = {} t.t = t while true do pcall(cjson.encode, t) end",
-        "xpcall(function() while true do end end, function() while true do end end)"})
+    @ValueSource(
+            strings = {
+                "while true do end",
+                "repeat until false",
+                "for i = 1, math.huge do end",
+                "local co = coroutine.wrap(function() while true do end end) co()",
+                "local co = coroutine.wrap(function() while true do coroutine.yield() end end) while true do co() end",
+                "local t = setmetatable({}, {__index = function() while true do end end}) return t.x",
+                "while true do pcall(function() while true do end end) end",
+                "local function f() return f() end f()",
+                "string.find(('a'):rep(30000), ('a-'):rep(100) .. 'b')",
+                "string.find(('a'):rep(30000), '.-.-.-.-b')",
+                "local t = {} for i = 1, 100 do t[i] = i end table.sort(t, function() while true do end end)",
+                "local s = 'x' while true do s = s .. s end",
+                "local t = {} while true do t[#t + 1] = {} end",
+                "local t = {} local i = 0 while true do i = i + 1 t['k' .. i] = i end",
+                "string.rep('x', 2^31 - 1)",
+                "string.gsub(('x'):rep(1000), '.', function() while true do end end)",
+                "while true do loadstring(('x = 1 '):rep(1000)) end",
+                "while true do coroutine.create(function() end) end",
+                "local t = {} t.t = t while true do pcall(cjson.encode, t) end",
+                "xpcall(function() while true do end end, function() while true do end end)"
+            })
     void a_script_without_end_ends_by_its_limit(String script) {
         assertThat(always(script)).startsWith("limit: script exceeded its ");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "local function f() return 1 + f() end f()",
-        "local t = setmetatable({}, {}) getmetatable(t).__index = function(a, k) return a[k] end return t.x",
-        "local function f() pcall(f) error('x') end f()",
-        "return loadstring(('('):rep(10000))()",
-        "return loadstring('return ' .. ('{'):rep(10000))()",
-        "local t = {} for i = 1, 2000 do t = {t} end return cjson.encode(t)",
-        "return cjson.decode(('['):rep(100000))",
-        "return cmsgpack.unpack(('\\145'):rep(100000))",
-        "string.find(('a'):rep(300000), ('a?'):rep(300000) .. 'b')",
-        "local function f() return coroutine.wrap(f)() end f()",
-        "loadstring(string.dump(function() end))()",
-        "loadstring('\\27Lua')()",
-        "error({})",
-        "unpack({}, 1, 1e8)",
-        "return io.open('/etc/passwd')",
-        "return os.execute('true')",
-        "return java.lang.System",
-        "dofile('/etc/passwd')",
-        "require('x')"})
+    @ValueSource(
+            strings = {
+                "local function f() return 1 + f() end f()",
+                "local t = setmetatable({}, {}) getmetatable(t).__index = function(a, k) return a[k] end return t.x",
+                "local function f() pcall(f) error('x') end f()",
+                "return loadstring(('('):rep(10000))()",
+                "return loadstring('return ' .. ('{'):rep(10000))()",
+                "local t = {} for i = 1, 2000 do t = {t} end return cjson.encode(t)",
+                "return cjson.decode(('['):rep(100000))",
+                "return cmsgpack.unpack(('\\145'):rep(100000))",
+                "string.find(('a'):rep(300000), ('a?'):rep(300000) .. 'b')",
+                "local function f() return coroutine.wrap(f)() end f()",
+                "loadstring(string.dump(function() end))()",
+                "loadstring('\\27Lua')()",
+                "error({})",
+                "unpack({}, 1, 1e8)",
+                "return io.open('/etc/passwd')",
+                "return os.execute('true')",
+                "return java.lang.System",
+                "dofile('/etc/passwd')",
+                "require('x')"
+            })
     void what_no_script_may_do_is_an_error(String script) {
         assertThat(always(script)).startsWith("error: ");
     }

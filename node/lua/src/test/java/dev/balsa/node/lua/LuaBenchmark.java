@@ -77,9 +77,16 @@ public final class LuaBenchmark {
             double[][] both = here(piece);
             double[] compiled = both[0];
             double[] interpreted = both[1];
-            System.out.printf("%-8s lua5.1 %8.2f   compiled first %8.2f then %8.2f   interpreted first %8.2f then %8.2f"
-                    + "   compiled/C %.2f%n", name, median(c), compiled[0], median(compiled), interpreted[0],
-                    median(interpreted), median(compiled) / median(c));
+            System.out.printf(
+                    "%-8s lua5.1 %8.2f   compiled first %8.2f then %8.2f   interpreted first %8.2f then %8.2f"
+                            + "   compiled/C %.2f%n",
+                    name,
+                    median(c),
+                    compiled[0],
+                    median(compiled),
+                    interpreted[0],
+                    median(interpreted),
+                    median(compiled) / median(c));
         }
         if (which.length == 0 || List.of(which).contains("compiling")) {
             compiling();
@@ -93,7 +100,8 @@ public final class LuaBenchmark {
         for (int i = 0; i < 300; i++) {
             String source = LuaPrograms.next(new Random(i));
             ArrayDeque<Proto> protos = new ArrayDeque<>();
-            protos.add(LuaSource.compile(LuaString.of(source), "=main", new Budget(Limits.DEFAULT)).main());
+            protos.add(LuaSource.compile(LuaString.of(source), "=main", new Budget(Limits.DEFAULT))
+                    .main());
             while (!protos.isEmpty()) {
                 Proto p = protos.remove();
                 long from = System.nanoTime();
@@ -105,8 +113,13 @@ public final class LuaBenchmark {
         }
         List<Double> later = new ArrayList<>(micros.subList(micros.size() / 2, micros.size()));
         later.sort(null);
-        System.out.printf("compiling: %d functions, %d too long; first %.0f us, then median %.0f, 99 %% %.0f, most %.0f us%n",
-                micros.size(), tooLong, micros.getFirst(), later.get(later.size() / 2), later.get(later.size() * 99 / 100),
+        System.out.printf(
+                "compiling: %d functions, %d too long; first %.0f us, then median %.0f, 99 %% %.0f, most %.0f us%n",
+                micros.size(),
+                tooLong,
+                micros.getFirst(),
+                later.get(later.size() / 2),
+                later.get(later.size() * 99 / 100),
                 later.getLast());
     }
 
@@ -144,8 +157,10 @@ public final class LuaBenchmark {
 
     private static double[] real(String piece) throws IOException, InterruptedException {
         Path script = Files.createTempFile("balsa", ".lua");
-        Files.writeString(script, "local function work() " + piece + "\nend for i = 1, 20 do local t = os.clock() work() "
-                + "print((os.clock() - t) * 1000) end");
+        Files.writeString(
+                script,
+                "local function work() " + piece + "\nend for i = 1, 20 do local t = os.clock() work() "
+                        + "print((os.clock() - t) * 1000) end");
         Process process = new ProcessBuilder("lua5.1", script.toString()).start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         process.waitFor();

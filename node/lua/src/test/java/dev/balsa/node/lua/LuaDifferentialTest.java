@@ -24,6 +24,7 @@ class LuaDifferentialTest {
             local ok, e = pcall(f)
             if not ok then print("error: " .. tostring(e)) end
             """;
+
     private static final String LUA = "lua5.1";
     private static final int TABLES = Integer.getInteger("balsa.tables", 4000);
     private static final long SEED = Seed.of(LuaDifferentialTest.class);
@@ -37,7 +38,8 @@ class LuaDifferentialTest {
         Path host = Files.writeString(directory.resolve("host.lua"), HOST);
         Path script = Files.write(directory.resolve("script.lua"), source.getBytes(StandardCharsets.ISO_8859_1));
         Process process = new ProcessBuilder(Prerequisites.program(LUA), host.toString(), script.toString())
-                .redirectErrorStream(true).start();
+                .redirectErrorStream(true)
+                .start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         process.waitFor();
         return out;
@@ -52,7 +54,9 @@ class LuaDifferentialTest {
         int silent = Math.max(0, lines.length - wanted.length);
         for (int i = 0; i < wanted.length && i < found.length; i++) {
             String line = i + silent < lines.length ? lines[i + silent] : "";
-            assertThat(found[i]).as("line %s of the output; seed %s; %s", i + 1, SEED, line).isEqualTo(wanted[i]);
+            assertThat(found[i])
+                    .as("line %s of the output; seed %s; %s", i + 1, SEED, line)
+                    .isEqualTo(wanted[i]);
         }
         assertThat(found).hasSameSizeAs(wanted);
     }
@@ -72,7 +76,12 @@ class LuaDifferentialTest {
             if (Double.isNaN(d) || Double.isInfinite(d)) {
                 continue;
             }
-            source.append("print(").append(d).append(", f('").append(formats[i % formats.length]).append("',").append(d)
+            source.append("print(")
+                    .append(d)
+                    .append(", f('")
+                    .append(formats[i % formats.length])
+                    .append("',")
+                    .append(d)
                     .append("))\n");
         }
         same(source.toString());
@@ -83,16 +92,23 @@ class LuaDifferentialTest {
         StringBuilder source = new StringBuilder();
         source.append("local a, b, s, t, n = 3, -2.5, '7', {1, 2, x = 4}, nil; g = 12\n");
         for (int i = 0; i < 4000; i++) {
-            source.append("print(pcall(function() return ").append(expression(4)).append(" end))\n");
+            source.append("print(pcall(function() return ")
+                    .append(expression(4))
+                    .append(" end))\n");
         }
-        same(source.toString().replace("print(pcall", "P(pcall").replaceFirst("\n",
-                " local function P(ok, v) if type(v) == 'table' or type(v) == 'function' then v = type(v) end"
-                + " print(ok, v) end\n"));
+        same(source.toString()
+                .replace("print(pcall", "P(pcall")
+                .replaceFirst(
+                        "\n",
+                        " local function P(ok, v) if type(v) == 'table' or type(v) == 'function' then v = type(v) end"
+                                + " print(ok, v) end\n"));
     }
 
     private String expression(int depth) {
-        String[] leaves = {"a", "b", "s", "t", "n", "g", "t.x", "t.y", "t[1]", "1", "0.5", "'x'", "'10'", "nil", "true",
-            "false", "t.x.y", "u", "#t", "#s"};
+        String[] leaves = {
+            "a", "b", "s", "t", "n", "g", "t.x", "t.y", "t[1]", "1", "0.5", "'x'", "'10'", "nil", "true", "false",
+            "t.x.y", "u", "#t", "#s"
+        };
         if (depth == 0 || random.nextInt(5) == 0) {
             return leaves[random.nextInt(leaves.length)];
         }
@@ -101,16 +117,18 @@ class LuaDifferentialTest {
             case 0 -> "(" + expression(depth - 1) + ")";
             case 1 -> "not " + expression(depth - 1);
             case 2 -> "- " + expression(depth - 1);
-            default -> expression(depth - 1) + " " + operators[random.nextInt(operators.length)] + " "
-                    + expression(depth - 1);
+            default ->
+                expression(depth - 1) + " " + operators[random.nextInt(operators.length)] + " " + expression(depth - 1);
         };
     }
 
     @Test
     void patterns_match_the_same() throws IOException, InterruptedException {
         StringBuilder source = new StringBuilder();
-        String[] parts = {"a", "b", ".", "%a", "%d", "[ab]", "[^a]", "%s", "(a)", "(.-)", "()", "a*", "b-", ".+", "[%w_]*",
-            "%b()", "%f[%w]", "%1", "b?", "$", "^", "%", "[", "(", ")", "[a-c]+", "%S"};
+        String[] parts = {
+            "a", "b", ".", "%a", "%d", "[ab]", "[^a]", "%s", "(a)", "(.-)", "()", "a*", "b-", ".+", "[%w_]*", "%b()",
+            "%f[%w]", "%1", "b?", "$", "^", "%", "[", "(", ")", "[a-c]+", "%S"
+        };
         for (int i = 0; i < 3000; i++) {
             StringBuilder pattern = new StringBuilder();
             for (int k = random.nextInt(5); k >= 0; k--) {
@@ -120,9 +138,12 @@ class LuaDifferentialTest {
             for (int k = random.nextInt(12); k > 0; k--) {
                 subject.append("aab(c) 1)".charAt(random.nextInt(9)));
             }
-            String call = random.nextBoolean() ? "find('" + subject + "', '" + pattern + "')"
+            String call = random.nextBoolean()
+                    ? "find('" + subject + "', '" + pattern + "')"
                     : "gsub('" + subject + "', '" + pattern + "', '<%0>')";
-            source.append("print(pcall(string.").append(call.replaceFirst("\\(", ",")).append(")\n");
+            source.append("print(pcall(string.")
+                    .append(call.replaceFirst("\\(", ","))
+                    .append(")\n");
         }
         same(source.toString().replaceAll("(?m)\\)\\)$", "))"));
     }
@@ -132,14 +153,17 @@ class LuaDifferentialTest {
         StringBuilder source = new StringBuilder("local t = {}\n");
         for (int i = 0; i < 3000; i++) {
             int k = 1 + random.nextInt(40);
-            source.append(switch (random.nextInt(6)) {
-                case 0 -> "t[" + k + "] = nil print(t[" + k + "])";
-                case 1, 2 -> "t[" + k + "] = " + i + " print(t[" + k + "])";
-                case 3 -> "t = {} for i = 1, " + k + " do t[#t + 1] = i end print(#t)";
-                case 4 -> "t = {1, 2, 3} t[#t] = nil t['k" + k + "'] = 1 print(#t)";
-                default -> "t = {} for i = 1, " + k + " do t[i] = (i * 7919) % 31 end "
-                        + "table.sort(t, function(a, b) return a % 7 < b % 7 end) print(table.concat(t, ','))";
-            }).append('\n');
+            source.append(
+                            switch (random.nextInt(6)) {
+                                case 0 -> "t[" + k + "] = nil print(t[" + k + "])";
+                                case 1, 2 -> "t[" + k + "] = " + i + " print(t[" + k + "])";
+                                case 3 -> "t = {} for i = 1, " + k + " do t[#t + 1] = i end print(#t)";
+                                case 4 -> "t = {1, 2, 3} t[#t] = nil t['k" + k + "'] = 1 print(#t)";
+                                default ->
+                                    "t = {} for i = 1, " + k + " do t[i] = (i * 7919) % 31 end "
+                                            + "table.sort(t, function(a, b) return a % 7 < b % 7 end) print(table.concat(t, ','))";
+                            })
+                    .append('\n');
         }
         same(source.toString());
     }
@@ -157,9 +181,46 @@ class LuaDifferentialTest {
 
     @Test
     void errors_of_the_parser_read_the_same() throws IOException, InterruptedException {
-        String[] words = {"local", "x", "=", "1", "function", "(", ")", "end", "if", "then", "return", "'s'", "{", "}",
-            ",", "for", "in", "do", "..", "...", "while", "[", "]", ".", ":", "\\n", "break", "repeat", "until", "~", "1x",
-            "[[l]]", "--c\\n", "else", "not", "#", "y", ";"};
+        String[] words = {
+            "local",
+            "x",
+            "=",
+            "1",
+            "function",
+            "(",
+            ")",
+            "end",
+            "if",
+            "then",
+            "return",
+            "'s'",
+            "{",
+            "}",
+            ",",
+            "for",
+            "in",
+            "do",
+            "..",
+            "...",
+            "while",
+            "[",
+            "]",
+            ".",
+            ":",
+            "\\n",
+            "break",
+            "repeat",
+            "until",
+            "~",
+            "1x",
+            "[[l]]",
+            "--c\\n",
+            "else",
+            "not",
+            "#",
+            "y",
+            ";"
+        };
         StringBuilder source = new StringBuilder();
         for (int i = 0; i < 6000; i++) {
             StringBuilder program = new StringBuilder();

@@ -18,12 +18,74 @@ class LuaFuzzTest {
     private static final int PROGRAMS_A_THREAD = 50;
     private static final Limits LIMITS = new Limits(300_000, 16 << 20, 1_000, 1 << 18);
     private static final String[] PIECES = {
-        "end", " end ", "(", ")", "{", "}", "[[", "]]", "'", "\"", "\\", "--", "--[[", "\n", "...", "..", "=", "==", ",",
-        ";", ":", "local ", "function ", "return ", "break ", "for ", " in ", " do ", "while ", "repeat ", "until ", "if ",
-        " then ", "else ", "elseif ", "nil", "true", "0x", "1e", "1e999", "0", "-", "#", "not ", " and ", " or ", "%", "^",
-        "\0", "\u00ff", "goto ", "string.rep('x', 1e9)", "coroutine.yield()", "error()", "error({})", "setmetatable",
-        "getfenv()", "setfenv(1, {})", "string.format('%99.99f', 1)", "('x'):rep(100)", "loadstring('return ...')()",
-        "table.sort", "string.gsub('abc', '.', print)", "_G", "cjson.encode(_G)", "struct.pack('d', 1)", "unpack({})"};
+        "end",
+        " end ",
+        "(",
+        ")",
+        "{",
+        "}",
+        "[[",
+        "]]",
+        "'",
+        "\"",
+        "\\",
+        "--",
+        "--[[",
+        "\n",
+        "...",
+        "..",
+        "=",
+        "==",
+        ",",
+        ";",
+        ":",
+        "local ",
+        "function ",
+        "return ",
+        "break ",
+        "for ",
+        " in ",
+        " do ",
+        "while ",
+        "repeat ",
+        "until ",
+        "if ",
+        " then ",
+        "else ",
+        "elseif ",
+        "nil",
+        "true",
+        "0x",
+        "1e",
+        "1e999",
+        "0",
+        "-",
+        "#",
+        "not ",
+        " and ",
+        " or ",
+        "%",
+        "^",
+        "\0",
+        "\u00ff",
+        "goto ",
+        "string.rep('x', 1e9)",
+        "coroutine.yield()",
+        "error()",
+        "error({})",
+        "setmetatable",
+        "getfenv()",
+        "setfenv(1, {})",
+        "string.format('%99.99f', 1)",
+        "('x'):rep(100)",
+        "loadstring('return ...')()",
+        "table.sort",
+        "string.gsub('abc', '.', print)",
+        "_G",
+        "cjson.encode(_G)",
+        "struct.pack('d', 1)",
+        "unpack({})"
+    };
 
     @Test
     void whatever_is_given_to_it_it_ends_as_it_should_and_the_same_way_compiled() {
@@ -55,7 +117,8 @@ class LuaFuzzTest {
         }
         String interpreted = ran(program, Integer.MAX_VALUE, seed);
         assertThat(ran(program, random.nextBoolean() ? 0 : random.nextInt(200), seed))
-                .as("-Dbalsa.seed=%s\n%s", seed, program).isEqualTo(interpreted);
+                .as("-Dbalsa.seed=%s\n%s", seed, program)
+                .isEqualTo(interpreted);
     }
 
     private static String ran(String program, int compileAfter, long seed) {

@@ -52,7 +52,11 @@ final class LuaHost {
             out.append("limit: ").append(e.getMessage()).append('\n');
         }
         if (measured) {
-            out.append("used ").append(x.budget().used()).append(' ').append(x.budget().usedBytes()).append('\n');
+            out.append("used ")
+                    .append(x.budget().used())
+                    .append(' ')
+                    .append(x.budget().usedBytes())
+                    .append('\n');
         }
         return out.toString();
     }
@@ -77,7 +81,8 @@ final class LuaHost {
     public static void main(String[] files) throws IOException {
         for (String file : files) {
             byte[] source = Files.readAllBytes(Path.of(file));
-            System.out.write(run(new String(source, StandardCharsets.ISO_8859_1)).getBytes(StandardCharsets.ISO_8859_1));
+            System.out.write(
+                    run(new String(source, StandardCharsets.ISO_8859_1)).getBytes(StandardCharsets.ISO_8859_1));
         }
         System.out.flush();
     }

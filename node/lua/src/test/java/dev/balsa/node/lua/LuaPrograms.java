@@ -93,15 +93,34 @@ final class LuaPrograms {
         switch (random.nextInt(deepest ? 9 : 19)) {
             case 0, 1 -> {
                 String name = name();
-                out.append("local ").append(name).append(" = ").append(expression(3)).append('\n');
+                out.append("local ")
+                        .append(name)
+                        .append(" = ")
+                        .append(expression(3))
+                        .append('\n');
                 names.add(name);
             }
             case 2, 3, 4 -> assign();
-            case 5 -> out.append("show(").append(expression(2)).append(", ").append(expression(1)).append(")\n");
-            case 6 -> out.append("if ").append(expression(2)).append(" then ").append(assignment()).append(" else ")
-                    .append(assignment()).append(" end\n");
-            case 7 -> out.append("show(pcall(function() ").append(assignment()).append(" return ")
-                    .append(expression(2)).append(" end))\n");
+            case 5 ->
+                out.append("show(")
+                        .append(expression(2))
+                        .append(", ")
+                        .append(expression(1))
+                        .append(")\n");
+            case 6 ->
+                out.append("if ")
+                        .append(expression(2))
+                        .append(" then ")
+                        .append(assignment())
+                        .append(" else ")
+                        .append(assignment())
+                        .append(" end\n");
+            case 7 ->
+                out.append("show(pcall(function() ")
+                        .append(assignment())
+                        .append(" return ")
+                        .append(expression(2))
+                        .append(" end))\n");
             case 8 -> several();
             case 9, 10, 11 -> numericFor(depth);
             case 12 -> genericFor(depth);
@@ -138,8 +157,8 @@ final class LuaPrograms {
         }
         String name = pick(names);
         return switch (random.nextInt(7)) {
-            case 0 -> "if type(" + name + ") == 'table' then " + name + "[" + expression(1) + "] = " + expression(2)
-                    + " end";
+            case 0 ->
+                "if type(" + name + ") == 'table' then " + name + "[" + expression(1) + "] = " + expression(2) + " end";
             case 1, 2, 3 -> name + " = " + name + " " + pick("+", "-", "*", "/", "%") + " " + expression(1);
             case 4 -> "g" + random.nextInt(3) + " = " + expression(1);
             default -> name + " = " + expression(3);
@@ -150,11 +169,22 @@ final class LuaPrograms {
         String first = name();
         String second = name();
         out.append("local ").append(first).append(", ").append(second).append(" = ");
-        out.append(pick("fib(5)", "object(" + expression(1) + ", 2)", "select(" + pick("1", "2", "-1") + ", 1, 2, 3)",
-                expression(1), "pcall(error, " + expression(1) + ")")).append('\n');
+        out.append(pick(
+                        "fib(5)",
+                        "object(" + expression(1) + ", 2)",
+                        "select(" + pick("1", "2", "-1") + ", 1, 2, 3)",
+                        expression(1),
+                        "pcall(error, " + expression(1) + ")"))
+                .append('\n');
         names.add(first);
         names.add(second);
-        out.append(first).append(", ").append(second).append(" = ").append(second).append(", ").append(first)
+        out.append(first)
+                .append(", ")
+                .append(second)
+                .append(" = ")
+                .append(second)
+                .append(", ")
+                .append(first)
                 .append('\n');
     }
 
@@ -192,9 +222,18 @@ final class LuaPrograms {
     private void genericFor(int depth) {
         String k = name();
         String v = name();
-        String over = pick("pairs({1, 2, x = 3, y = " + expression(1) + "})", "ipairs({" + expression(1) + ", 2, 3})",
-                "coroutine.wrap(function() yielder(3) end)", "string.gmatch('a b c', '%a')");
-        out.append("for ").append(k).append(", ").append(v).append(" in ").append(over).append(" do\n");
+        String over = pick(
+                "pairs({1, 2, x = 3, y = " + expression(1) + "})",
+                "ipairs({" + expression(1) + ", 2, 3})",
+                "coroutine.wrap(function() yielder(3) end)",
+                "string.gmatch('a b c', '%a')");
+        out.append("for ")
+                .append(k)
+                .append(", ")
+                .append(v)
+                .append(" in ")
+                .append(over)
+                .append(" do\n");
         names.add(v);
         loop(depth, k);
         names.remove(v);
@@ -225,8 +264,14 @@ final class LuaPrograms {
         String a = name();
         String b = name();
         boolean variadic = random.nextInt(3) == 0;
-        out.append("local function ").append(f).append("(").append(a).append(", ").append(b)
-                .append(variadic ? ", ..." : "").append(")\n");
+        out.append("local function ")
+                .append(f)
+                .append("(")
+                .append(a)
+                .append(", ")
+                .append(b)
+                .append(variadic ? ", ..." : "")
+                .append(")\n");
         out.append("steps = steps + 1 if steps > 3000 then return ").append(a).append(" end\n");
         int known = names.size();
         int callable = functions.size();
@@ -238,8 +283,9 @@ final class LuaPrograms {
         if (variadic) {
             out.append("show(select('#', ...), ...)\n");
         }
-        out.append("return ").append(pick(expression(2), a + ", " + b, pick(functions) + "(" + a + ")",
-                variadic ? "..." : b, "")).append("\nend\n");
+        out.append("return ")
+                .append(pick(expression(2), a + ", " + b, pick(functions) + "(" + a + ")", variadic ? "..." : b, ""))
+                .append("\nend\n");
         loops = loopsAround;
         forget(known, callable);
         functions.add(f);
@@ -254,12 +300,17 @@ final class LuaPrograms {
         names.add("c");
         for (int i = 1 + random.nextInt(3); i > 0; i--) {
             block(depth + 1);
-            out.append(pick("c = coroutine.yield(c)\n", "yielder(" + count() + ")\n",
+            out.append(pick(
+                    "c = coroutine.yield(c)\n",
+                    "yielder(" + count() + ")\n",
                     "for i = 1, " + count() + " do c = (coroutine.yield(i) or 0) end\n"));
         }
         forget(known, callable);
         out.append("end)\n");
-        out.append("for i = 1, ").append(count()).append(" do local ok, y = coroutine.resume(").append(co)
+        out.append("for i = 1, ")
+                .append(count())
+                .append(" do local ok, y = coroutine.resume(")
+                .append(co)
                 .append(", i) show(ok, y) if not ok then break end end\n");
         names.add(co);
     }
@@ -290,11 +341,13 @@ final class LuaPrograms {
             case 4 -> "(" + left + " " + pick("and", "or") + " " + expression(depth - 1) + ")";
             case 5 -> "(" + left + " " + pick("==", "~=", "<", "<=", ">", ">=") + " " + expression(depth - 1) + ")";
             case 6 -> "(" + left + " .. " + expression(depth - 1) + ")";
-            case 7 -> "(function(a, ...) local b = a " + (names.isEmpty() ? "" : pick(names) + " = a ")
-                    + "return a, b, ... end)(" + left + ", 1)";
+            case 7 ->
+                "(function(a, ...) local b = a " + (names.isEmpty() ? "" : pick(names) + " = a ")
+                        + "return a, b, ... end)(" + left + ", 1)";
             case 8 -> "({" + left + ", 5, k = " + left + "})" + pick("[1]", "[2]", ".k", "[3]");
-            default -> "(" + left + " " + pick("+", "-", "*", "/", "%", "+", "*", "-", "^") + " " + expression(depth - 1)
-                    + ")";
+            default ->
+                "(" + left + " " + pick("+", "-", "*", "/", "%", "+", "*", "-", "^") + " " + expression(depth - 1)
+                        + ")";
         };
     }
 }

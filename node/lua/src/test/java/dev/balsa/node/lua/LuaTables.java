@@ -66,7 +66,8 @@ final class LuaTables {
             case 0 -> pick("true", "false", "0", "-0", "1e15", "2^31", "-2^31", "0/1", "1e300");
             case 1 -> random.nextInt(100) / 8.0 + "";
             case 2 -> -1 - random.nextInt(20) + "";
-            case 3, 4 -> "'" + "key:of:some:length:".repeat(random.nextInt(4)) + (char) ('a' + random.nextInt(12)) + "'";
+            case 3, 4 ->
+                "'" + "key:of:some:length:".repeat(random.nextInt(4)) + (char) ('a' + random.nextInt(12)) + "'";
             default -> index() + "";
         };
     }

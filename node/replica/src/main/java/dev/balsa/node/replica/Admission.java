@@ -18,8 +18,13 @@ final class Admission {
     private final SlotLockQueue locks;
     private final BiConsumer<Request, Args> readmit = this::admit;
 
-    Admission(GroupContext group, FeatureGate features, WaitingClients blocked, Eviction eviction,
-            ProposalQueue proposals, Housekeeping housekeeping) {
+    Admission(
+            GroupContext group,
+            FeatureGate features,
+            WaitingClients blocked,
+            Eviction eviction,
+            ProposalQueue proposals,
+            Housekeeping housekeeping) {
         this.group = group;
         this.features = features;
         this.blocked = blocked;
@@ -47,7 +52,8 @@ final class Admission {
             return;
         }
         housekeeping.changed();
-        String refusal = request.spec().has(CommandFlag.BLOCKING) ? blocked.refusal(group.config.blockedClientsMax())
+        String refusal = request.spec().has(CommandFlag.BLOCKING)
+                ? blocked.refusal(group.config.blockedClientsMax())
                 : features.refusal(request.spec(), args, group.raft);
         if (!group.isOpen()) {
             request.notExecuted(new Request.Refusal.NotLeader(""), args);

@@ -16,6 +16,7 @@ public final class ApplyListeners implements ApplyListener {
     private final Consumer<@Nullable ChangeRecorder> installRecorder;
     /** Replaced on each change, so that a listener may remove itself during a call. */
     private List<ApplyListener> all = List.of();
+
     private KeyEventSink events = KeyEventSink.NONE;
     private KeyChanges.@Nullable Listener keys;
 
@@ -35,7 +36,9 @@ public final class ApplyListeners implements ApplyListener {
     private void install(List<ApplyListener> listeners) {
         events = only(listeners, KeyEventSink.class).orElse(KeyEventSink.NONE);
         keys = only(listeners, KeyChanges.Listener.class).orElse(null);
-        installRecorder.accept(those(listeners, ChangeRecorder.class).reduce(ApplyListeners::nest).orElse(null));
+        installRecorder.accept(those(listeners, ChangeRecorder.class)
+                .reduce(ApplyListeners::nest)
+                .orElse(null));
         all = listeners;
     }
 
@@ -50,9 +53,19 @@ public final class ApplyListeners implements ApplyListener {
     }
 
     private static ChangeRecorder nest(ChangeRecorder outer, ChangeRecorder inner) {
-        return (command, call) -> outer.run(new Command(command.spec(), command.word(),
-                nested -> inner.run(command, nested), command.subcommands(), command.refusal(), command.events(),
-                command.export(), command.runsScript(), command.requires(), command.localState()), call);
+        return (command, call) -> outer.run(
+                new Command(
+                        command.spec(),
+                        command.word(),
+                        nested -> inner.run(command, nested),
+                        command.subcommands(),
+                        command.refusal(),
+                        command.events(),
+                        command.export(),
+                        command.runsScript(),
+                        command.requires(),
+                        command.localState()),
+                call);
     }
 
     KeyEventSink events() {

@@ -157,8 +157,12 @@ final class Batch {
 
     /** Returns the longest time that any of the requests waits for its outcome after the leader has stepped down. */
     long outcomeTimeoutMillis() {
-        return longWrite != null ? 0
-                : Arrays.stream(requests, 0, size).mapToLong(Request::outcomeTimeoutMillis).max().orElse(0);
+        return longWrite != null
+                ? 0
+                : Arrays.stream(requests, 0, size)
+                        .mapToLong(Request::outcomeTimeoutMillis)
+                        .max()
+                        .orElse(0);
     }
 
     int size() {

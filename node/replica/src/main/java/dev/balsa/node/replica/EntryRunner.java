@@ -59,6 +59,7 @@ public final class EntryRunner {
     private ReadyKeys readyForReads;
     /** Cached call for external arguments, which are nearly always the one object that the frontend decodes into. */
     private @Nullable Call guest;
+
     private Consumer<Request> onWaiting = request -> {};
     private Runnable onSearchPaused = () -> {};
     private BooleanSupplier activeExpiry = () -> false;
@@ -69,10 +70,12 @@ public final class EntryRunner {
     private long reportedIndex;
     /** The number of writes applied before the last snapshot was installed. */
     private long earlierWrites;
+
     private final ApplyListeners listeners;
     private final Removals removals;
     /** The time at which the current command started, or the previous one ended. */
     private long startNanos;
+
     private long hits;
     private long misses;
     private boolean answers;
@@ -86,7 +89,11 @@ public final class EntryRunner {
      * @param longReplies streams replies that are too long for one loop iteration
      * @param nanos a monotonic clock, used only for measurements
      */
-    EntryRunner(ReplicaState state, LongReplies longReplies, CommandObserver observer, LongSupplier nanos,
+    EntryRunner(
+            ReplicaState state,
+            LongReplies longReplies,
+            CommandObserver observer,
+            LongSupplier nanos,
             ScriptReach reach) {
         this.longReplies = longReplies;
         this.state = state;
@@ -276,8 +283,7 @@ public final class EntryRunner {
     }
 
     private boolean hasEventsDue() {
-        return listeners.events().wanted() && activeExpiry.getAsBoolean()
-                && keyspace.nextExpiryMillis() <= logMillis();
+        return listeners.events().wanted() && activeExpiry.getAsBoolean() && keyspace.nextExpiryMillis() <= logMillis();
     }
 
     /**
@@ -304,8 +310,10 @@ public final class EntryRunner {
     /** Publishes invalidations to tracking clients before the write is acknowledged. */
     private void publishChanges(@Nullable Request request) {
         KeyChanges noted = keyspace.changes();
-        if (noted != null && noted.publish(request == null ? 0 : request.origin())
-                && request != null && !request.loop().inEventLoop()) {
+        if (noted != null
+                && noted.publish(request == null ? 0 : request.origin())
+                && request != null
+                && !request.loop().inEventLoop()) {
             // Another loop may send the reply before this iteration ends.
             listeners.events().send();
         }
@@ -341,7 +349,8 @@ public final class EntryRunner {
             return false;
         }
         int at = InternalCommand.AS_USER.is(words) ? 4 : 0;
-        return words.count() > at + 1 && words.is(at, "FCALL")
+        return words.count() > at + 1
+                && words.is(at, "FCALL")
                 && scripting.onlyReads(state.scripts(), words.text(at + 1));
     }
 
@@ -468,7 +477,8 @@ public final class EntryRunner {
     }
 
     private void prepareReply(Request request) {
-        reply.protocol(request.protocol()).limit(HeapLimits.REPLY_BYTES)
+        reply.protocol(request.protocol())
+                .limit(HeapLimits.REPLY_BYTES)
                 .spoolTo(request.takesParts() ? spools : null, HeapLimits.STREAMED_FROM_BYTES);
     }
 
@@ -616,10 +626,13 @@ public final class EntryRunner {
 
         @Override
         public void skipped(Skip why, Args words) {
-            batch.request(index).notExecuted(switch (why) {
-                case INCOMPLETE -> new Request.Refusal.Busy("the leader changed during the write");
-                case SESSION_ENDED -> new Request.Refusal.NotLeader("");
-            }, batch.asked(index, words));
+            batch.request(index)
+                    .notExecuted(
+                            switch (why) {
+                                case INCOMPLETE -> new Request.Refusal.Busy("the leader changed during the write");
+                                case SESSION_ENDED -> new Request.Refusal.NotLeader("");
+                            },
+                            batch.asked(index, words));
         }
 
         @Override

@@ -50,8 +50,9 @@ final class Eviction {
             pool.clear();
         }
         this.settings = settings;
-        group.runner.keyspace().accessPolicy(
-                settings.policy().access(), settings.lfuLogFactor(), settings.lfuDecayMinutes());
+        group.runner
+                .keyspace()
+                .accessPolicy(settings.policy().access(), settings.lfuLogFactor(), settings.lfuDecayMinutes());
         group.runner.keyspace().compaction().automatic(environment.compacts());
     }
 
@@ -62,9 +63,11 @@ final class Eviction {
     boolean tryEvict() {
         long over = overBytes();
         // Removals that are in flight are followed by more, so they count as progress.
-        boolean progress = evict(over)
-                || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
-        return progress && group.runner.keyspace().freeBytes() >= group.runner.keyspace().reserveBytes() / 2;
+        boolean progress =
+                evict(over) || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
+        return progress
+                && group.runner.keyspace().freeBytes()
+                        >= group.runner.keyspace().reserveBytes() / 2;
     }
 
     private long overBytes() {
@@ -88,17 +91,20 @@ final class Eviction {
         if (victims.isEmpty()) {
             return false;
         }
-        Args command = InternalCommand.EVICT.args(
-                victims.stream().map(victim -> List.of(victim.name().database, victim.name().key)).toList());
-        proposals.add(new InternalRequest(SPEC, group.loop, response -> {
-            for (EvictionPool.Victim victim : victims) {
-                pool.gone(victim);
-                leavingBytes -= victim.bytes();
-            }
-            if (response instanceof Response.Reply) {
-                evictMore();
-            }
-        }), command);
+        Args command = InternalCommand.EVICT.args(victims.stream()
+                .map(victim -> List.of(victim.name().database, victim.name().key))
+                .toList());
+        proposals.add(
+                new InternalRequest(SPEC, group.loop, response -> {
+                    for (EvictionPool.Victim victim : victims) {
+                        pool.gone(victim);
+                        leavingBytes -= victim.bytes();
+                    }
+                    if (response instanceof Response.Reply) {
+                        evictMore();
+                    }
+                }),
+                command);
         return true;
     }
 

@@ -69,7 +69,8 @@ final class EvictionPool {
     }
 
     /** Returns the best sampled key to evict and marks it as leaving, or returns null if none was found. */
-    @Nullable Victim next(Keyspace keyspace, EvictionPolicy policy, int samples) {
+    @Nullable
+    Victim next(Keyspace keyspace, EvictionPolicy policy, int samples) {
         for (int round = 0; round < ROUNDS; round++) {
             for (int i = 0; i < keyspace.databases(); i++) {
                 if (keyspace.database(i).size() > 0) {

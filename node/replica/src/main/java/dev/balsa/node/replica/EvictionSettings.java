@@ -27,8 +27,8 @@ public record EvictionSettings(EvictionPolicy policy, int samples, int lfuLogFac
             case "maxmemory-policy" ->
                 new EvictionSettings(EvictionPolicy.of(value), samples, lfuLogFactor, lfuDecayMinutes);
             case "maxmemory-samples" ->
-                new EvictionSettings(policy, Math.min(SAMPLES_MAX, Integer.parseInt(value)), lfuLogFactor,
-                        lfuDecayMinutes);
+                new EvictionSettings(
+                        policy, Math.min(SAMPLES_MAX, Integer.parseInt(value)), lfuLogFactor, lfuDecayMinutes);
             case "lfu-log-factor" -> new EvictionSettings(policy, samples, Integer.parseInt(value), lfuDecayMinutes);
             case "lfu-decay-time" -> new EvictionSettings(policy, samples, lfuLogFactor, Integer.parseInt(value));
             default -> throw new IllegalArgumentException(directive);

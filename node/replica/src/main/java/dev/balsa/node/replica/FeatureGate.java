@@ -32,8 +32,9 @@ final class FeatureGate {
     private static final Map<String, Feature> REQUIRED = Commands.TABLE.all().stream()
             .flatMap(command -> Stream.concat(Stream.of(command), command.subcommands().stream()))
             .filter(command -> command.requires() != null)
-            .collect(Collectors.toMap(command -> command.spec().name(),
-                    command -> Objects.requireNonNull(command.requires())));
+            .collect(Collectors.toMap(
+                    command -> command.spec().name(), command -> Objects.requireNonNull(command.requires())));
+
     private static final long POLL_MILLIS = 200;
     /** A query that takes longer is waiting for an unreachable member. */
     private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -47,6 +48,7 @@ final class FeatureGate {
     private ClusterVersion reportedByAll = ClusterVersion.V1;
     /** The lowest version among the members that have responded, even if others have not. */
     private ClusterVersion lowestReported = ClusterVersion.V1;
+
     private boolean asking;
     /** True if the members have been queried since this replica became leader. */
     private boolean asked;
@@ -92,7 +94,8 @@ final class FeatureGate {
 
     private ClusterVersion agreed(RaftGroup log) {
         ClusterVersion logged = runner.state().version();
-        return logged == ClusterVersion.NEWEST ? logged
+        return logged == ClusterVersion.NEWEST
+                ? logged
                 : logged.max(log.leadsAlone() ? environment.version() : reportedByAll);
     }
 
@@ -127,18 +130,19 @@ final class FeatureGate {
         if (!asking && environment.nanos() - askedNanos >= believedNanos) {
             asking = true;
             askingSinceNanos = environment.nanos();
-            var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
-                asking = false;
-                askedNanos = environment.nanos();
-                asked = true;
-                lowestReported = failure == null ? ClusterVersion.ofAdvertised(formats.lowest())
-                        : environment.version();
-                if (failure == null && formats.complete()) {
-                    reportedByAll = reportedByAll.max(lowestReported);
-                }
-                waiting.forEach(executor::execute);
-                waiting.clear();
-            }));
+            var _ = log.memberFormats()
+                    .whenComplete((formats, failure) -> executor.execute(() -> {
+                        asking = false;
+                        askedNanos = environment.nanos();
+                        asked = true;
+                        lowestReported =
+                                failure == null ? ClusterVersion.ofAdvertised(formats.lowest()) : environment.version();
+                        if (failure == null && formats.complete()) {
+                            reportedByAll = reportedByAll.max(lowestReported);
+                        }
+                        waiting.forEach(executor::execute);
+                        waiting.clear();
+                    }));
         }
     }
 
@@ -146,7 +150,8 @@ final class FeatureGate {
     String refusal(CommandSpec spec, Args args, @Nullable RaftGroup log) {
         String refusal = refusal(spec, log);
         return refusal.isEmpty() && log != null && agreed(log).isBelow(Commands.TABLE.since())
-                ? refusalOfParts(spec, args, log) : refusal;
+                ? refusalOfParts(spec, args, log)
+                : refusal;
     }
 
     /** A transaction is refused as a whole, because a command that the log does not know yet would fail alone. */
@@ -154,7 +159,8 @@ final class FeatureGate {
         String refusal = "";
         if (CommitRequest.isOne(spec.name())) {
             try {
-                refusal = refusalOfPart(CommitRequest.of(args, Integer.MAX_VALUE).command(), log);
+                refusal =
+                        refusalOfPart(CommitRequest.of(args, Integer.MAX_VALUE).command(), log);
             } catch (IllegalArgumentException malformed) {
                 // The command itself reports this.
             }
@@ -170,8 +176,9 @@ final class FeatureGate {
 
     private String refusalOfPart(Args part, RaftGroup log) {
         Command command = Commands.TABLE.find(part);
-        return command == null ? "" : command.requires() != null ? refusal(command.spec(), log)
-                : refusalOfParts(command.spec(), part, log);
+        return command == null
+                ? ""
+                : command.requires() != null ? refusal(command.spec(), log) : refusalOfParts(command.spec(), part, log);
     }
 
     private String refusal(CommandSpec spec, @Nullable RaftGroup log) {
@@ -185,19 +192,31 @@ final class FeatureGate {
         }
         boolean finalized = environment.version().supports(feature);
         return switch (feature) {
-            case CLUSTER_CHANGES -> finalized ? "" : "ERR " + environment.version().unfinalizedReason();
+            case CLUSTER_CHANGES ->
+                finalized ? "" : "ERR " + environment.version().unfinalizedReason();
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
-            case TRANSACTIONS -> !leads ? "" : unsupported(feature, asked,
-                    lowestReported.supports(feature) ? "TRYAGAIN" : ErrorCode.NO_TRANSACTIONS.line());
+            case TRANSACTIONS ->
+                !leads
+                        ? ""
+                        : unsupported(
+                                feature,
+                                asked,
+                                lowestReported.supports(feature) ? "TRYAGAIN" : ErrorCode.NO_TRANSACTIONS.line());
             // A frontend can copy the values instead, so its client need not wait for an unreachable member.
-            case TRANSACTION_BRANCHES -> !leads ? ""
-                    : unsupported(feature, asked || isOverdue(), ErrorCode.NO_BRANCHES.line());
+            case TRANSACTION_BRANCHES ->
+                !leads ? "" : unsupported(feature, asked || isOverdue(), ErrorCode.NO_BRANCHES.line());
             case SESSIONS -> leads ? unsupported(feature, asked, "ERR") : "";
-            case FOLLOW, SLOT_MIGRATION -> finalized ? "TRYAGAIN " + cannot(feature.action())
-                    : "ERR " + environment.version().unfinalizedReason();
-            default -> !leads ? "" : finalized ? "TRYAGAIN " + cannot("run '" + spec.name() + "'")
-                    : "ERR '" + spec.name() + "' needs cluster version " + feature.since().number()
-                            + ": run 'balsa cluster finalize-upgrade'";
+            case FOLLOW, SLOT_MIGRATION ->
+                finalized
+                        ? "TRYAGAIN " + cannot(feature.action())
+                        : "ERR " + environment.version().unfinalizedReason();
+            default ->
+                !leads
+                        ? ""
+                        : finalized
+                                ? "TRYAGAIN " + cannot("run '" + spec.name() + "'")
+                                : "ERR '" + spec.name() + "' needs cluster version "
+                                        + feature.since().number() + ": run 'balsa cluster finalize-upgrade'";
         };
     }
 
@@ -207,7 +226,8 @@ final class FeatureGate {
 
     /** A frontend caches {@code code} as "unsupported", so the reply is TRYAGAIN while the members could allow it. */
     private String unsupported(Feature feature, boolean decided, String code) {
-        return decided || !environment.version().supports(feature) ? code + " " + cannot(feature.action())
+        return decided || !environment.version().supports(feature)
+                ? code + " " + cannot(feature.action())
                 : "TRYAGAIN checking whether all members can " + feature.action();
     }
 

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 final class GroupContext {
     private static final long RETRY_MILLIS = 100;
 
-    enum Role { FOLLOWER, LEADER, CLOSED }
+    enum Role {
+        FOLLOWER,
+        LEADER,
+        CLOSED
+    }
 
     final String name;
     final SlotGroupConfig config;
@@ -32,9 +36,15 @@ final class GroupContext {
 
     /** Null until the log has been opened. Other threads read it to learn the leadership. */
     volatile @Nullable RaftGroup raft;
+
     private Role role = Role.FOLLOWER;
 
-    GroupContext(String name, SlotGroupConfig config, EventLoop loop, GroupEnvironment environment, EntryRunner runner,
+    GroupContext(
+            String name,
+            SlotGroupConfig config,
+            EventLoop loop,
+            GroupEnvironment environment,
+            EntryRunner runner,
             long seed) {
         this.name = name;
         this.config = config;
@@ -71,13 +81,15 @@ final class GroupContext {
      */
     MemoryBudget budget(int entriesInFlight) {
         long free = Math.min(environment.freeMemoryBytes(), runner.keyspace().freeBytes());
-        return new MemoryBudget(Math.max(MemoryBudget.UNIT_BYTES, free / 2 / (1 + entriesInFlight)),
+        return new MemoryBudget(
+                Math.max(MemoryBudget.UNIT_BYTES, free / 2 / (1 + entriesInFlight)),
                 Math.max(MemoryBudget.UNIT_BYTES, HeapLimits.WORKING_BYTES - Math.max(0, environment.overHeapBytes())));
     }
 
     /** Returns whether an open snapshot of this group retains so much that the data must not grow until it closes. */
     boolean isShortOfMemory() {
-        return runner.keyspace().snapshotOpen() && runner.keyspace().leavingBytes() > MemoryBudget.UNIT_BYTES
+        return runner.keyspace().snapshotOpen()
+                && runner.keyspace().leavingBytes() > MemoryBudget.UNIT_BYTES
                 && environment.holdsTooMuch();
     }
 
@@ -88,11 +100,14 @@ final class GroupContext {
     /** Retries a proposal of the leader itself, which a busy or full log has refused, if this replica still leads. */
     void retry(Runnable proposal) {
         if (leads()) {
-            var _ = loop.schedule(() -> applied.execute(() -> {
-                if (leads()) {
-                    proposal.run();
-                }
-            }), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(
+                    () -> applied.execute(() -> {
+                        if (leads()) {
+                            proposal.run();
+                        }
+                    }),
+                    RETRY_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -21,6 +21,7 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
     private static final int HALF_LIFE = 1 << 14;
     /** Caps a sample, so that a command that was preempted does not distort slot placement. */
     private static final long SAMPLE_MAX_NANOS = 100_000;
+
     private static final int KEY_MAX = 64;
 
     private final CommandObserver next;
@@ -115,7 +116,8 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
     /** Returns the current totals. Thread-safe. */
     public Counters counters() {
         long id = thread;
-        return new Counters(workNanos, id, id == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(id));
+        return new Counters(
+                workNanos, id, id == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(id));
     }
 
     /**
@@ -125,7 +127,9 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
      *     exceeding it
      */
     public Heat heat(BitSet held, double share) {
-        double all = heat.length == 0 ? 0 : held.stream().mapToDouble(slot -> heat[slot]).sum();
+        double all = heat.length == 0
+                ? 0
+                : held.stream().mapToDouble(slot -> heat[slot]).sum();
         BitSet slots = new BitSet();
         if (all == 0) {
             return new Heat(0, 0, "", slots);
@@ -138,7 +142,9 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
                 left -= heat[slot];
             }
         }
-        int top = held.stream().reduce((one, other) -> heat[other] > heat[one] ? other : one).orElse(0);
+        int top = held.stream()
+                .reduce((one, other) -> heat[other] > heat[one] ? other : one)
+                .orElse(0);
         return new Heat(top, heat[top] / all, top == hottest ? hottestKey : "", slots);
     }
 }

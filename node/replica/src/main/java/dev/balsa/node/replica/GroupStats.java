@@ -61,7 +61,10 @@ public record GroupStats(
             long expiring = withExpiry + other.withExpiry;
             double sum = (double) withExpiry * (double) meanExpiryMillis
                     + (double) other.withExpiry * (double) other.meanExpiryMillis;
-            return new Keys(count + other.count, expiring, withFieldExpiry + other.withFieldExpiry,
+            return new Keys(
+                    count + other.count,
+                    expiring,
+                    withFieldExpiry + other.withFieldExpiry,
                     expiring == 0 ? 0 : Math.round(sum / (double) expiring));
         }
 
@@ -95,7 +98,10 @@ public record GroupStats(
         List<Keys> keys = new ArrayList<>(state.keyspace().databases());
         for (int i = 0; i < state.keyspace().databases(); i++) {
             Database database = state.keyspace().database(i);
-            keys.add(new Keys(database.size(), database.sizeWithExpiry(), database.sizeWithFieldExpiry(),
+            keys.add(new Keys(
+                    database.size(),
+                    database.sizeWithExpiry(),
+                    database.sizeWithFieldExpiry(),
                     database.meanExpiryMillis()));
         }
         return new GroupStats(
@@ -116,8 +122,12 @@ public record GroupStats(
                 runner.misses(),
                 runner.removals().failures(),
                 state.marks().size(),
-                new Scripts(state.scripts().size(), state.scripts().libraries().size(), runner.functions(),
-                        state.scripts().bytes() + state.keyspace().libraries().bytes(), state.scripts().evicted()),
+                new Scripts(
+                        state.scripts().size(),
+                        state.scripts().libraries().size(),
+                        runner.functions(),
+                        state.scripts().bytes() + state.keyspace().libraries().bytes(),
+                        state.scripts().evicted()),
                 state.indexes().catalog().indexes().size(),
                 state.indexes().lacksMemory(),
                 state.slots().version(),

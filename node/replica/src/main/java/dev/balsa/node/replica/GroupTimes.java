@@ -75,7 +75,8 @@ public final class GroupTimes implements StepTimes {
     }
 
     /** Returns the timestamps from the last call of {@link #committed}. Must be called on the same thread. */
-    @Nullable Way committedWay() {
+    @Nullable
+    Way committedWay() {
         return committed;
     }
 
@@ -95,7 +96,11 @@ public final class GroupTimes implements StepTimes {
         long agreed = Math.max(left, way.agreed - arrivedNanos);
         long syncBegan = Math.clamp(way.syncBegan - arrivedNanos, left, agreed);
         long syncEnded = Math.clamp(way.syncEnded - arrivedNanos, syncBegan, agreed);
-        return new Steps(left, syncBegan - left, syncEnded - syncBegan, agreed - syncEnded,
+        return new Steps(
+                left,
+                syncBegan - left,
+                syncEnded - syncBegan,
+                agreed - syncEnded,
                 Math.max(0, beganNanos - arrivedNanos - agreed));
     }
 }

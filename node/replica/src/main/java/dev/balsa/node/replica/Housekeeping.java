@@ -30,8 +30,10 @@ final class Housekeeping {
         background.onSlice(timer::changed);
         background.add(BackgroundWork.of(this::hasExpiredKeys, this::removeExpiredKeys));
         background.add(indexing);
-        background.add(BackgroundWork.of(() -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
-        background.add(BackgroundWork.paced(() -> runner.keyspace().compaction().hasWork(),
+        background.add(BackgroundWork.of(
+                () -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
+        background.add(BackgroundWork.paced(
+                () -> runner.keyspace().compaction().hasWork(),
                 () -> runner.keyspace().compaction().step(STEP)));
     }
 
@@ -81,7 +83,9 @@ final class Housekeeping {
     }
 
     private boolean hasExpiredKeys() {
-        met |= expiry == Expiry.WHEN_MET && !runner.state().source().isFollowed() && runner.keyspace().sawExpired();
+        met |= expiry == Expiry.WHEN_MET
+                && !runner.state().source().isFollowed()
+                && runner.keyspace().sawExpired();
         return (isActive() || met) && runner.keyspace().nextExpiryMillis() <= runner.logMillis();
     }
 

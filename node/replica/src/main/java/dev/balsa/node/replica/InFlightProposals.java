@@ -50,6 +50,7 @@ final class InFlightProposals {
         private final long term;
         /** True if the entry may take effect without being delivered to this replica. */
         private boolean outOfSight;
+
         private boolean deposed;
         private boolean asking;
         private long untilNanos;
@@ -73,8 +74,7 @@ final class InFlightProposals {
      * @param onAbandoned called when Raft has abandoned an entry, which then confirms no read
      * @param onFailed called when the requests of an entry must be failed
      */
-    InFlightProposals(GroupContext group, Consumer<RaftFailure> onAbandoned,
-            BiConsumer<Entry, RaftFailure> onFailed) {
+    InFlightProposals(GroupContext group, Consumer<RaftFailure> onAbandoned, BiConsumer<Entry, RaftFailure> onFailed) {
         this.loop = group.loop;
         this.applied = group.applied;
         this.nanos = group.runner::nanos;
@@ -106,7 +106,8 @@ final class InFlightProposals {
     }
 
     /** Removes and returns the local proposal that matches a committed log entry, or returns null if there is none. */
-    @Nullable Entry take(ByteBuffer data, @Nullable Proposal proposal) {
+    @Nullable
+    Entry take(ByteBuffer data, @Nullable Proposal proposal) {
         if (proposal instanceof Entry entry) {
             inFlight.remove(entry);
             return entry;
@@ -161,7 +162,9 @@ final class InFlightProposals {
             entry.log.readIndex(new RaftGroup.ReadDone() {
                 @Override
                 public void ready(long index) {
-                    applied.execute(() -> decide(entry, new RaftFailure.NotLeader(entry.log.leadership().leader())));
+                    applied.execute(() -> decide(
+                            entry,
+                            new RaftFailure.NotLeader(entry.log.leadership().leader())));
                 }
 
                 @Override

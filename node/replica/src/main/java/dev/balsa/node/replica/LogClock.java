@@ -19,6 +19,7 @@ final class LogClock {
     private long readNanos = Long.MIN_VALUE;
     /** The start of half-speed mode. The mode is active only while {@code slowMillis} equals {@code lastMillis}. */
     private long slowFromMillis;
+
     private long slowFromNanos;
     private long slowMillis = Long.MIN_VALUE;
 

@@ -23,6 +23,7 @@ public final class LongReplies {
     private static final Logger LOG = LoggerFactory.getLogger(LongReplies.class);
     /** A writer that has grown beyond this size for a large element is replaced. */
     private static final int KEPT_BYTES = 256 << 10;
+
     private static final int SPOOL_SLICE_BYTES = 128 << 10;
     /** The most memory retained for clients that read a large value while it is being modified. */
     private static final long HELD_BACK_MAX_BYTES = 256L << 20;
@@ -55,18 +56,22 @@ public final class LongReplies {
     /** Sends a reply that has left the heap, and then its remaining slices, if any. */
     void begin(Request request, ReplySpool spool, @Nullable SlicedReply rest) {
         boolean[] spooled = {true};
-        LongReply reply = new LongReply(request, new SlicedReply((slice, _) -> {
-            if (!spooled[0]) {
-                return Objects.requireNonNull(rest).next(slice);
-            }
-            spooled[0] = spool.next(slice, SPOOL_SLICE_BYTES);
-            return spooled[0] || rest != null;
-        }, () -> {
-            spool.close();
-            if (rest != null) {
-                rest.close();
-            }
-        }));
+        LongReply reply = new LongReply(
+                request,
+                new SlicedReply(
+                        (slice, _) -> {
+                            if (!spooled[0]) {
+                                return Objects.requireNonNull(rest).next(slice);
+                            }
+                            spooled[0] = spool.next(slice, SPOOL_SLICE_BYTES);
+                            return spooled[0] || rest != null;
+                        },
+                        () -> {
+                            spool.close();
+                            if (rest != null) {
+                                rest.close();
+                            }
+                        }));
         open.add(reply);
         reply.slice();
     }
@@ -97,6 +102,7 @@ public final class LongReplies {
         private boolean wanted;
         /** True if more slices follow. */
         private boolean more;
+
         private boolean ended;
 
         LongReply(Request request, SlicedReply rest) {

@@ -41,6 +41,7 @@ final class LongWrites {
         private int sent;
         /** True while a version query, a part or the final command is in flight. */
         private boolean busy;
+
         private boolean running;
 
         private Write(Request request, Args args, long id) {
@@ -147,7 +148,8 @@ final class LongWrites {
     }
 
     private boolean mayUseParts(RaftGroup log) {
-        return features.allows(Feature.LONG_COMMANDS, log) || group.runner.state().longCommand().everUsed();
+        return features.allows(Feature.LONG_COMMANDS, log)
+                || group.runner.state().longCommand().everUsed();
     }
 
     private void ask(Write write, RaftGroup log) {
@@ -164,9 +166,12 @@ final class LongWrites {
     private void sendWhole(Write write) {
         finished(write);
         if (write.bytes() > OLD_MAX_BYTES) {
-            Refusals.error(write.request, "ERR command of " + write.bytes() + " bytes exceeds the limit of "
-                    + OLD_MAX_BYTES + " that applies while a member of its group runs an older release, is at cluster"
-                    + " version 1 (see 'balsa cluster finalize-upgrade'), or has not responded to this leader");
+            Refusals.error(
+                    write.request,
+                    "ERR command of " + write.bytes() + " bytes exceeds the limit of "
+                            + OLD_MAX_BYTES
+                            + " that applies while a member of its group runs an older release, is at cluster"
+                            + " version 1 (see 'balsa cluster finalize-upgrade'), or has not responded to this leader");
         } else {
             proposals.add(write.request, write.args);
         }

@@ -15,15 +15,14 @@ import java.util.concurrent.TimeUnit;
 final class LoopTurn {
     private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final MethodHandle READ = step("runIo", MethodType.methodType(int.class));
-    private static final MethodHandle TASKS =
-            step("runAllTasks", MethodType.methodType(boolean.class, long.class));
+    private static final MethodHandle TASKS = step("runAllTasks", MethodType.methodType(boolean.class, long.class));
 
     private LoopTurn() {}
 
     private static MethodHandle step(String name, MethodType type) {
         try {
-            Class<?> owner = type.parameterCount() == 0 ? SingleThreadIoEventLoop.class
-                    : SingleThreadEventExecutor.class;
+            Class<?> owner =
+                    type.parameterCount() == 0 ? SingleThreadIoEventLoop.class : SingleThreadEventExecutor.class;
             return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVirtual(owner, name, type);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported Netty version: event loop method not found", e);

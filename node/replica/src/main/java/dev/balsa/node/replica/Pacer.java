@@ -29,10 +29,13 @@ final class Pacer {
         }
         if (!timerSet) {
             timerSet = true;
-            var _ = group.loop.schedule(() -> {
-                timerSet = false;
-                onDue.run();
-            }, wait, TimeUnit.NANOSECONDS);
+            var _ = group.loop.schedule(
+                    () -> {
+                        timerSet = false;
+                        onDue.run();
+                    },
+                    wait,
+                    TimeUnit.NANOSECONDS);
         }
         return false;
     }

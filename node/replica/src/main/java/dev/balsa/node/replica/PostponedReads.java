@@ -15,6 +15,7 @@ final class PostponedReads {
     private final List<Read> reads = new ArrayList<>();
     /** The time of the first read of each connection. */
     private final Map<Long, Long> clients = new HashMap<>();
+
     private long bytes;
     private long earliestMillis = Long.MAX_VALUE;
 

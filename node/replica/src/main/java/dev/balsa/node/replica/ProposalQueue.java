@@ -34,6 +34,7 @@ final class ProposalQueue {
     private long waitingBytes;
     /** A moving average of the time of a costly command. */
     private long costlyNanos = ENTRY_NANOS / 4;
+
     private boolean flushScheduled;
     /** True from {@link #tick} until an entry of this leader is applied. */
     private boolean tickPending;
@@ -124,7 +125,9 @@ final class ProposalQueue {
 
     private Batch openBatch(int bytes) {
         Batch last = waiting.peekLast();
-        if (last == null || isFullOfWork(last) || last.size() >= group.config.entryMaxCommands()
+        if (last == null
+                || isFullOfWork(last)
+                || last.size() >= group.config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > group.config.entryMaxBytes()) {
             last = group.batches.take().under(group.runner.state().slots().version());
             waiting.add(last);
@@ -156,9 +159,12 @@ final class ProposalQueue {
             return; // Opening the log, or the end of the script's entry, schedules the next flush.
         }
         long roundTripNanos = group.log().roundTripNanos();
-        int window = group.config.entriesInFlightMax() > 0 ? group.config.entriesInFlightMax()
+        int window = group.config.entriesInFlightMax() > 0
+                ? group.config.entriesInFlightMax()
                 : Window.ofEntries(roundTripNanos);
-        while (mayPropose() && inFlight.size() < window && !waiting.isEmpty()
+        while (mayPropose()
+                && inFlight.size() < window
+                && !waiting.isEmpty()
                 && pacer.trySend(inFlight.isEmpty() || waiting.size() > 1 ? 0 : Window.entryGapNanos(roundTripNanos))) {
             propose(waiting.remove());
         }

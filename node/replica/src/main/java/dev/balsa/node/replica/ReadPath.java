@@ -42,8 +42,10 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
         if (index == ReadRound.NO_INDEX) {
             reads.add(request, args);
             proposals.scheduleFlush();
-        } else if (index > group.runner.appliedIndex() || request.followsRead() && reads.hasIndexed()
-                || request.spec().has(CommandFlag.COSTLY) || ScriptReach.mayTakeLong(request.spec())) {
+        } else if (index > group.runner.appliedIndex()
+                || request.followsRead() && reads.hasIndexed()
+                || request.spec().has(CommandFlag.COSTLY)
+                || ScriptReach.mayTakeLong(request.spec())) {
             reads.add(request, args, index);
         } else {
             runNow(request, args);
@@ -71,7 +73,8 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
 
     /** The term may have changed while the request was queued. */
     private boolean isConfirmed(Request request) {
-        return request.confirmedTerm() != 0 && request.confirmedTerm() == group.log().leadership().term();
+        return request.confirmedTerm() != 0
+                && request.confirmedTerm() == group.log().leadership().term();
     }
 
     private long followerIndex(Request request, Args args) {
@@ -87,7 +90,8 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
     /** A leader of an earlier release would not wait for a lease. */
     private long leaseTerm(LocalReads log, boolean asLeader) {
         return log.mode() != LeasePolicy.Mode.QUORUM && group.runner.state().supports(Feature.LEASES)
-                ? log.leaseTerm(asLeader) : 0;
+                ? log.leaseTerm(asLeader)
+                : 0;
     }
 
     private void onLeased(long index) {

@@ -19,6 +19,7 @@ final class ReadRound {
     long index = NO_INDEX;
     /** True if the last read is costly. It then ends a task, so that the loop can serve its sockets. */
     boolean costly;
+
     boolean answered;
 
     ReadRound(Batch reads) {

@@ -32,11 +32,13 @@ final class ReadRounds {
     private Batch waiting;
     /** The last {@link ReadRound#number} that was assigned, that needs a round, and that a round covers. */
     private long numbered;
+
     private long wanted;
     private long covered;
     private int roundsInFlight;
     /** The pending reads that have a read index: their parts, their size, and the highest index. */
     private int indexed;
+
     private long indexedBytes;
     private long lastIndex;
     private boolean drainScheduled;
@@ -98,7 +100,10 @@ final class ReadRounds {
     void add(Request request, Args args, long index) {
         ReadRound last = pending.peekLast();
         long effective = hasIndexed() ? Math.max(index, lastIndex) : index;
-        if (last == null || last.costly || last.index != effective || last.number <= covered
+        if (last == null
+                || last.costly
+                || last.index != effective
+                || last.number <= covered
                 || last.entryMillis != ReadRound.NO_ENTRY) {
             last = append(group.batches.take());
             setIndex(last, effective);
@@ -169,15 +174,18 @@ final class ReadRounds {
         if (!timerSet && hasIndexed()) {
             timerSet = true;
             long newest = numbered;
-            var _ = group.loop.schedule(() -> {
-                timerSet = false;
-                ReadRound oldest = firstIndexed();
-                if (oldest != null && oldest.number <= newest) {
-                    wanted = numbered;
-                    onRoundWanted.run();
-                }
-                setTimer();
-            }, INDEX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = group.loop.schedule(
+                    () -> {
+                        timerSet = false;
+                        ReadRound oldest = firstIndexed();
+                        if (oldest != null && oldest.number <= newest) {
+                            wanted = numbered;
+                            onRoundWanted.run();
+                        }
+                        setTimer();
+                    },
+                    INDEX_WAIT_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -199,7 +207,8 @@ final class ReadRounds {
 
     /** Starts a round for all waiting reads, unless too many are in flight. */
     void startIfPossible(RaftGroup raft) {
-        if (!wantsRound() || roundsInFlight >= Window.ofReadRounds(raft.roundTripNanos())
+        if (!wantsRound()
+                || roundsInFlight >= Window.ofReadRounds(raft.roundTripNanos())
                 || !pacer.trySend(roundsInFlight == 0 ? 0 : Window.roundGapNanos(raft.roundTripNanos()))) {
             return;
         }

@@ -42,7 +42,9 @@ final class ReadRunner {
      */
     private long followerMillis() {
         boolean leases = group.log().localReads().mode() == LeasePolicy.Mode.REPLICA_LEASE;
-        return Math.max(group.unapplied.newestMillis(), leases ? group.environment.wallMillis().getAsLong() : 0);
+        return Math.max(
+                group.unapplied.newestMillis(),
+                leases ? group.environment.wallMillis().getAsLong() : 0);
     }
 
     /** Runs one read that has just arrived. */

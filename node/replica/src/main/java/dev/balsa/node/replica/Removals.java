@@ -82,8 +82,11 @@ public final class Removals implements KeyspaceListener {
     public void failed(String command, RuntimeException why) {
         failures++;
         if (failed.add(command)) {
-            LOG.error("command {} failed with an internal error; further failures of this command are counted but not"
-                    + " logged", command, why);
+            LOG.error(
+                    "command {} failed with an internal error; further failures of this command are counted but not"
+                            + " logged",
+                    command,
+                    why);
         }
     }
 

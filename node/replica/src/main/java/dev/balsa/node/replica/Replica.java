@@ -85,7 +85,11 @@ public final class Replica implements AutoCloseable {
     /** @param self the Raft address of this node */
     @SuppressWarnings("NullAway.Init")
     public Replica(
-            ClusterMap.Group spec, SlotGroupConfig config, EventLoop loop, Surroundings shared, String self,
+            ClusterMap.Group spec,
+            SlotGroupConfig config,
+            EventLoop loop,
+            Surroundings shared,
+            String self,
             long seed) {
         this.spec = spec;
         this.held = spec.slotSet();
@@ -115,7 +119,8 @@ public final class Replica implements AutoCloseable {
                         },
                         self,
                         shared.onFailure()));
-        this.census = new KeyCensus(loop, slots::keyspace, slots::leads, () -> !slots.scripts().isRunning());
+        this.census = new KeyCensus(
+                loop, slots::keyspace, slots::leads, () -> !slots.scripts().isRunning());
     }
 
     /** Returns the state machine with which the log of this replica must be started. */
@@ -369,14 +374,17 @@ public final class Replica implements AutoCloseable {
             return CompletableFuture.completedFuture(false);
         }
         // The successor could commit nothing until the leases have expired, so writes continue here until then.
-        return raft.localReads().suspendLeases()
+        return raft.localReads()
+                .suspendLeases()
                 .thenCompose(_ -> pauseWrites().orTimeout(QUIET_MAX_MILLIS, TimeUnit.MILLISECONDS))
                 .thenCompose(done -> raft.transferLeadership(raftAddress))
-                .whenCompleteAsync((moved, failure) -> {
-                    slots.release();
-                    raft.localReads().resumeLeases();
-                    transferringLeadership.set(false);
-                }, loop());
+                .whenCompleteAsync(
+                        (moved, failure) -> {
+                            slots.release();
+                            raft.localReads().resumeLeases();
+                            transferringLeadership.set(false);
+                        },
+                        loop());
     }
 
     /** Returns the Raft address of the live, eligible member with the longest log, or null if there is none. */
@@ -445,8 +453,8 @@ public final class Replica implements AutoCloseable {
         CompletableFuture<Digest> result = new CompletableFuture<>();
         loop().execute(() -> {
             if (slots.scripts().isRunning() || !views.tryOpen()) {
-                result.completeExceptionally(new IllegalStateException(
-                        "a script or a snapshot is in progress: try again"));
+                result.completeExceptionally(
+                        new IllegalStateException("a script or a snapshot is in progress: try again"));
                 return;
             }
             long index = slots.runner().appliedIndex();
@@ -475,8 +483,7 @@ public final class Replica implements AutoCloseable {
         CompletableFuture<View> result = new CompletableFuture<>();
         loop().execute(() -> {
             if (slots.scripts().isRunning() || !views.tryOpen()) {
-                result.completeExceptionally(
-                        new IllegalStateException("a script or a snapshot is in progress"));
+                result.completeExceptionally(new IllegalStateException("a script or a snapshot is in progress"));
                 return;
             }
             StateSnapshot data = state().snapshot();
@@ -550,9 +557,10 @@ public final class Replica implements AutoCloseable {
     @Override
     public void close() {
         loop().submit(() -> {
-            census.close();
-            slots.close();
-        }).syncUninterruptibly();
+                    census.close();
+                    slots.close();
+                })
+                .syncUninterruptibly();
         raft.close();
         loop().submit(machine::close).syncUninterruptibly();
     }

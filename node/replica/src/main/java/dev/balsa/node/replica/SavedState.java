@@ -23,7 +23,12 @@ public final class SavedState {
      * @param writesAtLast the number of writes applied when the last snapshot started
      * @param count the number of snapshots written by this process
      */
-    public record View(long lastMillis, boolean lastOk, long lastTookMillis, long runningSinceMillis, long writesAtLast,
+    public record View(
+            long lastMillis,
+            boolean lastOk,
+            long lastTookMillis,
+            long runningSinceMillis,
+            long writesAtLast,
             long count) {}
 
     public synchronized View view() {

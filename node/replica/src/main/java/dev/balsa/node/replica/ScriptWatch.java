@@ -38,10 +38,12 @@ import org.jspecify.annotations.Nullable;
 final class ScriptWatch {
     /** After this time the script yields to the loop, which also serves other groups and the links between members. */
     private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final long TURNS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long WORD_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A replica that has had no leader for this long, and is not a member, was removed from its group. */
     private static final long REMOVED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String UNKILLABLE = "UNKILLABLE Sorry the script already executed write commands against the"
             + " dataset. You can either wait the script termination or kill the server in a hard way using the SHUTDOWN"
@@ -57,6 +59,7 @@ final class ScriptWatch {
     private final List<Request> killers = new ArrayList<>();
     /** Requests that arrived during the script, before the busy threshold. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
     private @Nullable RaftGroup log;
     private @Nullable RunningScript script;
     private volatile boolean busy;
@@ -66,6 +69,7 @@ final class ScriptWatch {
     private volatile boolean logged;
     /** Whether a script outside the log ends when it resumes. */
     private boolean killed;
+
     private boolean closed;
     private long beganNanos;
     private long turnNanos;
@@ -106,8 +110,8 @@ final class ScriptWatch {
         }
     }
 
-    ScriptWatch(ScriptNesting nesting, ScriptSettings settings, LogClock clock, SeedSequence seeds,
-            ApplyQueue applied) {
+    ScriptWatch(
+            ScriptNesting nesting, ScriptSettings settings, LogClock clock, SeedSequence seeds, ApplyQueue applied) {
         this.nesting = nesting;
         this.settings = settings;
         this.clock = clock;
@@ -293,8 +297,7 @@ final class ScriptWatch {
 
     /** Returns whether memory request number {@code times} of a script is granted. The leader's free heap decides. */
     boolean mayGrow(RunningScript running, long times, long bytes) {
-        return ScriptVerdicts.isGo(
-                answer(running, -times, () -> ScriptVerdicts.word(FreeHeap.has(bytes))));
+        return ScriptVerdicts.isGo(answer(running, -times, () -> ScriptVerdicts.word(FreeHeap.has(bytes))));
     }
 
     private void say(RunningScript running, boolean mayWrite) {
@@ -354,8 +357,10 @@ final class ScriptWatch {
     }
 
     private static void refuse(RunningScript running, Request request) {
-        Refusals.error(request, "BUSY Redis is busy running a script. You can only call "
-                + (running.isFunction() ? "FUNCTION" : "SCRIPT") + " KILL or SHUTDOWN NOSAVE.");
+        Refusals.error(
+                request,
+                "BUSY Redis is busy running a script. You can only call "
+                        + (running.isFunction() ? "FUNCTION" : "SCRIPT") + " KILL or SHUTDOWN NOSAVE.");
     }
 
     private void end(RunningScript running, Request request) {

@@ -37,8 +37,13 @@ public final class SlotGroup implements Backend {
     private final SharedSettings.OnTheWay settings;
 
     /** @param seed the start of this process's sequence of entry seeds */
-    public SlotGroup(String name, SlotGroupConfig config, EventLoop loop, GroupEnvironment environment,
-            EntryRunner runner, long seed) {
+    public SlotGroup(
+            String name,
+            SlotGroupConfig config,
+            EventLoop loop,
+            GroupEnvironment environment,
+            EntryRunner runner,
+            long seed) {
         this.name = name;
         this.runner = runner;
         group = new GroupContext(name, config, loop, environment, runner, seed);
@@ -175,8 +180,11 @@ public final class SlotGroup implements Backend {
         proposals.apply(index, term, data, proposal);
         settings.applied(proposal);
         group.scripts.verdicts().applied(data);
-        runner.longReplies().limit(keyspace().space().deferredBytes() + keyspace().strings().deferredBytes(),
-                keyspace().space().trackingBytes());
+        runner.longReplies()
+                .limit(
+                        keyspace().space().deferredBytes()
+                                + keyspace().strings().deferredBytes(),
+                        keyspace().space().trackingBytes());
         group.clock.applied(runner.logMillis());
         housekeeping.changed();
         eviction.evictMore();
@@ -210,7 +218,8 @@ public final class SlotGroup implements Backend {
         group.become(GroupContext.Role.FOLLOWER);
         runner.endReads();
         runner.answers(false);
-        proposals.refuseAll(new RaftFailure.NotLeader(group.raft == null ? null : group.raft.leadership().leader()));
+        proposals.refuseAll(new RaftFailure.NotLeader(
+                group.raft == null ? null : group.raft.leadership().leader()));
         locks().refuseAll();
         features.stop();
         proposals.signalIfIdle();

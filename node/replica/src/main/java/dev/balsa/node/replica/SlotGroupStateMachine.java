@@ -47,6 +47,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final CommandGuard guard;
     /** Whether a snapshot is being written. Owned by the loop. */
     private boolean saving;
+
     private volatile long term;
     /** Whether an entry was abandoned, so that only a snapshot or a restart can rebuild the state. */
     private volatile boolean abandoned;
@@ -201,7 +202,10 @@ public final class SlotGroupStateMachine implements StateMachine {
                 StateSnapshot view = group.state().snapshot();
                 saved.writing(System.currentTimeMillis(), group.runner().appliedWrites());
                 var options = new SnapshotFiles.SaveOptions(
-                        System.currentTimeMillis(), group.state().usedBytes(), compress, snapshotBytesPerSecondMax,
+                        System.currentTimeMillis(),
+                        group.state().usedBytes(),
+                        compress,
+                        snapshotBytesPerSecondMax,
                         group.context().environment::holdsTooMuch);
                 background.execute(() -> write(directory, view, options, done));
                 saving = true;
@@ -264,7 +268,9 @@ public final class SlotGroupStateMachine implements StateMachine {
         Path file = directory.resolve(SnapshotFiles.FILE);
         ReplicaState loading = emptyState.get();
         try {
-            long logMillis = SnapshotFiles.load(directory, loading,
+            long logMillis = SnapshotFiles.load(
+                    directory,
+                    loading,
                     (bytes, _) -> group.context().environment.loading(file, bytes));
             onLoopAndWait(() -> {
                 group.state().close();

@@ -41,6 +41,7 @@ final class SlotLockQueue {
     private final BitSet taken = new BitSet();
     /** The connections of the queued commands. */
     private final Set<Long> clients = new HashSet<>();
+
     private boolean allTaken;
     private long bytes;
     private long changes;
@@ -87,7 +88,10 @@ final class SlotLockQueue {
     /** Returns true if the queue has taken over the request, which it will admit again itself. */
     boolean tryIntercept(Request request, Args args) {
         boolean prepares = TransactionMessages.Prepare.isOne(request.spec().name());
-        if (!prepares && !commitsWait && group.runner.state().transactions().isEmpty() && waiting.isEmpty()
+        if (!prepares
+                && !commitsWait
+                && group.runner.state().transactions().isEmpty()
+                && waiting.isEmpty()
                 && underWay.isEmpty()) {
             return false;
         }
@@ -140,8 +144,10 @@ final class SlotLockQueue {
 
     /** An internal message without slots may pass, because it may be the one that releases the lock. */
     private boolean wouldOvertake(Request request, Needs needs) {
-        return request.isPipelined() && clients.contains(request.clientId())
-                && (needs.count > 0 || !InternalCommand.isInternal(request.spec().name()));
+        return request.isPipelined()
+                && clients.contains(request.clientId())
+                && (needs.count > 0
+                        || !InternalCommand.isInternal(request.spec().name()));
     }
 
     private void enqueue(Waiting one) {
@@ -178,10 +184,13 @@ final class SlotLockQueue {
     private void setTimer() {
         if (!timed) {
             timed = true;
-            var _ = group.loop.schedule(() -> {
-                timed = false;
-                goOn();
-            }, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = group.loop.schedule(
+                    () -> {
+                        timed = false;
+                        goOn();
+                    },
+                    POLL_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 

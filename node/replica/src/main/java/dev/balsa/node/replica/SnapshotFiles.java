@@ -42,8 +42,8 @@ public final class SnapshotFiles {
      * @param compress whether long strings are compressed
      * @param urgent see {@link Pace}
      */
-    record SaveOptions(long createdMillis, long usedBytes, boolean compress, long bytesPerSecondMax,
-            BooleanSupplier urgent) {
+    record SaveOptions(
+            long createdMillis, long usedBytes, boolean compress, long bytesPerSecondMax, BooleanSupplier urgent) {
         SaveOptions(long createdMillis, long usedBytes, boolean compress, long bytesPerSecondMax) {
             this(createdMillis, usedBytes, compress, bytesPerSecondMax, () -> false);
         }

@@ -31,6 +31,7 @@ final class UnappliedWrites {
     private long[] bySlot = {};
     /** The last entry that may touch any slot, that may block a move, and that has any data. */
     private long ofAllSlots;
+
     private long ofMoves;
     private long ofAny;
     private long term;
@@ -144,7 +145,9 @@ final class UnappliedWrites {
             return 0;
         }
         // Any push may serve a blocked BLMOVE, which then writes its destination.
-        if (ofAllSlots > appliedIndex || ofMoves > appliedIndex || state.waiters().hasMoves()
+        if (ofAllSlots > appliedIndex
+                || ofMoves > appliedIndex
+                || state.waiters().hasMoves()
                 || footprint.of(read).all) {
             return ofAny;
         }

@@ -23,11 +23,13 @@ final class WaitingClients {
     /** The limit for the total size of blocked commands, regardless of their number. */
     private static final long BYTES_MAX = 256L << 20;
 
-    private static final CommandSpec UNBLOCK =
-            Objects.requireNonNull(Commands.TABLE.find(InternalCommand.UNBLOCK.args())).spec();
+    private static final CommandSpec UNBLOCK = Objects.requireNonNull(
+                    Commands.TABLE.find(InternalCommand.UNBLOCK.args()))
+            .spec();
 
-    private static final CommandSpec RECHECK =
-            Objects.requireNonNull(Commands.TABLE.find(InternalCommand.RECHECK.args())).spec();
+    private static final CommandSpec RECHECK = Objects.requireNonNull(
+                    Commands.TABLE.find(InternalCommand.RECHECK.args()))
+            .spec();
     private static final long RECHECK_RETRY_MILLIS = 1_000;
 
     private final EventLoop loop;
@@ -49,7 +51,8 @@ final class WaitingClients {
     /** Returns the error for a blocking command that exceeds a limit, or an empty string. */
     String refusal(int clientsMax) {
         Waiters waiters = runner.state().waiters();
-        return runner.waiting() < clientsMax && waiters.bytes() < BYTES_MAX ? ""
+        return runner.waiting() < clientsMax && waiters.bytes() < BYTES_MAX
+                ? ""
                 : Backend.TOO_MANY_BLOCKED + " (blocked-clients-max " + clientsMax + ")";
     }
 
@@ -90,11 +93,14 @@ final class WaitingClients {
     }
 
     private void logUnblock(int database, Args command) {
-        proposals.add(new InternalRequest(UNBLOCK, loop, response -> {
-            if (!(response instanceof Response.Reply)) {
-                group.retry(() -> logUnblock(database, command));
-            }
-        }).database(database), command);
+        proposals.add(
+                new InternalRequest(UNBLOCK, loop, response -> {
+                            if (!(response instanceof Response.Reply)) {
+                                group.retry(() -> logUnblock(database, command));
+                            }
+                        })
+                        .database(database),
+                command);
     }
 
     private void arm() {

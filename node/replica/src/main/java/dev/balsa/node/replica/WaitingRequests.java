@@ -57,7 +57,8 @@ final class WaitingRequests implements ReadyKeys.Listener {
     }
 
     /** Returns the waiter ID of a request, or null if it is not blocked. */
-    @Nullable Long id(Request request) {
+    @Nullable
+    Long id(Request request) {
         return ids.get(request);
     }
 
@@ -87,7 +88,8 @@ final class WaitingRequests implements ReadyKeys.Listener {
         Waiting waiting = requests.get(waiter.id());
         // If the request has a client session, the frontend blocks it again on the next leader.
         if (waiting == null
-                || how != Waiters.End.MOVED && (how != Waiters.End.TERM || waiting.request().sessionId() == 0)) {
+                || how != Waiters.End.MOVED
+                        && (how != Waiters.End.TERM || waiting.request().sessionId() == 0)) {
             answer(waiter, false, reply);
             return;
         }
@@ -95,8 +97,12 @@ final class WaitingRequests implements ReadyKeys.Listener {
         ids.remove(waiting.request());
         waiting.request().restartTimeout();
         byte[] key = waiter.keys().getFirst().copy();
-        waiting.request().notExecuted(how == Waiters.End.TERM ? new Request.Refusal.NotLeader("")
-                : new Request.Refusal.Migrating(Slots.slot(key, 0, key.length)), waiting.words());
+        waiting.request()
+                .notExecuted(
+                        how == Waiters.End.TERM
+                                ? new Request.Refusal.NotLeader("")
+                                : new Request.Refusal.Migrating(Slots.slot(key, 0, key.length)),
+                        waiting.words());
     }
 
     private void answer(Waiter waiter, boolean served, RespWriter reply) {

@@ -13,10 +13,12 @@ public final class Window {
     private static final long NEAR_NANOS = 500_000;
     /** The intervals between messages for which the windows suffice. An entry costs far more than a round. */
     private static final long ENTRY_NANOS = 250_000;
+
     private static final long ROUND_NANOS = 62_500;
 
     /** The intervals at which a {@link Pacer} sends. A request waits half an interval on average. */
     private static final long ENTRY_GAP_NANOS_MAX = 600_000;
+
     private static final long ROUND_GAP_NANOS_MAX = 200_000;
 
     private Window() {}

@@ -67,15 +67,21 @@ class ApplyQueueTest {
     void a_task_can_wait_for_an_entry_beyond_the_limit_which_then_applies_again() throws Exception {
         ApplyQueue queue = new ApplyQueue(loop, 4096, System::nanoTime);
         AtomicInteger added = new AtomicInteger();
-        queue.put(1000, () -> Awaitility.await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
-            queue.exceedLimit();
-            return added.get() == 20;
-        }));
+        queue.put(
+                1000,
+                () -> Awaitility.await()
+                        .pollInSameThread()
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> {
+                            queue.exceedLimit();
+                            return added.get() == 20;
+                        }));
         CompletableFuture.runAsync(() -> {
-            for (; added.get() < 20; added.incrementAndGet()) {
-                queue.put(1000, () -> {});
-            }
-        }).get(9, TimeUnit.SECONDS);
+                    for (; added.get() < 20; added.incrementAndGet()) {
+                        queue.put(1000, () -> {});
+                    }
+                })
+                .get(9, TimeUnit.SECONDS);
         for (int i = 0; i < 20; i++) {
             queue.put(1000, () -> {});
         }
@@ -115,7 +121,8 @@ class ApplyQueueTest {
             spin();
             return steps.incrementAndGet() < ENTRIES ? ApplyQueue.Progress.MORE : ApplyQueue.Progress.DONE;
         });
-        assertThat(CompletableFuture.supplyAsync(steps::get, queue).get(30, TimeUnit.SECONDS)).isEqualTo(ENTRIES);
+        assertThat(CompletableFuture.supplyAsync(steps::get, queue).get(30, TimeUnit.SECONDS))
+                .isEqualTo(ENTRIES);
         assertThat(turn.get(30, TimeUnit.SECONDS)).isLessThan(ENTRIES / 2);
     }
 

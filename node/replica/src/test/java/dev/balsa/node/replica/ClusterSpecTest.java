@@ -22,8 +22,12 @@ final class ClusterSpecTest {
     Path directory = Path.of("");
 
     private void set(ClusterSpec plan) {
-        log.apply(1_000, Args.of("BALSA".getBytes(StandardCharsets.US_ASCII),
-                "SETGROUPS".getBytes(StandardCharsets.US_ASCII), plan.toBytes()));
+        log.apply(
+                1_000,
+                Args.of(
+                        "BALSA".getBytes(StandardCharsets.US_ASCII),
+                        "SETGROUPS".getBytes(StandardCharsets.US_ASCII),
+                        plan.toBytes()));
     }
 
     private ClusterSpec inForce() {
@@ -45,9 +49,12 @@ final class ClusterSpecTest {
 
     @Test
     void what_is_desired_of_nodes_stays_until_they_are_gone() throws IOException {
-        PlacementPolicy policy = PlacementPolicy.NONE.drain("a", true).lead(1, "b")
+        PlacementPolicy policy = PlacementPolicy.NONE
+                .drain("a", true)
+                .lead(1, "b")
                 .with(new PlacementPolicy.Spread(3, "b"))
-                .with(PlacementPolicy.Balance.OFF).choose(0, "b");
+                .with(PlacementPolicy.Balance.OFF)
+                .choose(0, "b");
         set(ClusterSpec.NONE.withGroupCount(3, List.of(0)).with(policy));
         assertThat(inForce()).isEqualTo(ClusterSpec.NONE);
         set(ClusterSpec.NONE.with(policy));
@@ -55,8 +62,10 @@ final class ClusterSpecTest {
         assertThat(inForce().policy()).isEqualTo(policy).isEqualTo(PlacementPolicy.of(policy.text()));
         assertThat(policy.about(List.of("a", "c"), List.of(0, 1)).text())
                 .isEqualTo("drained=a replicas=3: balance=OFF");
-        assertThat(policy.drain("a", false).lead(1, null).with(PlacementPolicy.Spread.ALL)
-                .with(PlacementPolicy.Balance.ON))
+        assertThat(policy.drain("a", false)
+                        .lead(1, null)
+                        .with(PlacementPolicy.Spread.ALL)
+                        .with(PlacementPolicy.Balance.ON))
                 .isEqualTo(PlacementPolicy.NONE.choose(0, "b"));
     }
 
@@ -67,6 +76,9 @@ final class ClusterSpecTest {
         assertThat(fewer.bootstrap(List.of(0), two).bootstrapping().keySet()).containsExactly(3, 4);
         ClusterSpec givenUp = fewer.bootstrap(List.of(0), two).givenUp();
         assertThat(givenUp.isDone()).isTrue();
-        assertThat(givenUp.bootstrap(List.of(0), two.subList(0, 1)).bootstrapping().keySet()).containsExactly(5);
+        assertThat(givenUp.bootstrap(List.of(0), two.subList(0, 1))
+                        .bootstrapping()
+                        .keySet())
+                .containsExactly(5);
     }
 }

@@ -29,14 +29,16 @@ class EntrySemanticsTest {
         batch.addWrite(request(write), write);
         batch.version(ClusterVersion.V2);
         ByteBuffer entry = batch.finish(1, 1);
-        try (ReplicaState leader = new ReplicaState(1, 1 << 30); ReplicaState follower = new ReplicaState(1, 1 << 30)) {
+        try (ReplicaState leader = new ReplicaState(1, 1 << 30);
+                ReplicaState follower = new ReplicaState(1, 1 << 30)) {
             EntryRunner runner = runner(leader);
             runner.beginEntry(1, entry.duplicate());
             assertThat(runner.read(request(read), read, 1)).isTrue();
             runner.apply(1, batch);
             runner(follower).apply(1, 1, entry.duplicate());
 
-            assertThat(leader.keyspace().database(0).size()).isEqualTo(follower.keyspace().database(0).size());
+            assertThat(leader.keyspace().database(0).size())
+                    .isEqualTo(follower.keyspace().database(0).size());
             assertThat(outcomes.getLast()).startsWith("-ERR");
         }
     }
@@ -46,7 +48,8 @@ class EntrySemanticsTest {
     }
 
     private Request request(Args args) {
-        return new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+        return new FakeRequest(
+                loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
             @Override
             protected void ended(String outcome) {
                 outcomes.add(outcome);

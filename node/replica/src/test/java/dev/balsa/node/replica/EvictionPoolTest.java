@@ -36,7 +36,9 @@ class EvictionPoolTest {
     void the_least_recently_used_go_first() {
         fill(EvictionPolicy.ALLKEYS_LRU);
         // Key i was last used i seconds ago. With Redis' five samples, nearly all evicted keys are in the older half.
-        long old = evict(EvictionPolicy.ALLKEYS_LRU, 200).stream().filter(i -> i >= KEYS / 2).count();
+        long old = evict(EvictionPolicy.ALLKEYS_LRU, 200).stream()
+                .filter(i -> i >= KEYS / 2)
+                .count();
         assertThat(old).isGreaterThan(185);
     }
 
@@ -48,7 +50,10 @@ class EvictionPoolTest {
             database.setFrequency(find(i), 100);
         }
         // Once in 32 times all of the first five samples are frequent keys; with more candidates this is rare.
-        assertThat(evict(EvictionPolicy.ALLKEYS_LFU, 200).stream().filter(i -> i < KEYS / 2).count()).isLessThan(6);
+        assertThat(evict(EvictionPolicy.ALLKEYS_LFU, 200).stream()
+                        .filter(i -> i < KEYS / 2)
+                        .count())
+                .isLessThan(6);
     }
 
     @Test
@@ -103,7 +108,8 @@ class EvictionPoolTest {
         while (victim != null) {
             gone.add(Integer.valueOf(new String(victim.name().key, StandardCharsets.US_ASCII)));
             byte[] key = victim.name().key;
-            assertThat(keyspace.evict(victim.name().database, key, 0, key.length)).isTrue();
+            assertThat(keyspace.evict(victim.name().database, key, 0, key.length))
+                    .isTrue();
             pool.gone(Objects.requireNonNull(victim));
             victim = gone.size() < count ? pool.next(keyspace, policy, 5) : null;
         }

@@ -24,8 +24,8 @@ class FailingCommandsTest {
         ClassLoader faulty = new FaultyCode(getClass().getClassLoader());
         Class<?> replicas = faulty.loadClass(FailingReplicas.class.getName());
         try {
-            Object failed = replicas.getMethod("run", long.class, int.class, Path.class)
-                    .invoke(null, seed, ENTRIES, directory);
+            Object failed =
+                    replicas.getMethod("run", long.class, int.class, Path.class).invoke(null, seed, ENTRIES, directory);
             System.out.println(failed + " commands failed");
             assertThat((long) failed).isGreaterThan(ENTRIES / 10);
         } catch (InvocationTargetException e) {

@@ -34,8 +34,9 @@ public final class FailingReplicas {
     private static final int COMPARED_EVERY = 100;
     /** From this index on, the replicas are compared after every entry, to locate a divergence. */
     private static final int LOOKED_FROM = Integer.getInteger("balsa.from", Integer.MAX_VALUE);
-    private static final String SCRIPT = "for i, v in ipairs(ARGV) do redis.pcall('append', 'string1', v) end "
-            + "return redis.pcall(unpack(ARGV))";
+
+    private static final String SCRIPT =
+            "for i, v in ipairs(ARGV) do redis.pcall('append', 'string1', v) end " + "return redis.pcall(unpack(ARGV))";
 
     private final Random random;
     private final RandomRequests requests;
@@ -125,7 +126,8 @@ public final class FailingReplicas {
             entry.waits();
         }
         nowMillis += random.nextInt(50);
-        return new Entry(entry.finish(nowMillis, random.nextLong()), random.nextInt(3) == 0 ? 1 + random.nextInt(150) : 0);
+        return new Entry(
+                entry.finish(nowMillis, random.nextLong()), random.nextInt(3) == 0 ? 1 + random.nextInt(150) : 0);
     }
 
     private List<String> transaction(List<String> request) {
@@ -172,11 +174,15 @@ public final class FailingReplicas {
     private void compare(String what, int index, EntryRunner one, EntryRunner other) {
         if (!digest(one).equals(digest(other))) {
             Entry last = log.get(index - 1);
-            String text = new String(last.bytes().array(), StandardCharsets.ISO_8859_1).substring(32)
+            String text = new String(last.bytes().array(), StandardCharsets.ISO_8859_1)
+                    .substring(32)
                     .replaceAll("([$*][0-9]+)?\r\n", " ");
-            assertThat(content(other)).as("%s, entry %d, fault %d: %s", what, index, last.fault(), text)
+            assertThat(content(other))
+                    .as("%s, entry %d, fault %d: %s", what, index, last.fault(), text)
                     .containsExactlyEntriesOf(content(one));
-            assertThat(digest(other)).as("%s, entry %d, beside keys: %s", what, index, text).isEqualTo(digest(one));
+            assertThat(digest(other))
+                    .as("%s, entry %d, beside keys: %s", what, index, text)
+                    .isEqualTo(digest(one));
         }
     }
 
@@ -184,8 +190,11 @@ public final class FailingReplicas {
         Map<String, String> keys = new TreeMap<>();
         try (StateSnapshot view = runner.state().snapshot()) {
             view.data().forEach((database, entry) -> {
-                byte[] key = entry.segment().asSlice(entry.keyOffset(), entry.keyLength()).toArray(ValueLayout.JAVA_BYTE);
-                keys.put(database + " " + new String(key, StandardCharsets.ISO_8859_1),
+                byte[] key = entry.segment()
+                        .asSlice(entry.keyOffset(), entry.keyLength())
+                        .toArray(ValueLayout.JAVA_BYTE);
+                keys.put(
+                        database + " " + new String(key, StandardCharsets.ISO_8859_1),
                         entry.expireAtMillis() + " "
                                 + new String(DumpPayload.dump(entry), StandardCharsets.ISO_8859_1));
             });

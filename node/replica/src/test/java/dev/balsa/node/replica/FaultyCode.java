@@ -19,10 +19,23 @@ final class FaultyCode extends ClassLoader {
     private static final String OURS = "dev.balsa.";
     private static final String COMMANDS = "dev.balsa.node.command.";
     /** Not instrumented: the classes that run commands, and code that each replica compiles on first use. */
-    private static final List<String> SOUND =
-            List.of("Call", "Execution", "FailedCommandRepair", "ReadyKeys", "SessionTracker",
-            "CommandSlots", "CommandTable", "Scripting", "ScriptGlobals", "CompiledScript", "FunctionIndex",
-            "FunctionCommands", "RedisLibrary", "EntryApplier", "UserRights");
+    private static final List<String> SOUND = List.of(
+            "Call",
+            "Execution",
+            "FailedCommandRepair",
+            "ReadyKeys",
+            "SessionTracker",
+            "CommandSlots",
+            "CommandTable",
+            "Scripting",
+            "ScriptGlobals",
+            "CompiledScript",
+            "FunctionIndex",
+            "FunctionCommands",
+            "RedisLibrary",
+            "EntryApplier",
+            "UserRights");
+
     private static final ClassDesc FAULTS = ClassDesc.of(Faults.class.getName());
 
     private final ClassLoader real;

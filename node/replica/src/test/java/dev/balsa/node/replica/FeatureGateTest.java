@@ -42,13 +42,17 @@ class FeatureGateTest extends LoopSteps {
             return nanos;
         }
     };
-    private final SlotGroup group = new SlotGroup("g0",
+    private final SlotGroup group = new SlotGroup(
+            "g0",
             new SlotGroupConfig(
                     16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
-            loop, node,
+            loop,
+            node,
             new EntryRunner(
-                    new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
-                    {}, System::nanoTime),
+                    new ReplicaState(16, 1 << 30),
+                    new LongReplies(loop),
+                    (request, args, took) -> {},
+                    System::nanoTime),
             42);
 
     @AfterEach
@@ -214,11 +218,14 @@ class FeatureGateTest extends LoopSteps {
     }
 
     private void submit(Args args) {
-        onLoop(() -> group.submit(new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
-            @Override
-            protected void ended(String outcome) {
-                answers.add(outcome);
-            }
-        }, args));
+        onLoop(() -> group.submit(
+                new FakeRequest(
+                        loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+                    @Override
+                    protected void ended(String outcome) {
+                        answers.add(outcome);
+                    }
+                },
+                args));
     }
 }

@@ -25,7 +25,9 @@ class LogClockTest {
         assertThat(clock.recentMillis(94_999)).isEqualTo(1_000);
         assertThat(clock.recentMillis(95_000)).isEqualTo(1_001);
         clock.applied(1_005);
-        assertThat(clock.recentMillis(95_001)).as("never before what was applied").isEqualTo(1_005);
+        assertThat(clock.recentMillis(95_001))
+                .as("never before what was applied")
+                .isEqualTo(1_005);
     }
 
     @Test
@@ -44,7 +46,9 @@ class LogClockTest {
         pass(349);
         assertThat(clock.nowMillis()).isEqualTo(1_424);
         pass(400);
-        assertThat(clock.nowMillis()).as("1,249 ms after it was set to 400 it has caught up").isEqualTo(1_649);
+        assertThat(clock.nowMillis())
+                .as("1,249 ms after it was set to 400 it has caught up")
+                .isEqualTo(1_649);
         pass(10);
         assertThat(clock.nowMillis()).isEqualTo(1_659);
     }
@@ -53,7 +57,9 @@ class LogClockTest {
     void a_slow_clock_goes_on_from_what_another_leader_has_said() {
         clock.applied(5_000);
         pass(1_000);
-        assertThat(clock.nowMillis()).as("what passed before it was asked is not its own").isEqualTo(5_000);
+        assertThat(clock.nowMillis())
+                .as("what passed before it was asked is not its own")
+                .isEqualTo(5_000);
         pass(10);
         assertThat(clock.nowMillis()).isEqualTo(5_005);
         clock.applied(7_000);

@@ -23,13 +23,16 @@ class LongRepliesTest {
     @Test
     void a_client_is_notified_when_the_rest_cannot_be_read() throws Exception {
         Reader reader = new Reader();
-        SlicedReply broken = new SlicedReply((reply, bytes) -> {
-            throw new IllegalStateException("planted");
-        }, () -> closed.complete(null));
+        SlicedReply broken = new SlicedReply(
+                (reply, bytes) -> {
+                    throw new IllegalStateException("planted");
+                },
+                () -> closed.complete(null));
         loop.execute(() -> replies.begin(reader, new RespWriter(16), broken));
         assertThat(reader.end.get(20, TimeUnit.SECONDS)).isEqualTo("unknown: the reply failed");
         assertThat(closed).isDone();
-        assertThat(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(20, TimeUnit.SECONDS))
+                .isTrue();
     }
 
     /** Accepts every part immediately. */

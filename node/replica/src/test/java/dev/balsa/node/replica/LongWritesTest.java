@@ -24,9 +24,14 @@ class LongWritesTest extends LoopSteps {
     private static final String LONG = "0123456789abcdef".repeat(100_000);
 
     private final EntryRunner follower = runner();
-    private final SlotGroup group = new SlotGroup("g0",
-            new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
-            loop, new Surroundings(System::currentTimeMillis), runner(), 42);
+    private final SlotGroup group = new SlotGroup(
+            "g0",
+            new SlotGroupConfig(
+                    16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
+            loop,
+            new Surroundings(System::currentTimeMillis),
+            runner(),
+            42);
 
     @AfterEach
     void close() {
@@ -127,7 +132,8 @@ class LongWritesTest extends LoopSteps {
         assertThat(answers).containsExactly("+OK SET long");
         onLoop(() -> write("SET", "long", LONG.repeat(42)));
         awaitOnLoop(() -> answers.size() == 2);
-        assertThat(answers.get(1)).startsWith("-ERR command of 67200036 bytes exceeds the limit of ")
+        assertThat(answers.get(1))
+                .startsWith("-ERR command of 67200036 bytes exceeds the limit of ")
                 .contains("while a member of its group runs an");
     }
 
@@ -178,10 +184,12 @@ class LongWritesTest extends LoopSteps {
     /** Runs on the event loop, which keeps freeing the memory that the group has released. */
     private String digest(EntryRunner of) {
         return loop.submit(() -> {
-            try (StateSnapshot view = of.state().snapshot()) {
-                return view.digest().toString();
-            }
-        }).syncUninterruptibly().getNow();
+                    try (StateSnapshot view = of.state().snapshot()) {
+                        return view.digest().toString();
+                    }
+                })
+                .syncUninterruptibly()
+                .getNow();
     }
 
     private static int value(EntryRunner of, String key) {

@@ -26,13 +26,20 @@ final class MapCommandTest {
     Path directory = Path.of("");
 
     private void set(byte[] map) {
-        log.apply(1_000, Args.of(
-                "BALSA".getBytes(StandardCharsets.US_ASCII), "SETMAP".getBytes(StandardCharsets.US_ASCII), map));
+        log.apply(
+                1_000,
+                Args.of(
+                        "BALSA".getBytes(StandardCharsets.US_ASCII),
+                        "SETMAP".getBytes(StandardCharsets.US_ASCII),
+                        map));
     }
 
     private static ClusterMap map(long epoch, String... nodes) {
-        return new ClusterMap(epoch, List.of(nodes).stream()
-                .map(id -> new ClusterMap.Node(id, "host" + id.charAt(0), 6379, 6479, 16379)).toList(),
+        return new ClusterMap(
+                epoch,
+                List.of(nodes).stream()
+                        .map(id -> new ClusterMap.Node(id, "host" + id.charAt(0), 6379, 6479, 16379))
+                        .toList(),
                 List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16_383)), List.of(nodes))));
     }
 

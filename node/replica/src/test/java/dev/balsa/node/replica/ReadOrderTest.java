@@ -37,6 +37,7 @@ class ReadOrderTest {
     private final List<String> replies = new ArrayList<>();
     /** The entries that a follower has received and not applied. */
     private final ArrayDeque<ByteBuffer> received = new ArrayDeque<>();
+
     private final SlotGroup group;
     private Path path = Path.ROUNDS;
     private long millis = 1_000_000;
@@ -46,15 +47,22 @@ class ReadOrderTest {
     private int transactions;
     private boolean locked;
 
-    enum Path { ROUNDS, WITNESS, LEADER_LEASE, STANDALONE, FOLLOWER_ROUNDS, REPLICA_LEASE }
+    enum Path {
+        ROUNDS,
+        WITNESS,
+        LEADER_LEASE,
+        STANDALONE,
+        FOLLOWER_ROUNDS,
+        REPLICA_LEASE
+    }
 
     ReadOrderTest() {
         loop.freezeTime();
         raft.localReads = new Log();
-        var config = new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 0, 1 << 20, 1000, 1 << 20,
-                () -> 1 << 30, 1 << 30, false);
-        var runner = new EntryRunner(state, new LongReplies(loop.eventLoop()), (_, _, _) -> {},
-                () -> millis * 1_000_000);
+        var config = new SlotGroupConfig(
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, 0, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+        var runner =
+                new EntryRunner(state, new LongReplies(loop.eventLoop()), (_, _, _) -> {}, () -> millis * 1_000_000);
         group = new SlotGroup("g0", config, loop.eventLoop(), new Node(), runner, 42);
     }
 
@@ -175,15 +183,19 @@ class ReadOrderTest {
     /** Returns a write whose value is its expiry time. */
     private String expiring(Random random, int key) {
         long at = millis + 1 + random.nextInt(8);
-        return random.nextInt(3) == 0 ? "HSETEX hash PXAT " + at + " FIELDS 1 f" + key + " " + at
+        return random.nextInt(3) == 0
+                ? "HSETEX hash PXAT " + at + " FIELDS 1 f" + key + " " + at
                 : "SET k" + key + " " + at + " PXAT " + at;
     }
 
     private void toggleLock(int key) {
         if (coordinator.unanswered.isEmpty()) {
             locked = !locked;
-            write(coordinator, locked ? "BALSA LEND " + ++transactions + " 2 1000 1000 VALUES 0 k" + key
-                    : "BALSA RETURN " + transactions);
+            write(
+                    coordinator,
+                    locked
+                            ? "BALSA LEND " + ++transactions + " 2 1000 1000 VALUES 0 k" + key
+                            : "BALSA RETURN " + transactions);
         }
     }
 
@@ -224,7 +236,11 @@ class ReadOrderTest {
         } while (!received.isEmpty() || !raft.proposed.isEmpty() || !raft.rounds.isEmpty());
     }
 
-    private enum Kind { WRITE, READ, READ_AFTER_WRITE }
+    private enum Kind {
+        WRITE,
+        READ,
+        READ_AFTER_WRITE
+    }
 
     /** A connection, which omits the commands that a frontend would delay. */
     private final class Client {
@@ -257,7 +273,9 @@ class ReadOrderTest {
         final long arrivalMillis = millis;
 
         Sent(Client client, Args args) {
-            super(loop.eventLoop(), Objects.requireNonNull(Commands.TABLE.find(args)).spec());
+            super(
+                    loop.eventLoop(),
+                    Objects.requireNonNull(Commands.TABLE.find(args)).spec());
             this.client = client;
             this.args = args;
             afterRead = client.has(Kind.READ) || client.has(Kind.READ_AFTER_WRITE);
@@ -307,7 +325,8 @@ class ReadOrderTest {
             if (!equals(first)) {
                 violations.add(args + " has overtaken " + first.args);
             }
-            boolean stale = path != Path.FOLLOWER_ROUNDS && outcome.startsWith("$7 ")
+            boolean stale = path != Path.FOLLOWER_ROUNDS
+                    && outcome.startsWith("$7 ")
                     && Long.parseLong(outcome.substring(3)) < arrivalMillis;
             if (stale || outcome.startsWith("-") || group.leads() && outcome.equals("not executed")) {
                 violations.add(args + " at " + arrivalMillis + ": " + outcome);
@@ -339,7 +358,8 @@ class ReadOrderTest {
     private final class Log implements LocalReads {
         @Override
         public LeasePolicy.Mode mode() {
-            return path == Path.LEADER_LEASE ? LeasePolicy.Mode.LEADER_LEASE
+            return path == Path.LEADER_LEASE
+                    ? LeasePolicy.Mode.LEADER_LEASE
                     : path == Path.REPLICA_LEASE ? LeasePolicy.Mode.REPLICA_LEASE : LeasePolicy.Mode.QUORUM;
         }
 

@@ -38,13 +38,16 @@ class ReadPathTest extends LoopSteps {
     private long commitIndex;
     private SlotGroup group;
 
-    private enum Trait { CONFIRMED, FOLLOWS_READ }
+    private enum Trait {
+        CONFIRMED,
+        FOLLOWS_READ
+    }
 
     @BeforeEach
     void open() {
         raft.localReads = new Lease();
-        var config = new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 0, 1 << 20, 1000, 1 << 20,
-                () -> 1 << 30, 1 << 30, false);
+        var config = new SlotGroupConfig(
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, 0, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
         var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, nanos::get);
         group = new SlotGroup("g0", config, loop, new Surroundings(() -> wallMillis), runner, 42);
         onLoop(() -> group.open(raft));
@@ -239,7 +242,10 @@ class ReadPathTest extends LoopSteps {
 
     @Test
     void no_command_that_reports_a_remaining_time_is_served_under_a_replica_lease() {
-        assertThat(Commands.TABLE.all()).map(Command::spec).filteredOn(CommandSpec::isLeasable).map(CommandSpec::name)
+        assertThat(Commands.TABLE.all())
+                .map(Command::spec)
+                .filteredOn(CommandSpec::isLeasable)
+                .map(CommandSpec::name)
                 .contains("get", "mget", "hgetall", "zrange", "xrange")
                 .noneMatch(name -> name.endsWith("ttl") || name.startsWith("eval") || name.equals("xpending"));
     }

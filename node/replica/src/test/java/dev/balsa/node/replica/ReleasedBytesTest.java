@@ -55,7 +55,8 @@ class ReleasedBytesTest {
         String[] scenarios = Files.readString(FILE).split("(?m)^(?=== )", -1);
         StringBuilder actual = new StringBuilder(scenarios[0]);
         for (int i = 1; i < scenarios.length; i++) {
-            play(scenarios[i].lines().toList()).forEach(line -> actual.append(line).append('\n'));
+            play(scenarios[i].lines().toList())
+                    .forEach(line -> actual.append(line).append('\n'));
         }
         if (Boolean.getBoolean("balsa.record")) {
             Files.writeString(FILE, actual);
@@ -68,7 +69,8 @@ class ReleasedBytesTest {
         try (ReplicaState state = state()) {
             state.keyspace().time(NOW_MILLIS, NOW_MILLIS);
             Map<String, String> before = Map.of();
-            for (String request : scenario.stream().filter(line -> line.startsWith("> ")).toList()) {
+            for (String request :
+                    scenario.stream().filter(line -> line.startsWith("> ")).toList()) {
                 lines.add(request);
                 lines.add("< " + run(state, request.substring(2)));
                 Map<String, String> after = sections(state);
@@ -96,7 +98,8 @@ class ReleasedBytesTest {
 
     private static String run(ReplicaState state, String request) {
         Args args = Args.of(Arrays.stream(request.split(" ", -1))
-                .map(word -> URLDecoder.decode(word, StandardCharsets.ISO_8859_1)).toArray(String[]::new));
+                .map(word -> URLDecoder.decode(word, StandardCharsets.ISO_8859_1))
+                .toArray(String[]::new));
         Command command = Objects.requireNonNull(Commands.TABLE.find(args), request);
         if (!command.spec().accepts(args.count())) {
             return "(arity)";
@@ -112,7 +115,9 @@ class ReleasedBytesTest {
         Call call = new Call(state, args, reply, scripting).next(0, 1);
         command.run(command.spec().isWrite() ? call.mayWait(call.state().waiters()) : call);
         Waiters.BlockRequest wish = call.blockRequest();
-        return wish == null ? encode(reply.copy()) : "(waiter " + state.waiters().add(0, wish) + ")";
+        return wish == null
+                ? encode(reply.copy())
+                : "(waiter " + state.waiters().add(0, wish) + ")";
     }
 
     /** Writes a snapshot and returns Balsa's own fields. */

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 class ScriptWatchTest extends LoopSteps {
     private static final String WITHOUT_END = "while true do end redis.call('SET', 'k', 'v')";
     private static final String LATE = "for i = 1, 2e8 do end return redis.call('SET', 'k', 'v')";
-    private static final String WRITES = "redis.call('SET', 'k', 'v') while true do"
-            + " if redis.call('GET', 'k') == 'x' then return end end";
+    private static final String WRITES =
+            "redis.call('SET', 'k', 'v') while true do" + " if redis.call('GET', 'k') == 'x' then return end end";
 
     private final List<String> told = new CopyOnWriteArrayList<>();
     private volatile long busyMillis = 1;
@@ -105,7 +105,9 @@ class ScriptWatchTest extends LoopSteps {
         busyMillis = 600_000;
         run(WITHOUT_END);
         // This task can run only if the event loop is serviced during the script.
-        assertThat(loop.submit(() -> leader.scripts().isRunning() && !leader.isBusy()).syncUninterruptibly().getNow())
+        assertThat(loop.submit(() -> leader.scripts().isRunning() && !leader.isBusy())
+                        .syncUninterruptibly()
+                        .getNow())
                 .isTrue();
         ask("SCRIPT", "KILL");
         verdict();
@@ -125,14 +127,19 @@ class ScriptWatchTest extends LoopSteps {
         await().until(() -> told.size() == 2);
         ask("SET", "k", "late");
         awaitOnLoop(() -> !raft.proposed.isEmpty());
-        assertThat(StandardCharsets.ISO_8859_1.decode(raft.proposed.remove().entry()).toString())
-                .contains("late").doesNotContain("early");
+        assertThat(StandardCharsets.ISO_8859_1
+                        .decode(raft.proposed.remove().entry())
+                        .toString())
+                .contains("late")
+                .doesNotContain("early");
     }
 
     @Test
     void a_transaction_that_only_reads_may_run_one() {
         Args transaction = Args.of("BALSA", "EXECREAD", "0");
-        assertThat(ScriptReach.mayTakeLong(Objects.requireNonNull(Commands.TABLE.find(transaction)).spec())).isTrue();
+        assertThat(ScriptReach.mayTakeLong(
+                        Objects.requireNonNull(Commands.TABLE.find(transaction)).spec()))
+                .isTrue();
     }
 
     @Test
@@ -202,10 +209,14 @@ class ScriptWatchTest extends LoopSteps {
         ask("SET", "k", "v");
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         ScriptedRaft.Proposed write = raft.proposed.remove();
-        ByteBuffer plain = ByteBuffer.allocate(write.entry().remaining()).put(write.entry().duplicate()).flip();
+        ByteBuffer plain = ByteBuffer.allocate(write.entry().remaining())
+                .put(write.entry().duplicate())
+                .flip();
         onLoop(() -> leader.apply(++index, term, write.entry(), write.proposal()));
         ByteBuffer waiting = run("return redis.call('SET', 'k', redis.call('INFO', 'server'))");
-        waiting = ByteBuffer.allocate(waiting.remaining()).put(waiting.duplicate()).flip();
+        waiting = ByteBuffer.allocate(waiting.remaining())
+                .put(waiting.duplicate())
+                .flip();
         ByteBuffer answer = verdict();
         await().until(() -> told.size() == 2);
 
@@ -259,9 +270,12 @@ class ScriptWatchTest extends LoopSteps {
         await().until(leader::isBusy);
 
         assertThat(loop.submit(() -> {
-            ask("SCRIPT", "KILL");
-            return List.copyOf(told);
-        }).syncUninterruptibly().getNow()).containsExactly("+OK");
+                            ask("SCRIPT", "KILL");
+                            return List.copyOf(told);
+                        })
+                        .syncUninterruptibly()
+                        .getNow())
+                .containsExactly("+OK");
 
         await().until(() -> told.size() == 2);
         assertThat(told.getLast()).contains("killed by user");
@@ -307,17 +321,31 @@ class ScriptWatchTest extends LoopSteps {
     // -- steps ----------------------------------------------------------------------------------------------------
 
     private SlotGroupStateMachine machine(SlotGroup group) {
-        return new SlotGroupStateMachine(group, config,
-                new SlotGroupStateMachine.Parts(() -> new ReplicaState(16, 1 << 30), loop,
-                        new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(),
-                        new SavedState(), (_, _) -> {}, "self", failure -> told.add(failure.toString())));
+        return new SlotGroupStateMachine(
+                group,
+                config,
+                new SlotGroupStateMachine.Parts(
+                        () -> new ReplicaState(16, 1 << 30),
+                        loop,
+                        new SnapshotTrigger(() -> 1 << 30, () -> {}),
+                        new SlotGroupStateMachine.Views(),
+                        new SavedState(),
+                        (_, _) -> {},
+                        "self",
+                        failure -> told.add(failure.toString())));
     }
 
     private SlotGroup group(String name) {
-        return new SlotGroup(name, config, loop, new Impatient(),
+        return new SlotGroup(
+                name,
+                config,
+                loop,
+                new Impatient(),
                 new EntryRunner(
-                        new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
-                        {}, System::nanoTime,
+                        new ReplicaState(16, 1 << 30),
+                        new LongReplies(loop),
+                        (request, args, took) -> {},
+                        System::nanoTime,
                         new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1)), new Talkative())),
                 42);
     }
@@ -381,25 +409,32 @@ class ScriptWatchTest extends LoopSteps {
 
     private void ask(boolean afterWrite, String... words) {
         Args args = Args.of(words);
-        leader.submit(new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
-            @Override
-            public boolean followsWrite() {
-                return afterWrite;
-            }
+        leader.submit(
+                new FakeRequest(
+                        loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+                    @Override
+                    public boolean followsWrite() {
+                        return afterWrite;
+                    }
 
-            @Override
-            protected void ended(String outcome) {
-                told.add(outcome);
-            }
-        }, args);
+                    @Override
+                    protected void ended(String outcome) {
+                        told.add(outcome);
+                    }
+                },
+                args);
     }
 
     private String value(SlotGroup group) {
         Args args = Args.of("GET", "k");
         RespWriter reply = new RespWriter(256);
-        onLoop(() -> Objects.requireNonNull(Commands.TABLE.find(args)).body()
+        onLoop(() -> Objects.requireNonNull(Commands.TABLE.find(args))
+                .body()
                 .run(Commands.call(group.state(), args, reply)));
-        return new String(reply.copy(), StandardCharsets.US_ASCII).lines().toList().getLast();
+        return new String(reply.copy(), StandardCharsets.US_ASCII)
+                .lines()
+                .toList()
+                .getLast();
     }
 
     private boolean has(SlotGroup group) {

@@ -46,8 +46,8 @@ import java.util.stream.Stream;
  * which becomes one log entry, and sets the time. Owned by the test's thread.
  */
 final class ScriptedGroups implements GroupClient, LoopClock, RouteLimits, AutoCloseable {
-    private static final CommandIndex COMMANDS =
-            new CommandIndex(Commands.TABLE.all().stream().map(row -> row.spec()).toList());
+    private static final CommandIndex COMMANDS = new CommandIndex(
+            Commands.TABLE.all().stream().map(row -> row.spec()).toList());
     private static final long MEMORY_BYTES = 1L << 30;
 
     final ArrayDeque<Message> network = new ArrayDeque<>();
@@ -71,8 +71,12 @@ final class ScriptedGroups implements GroupClient, LoopClock, RouteLimits, AutoC
         Arrays.fill(versions, ClusterVersion.NEWEST);
         for (int group = 0; group < count; group++) {
             BitSet own = slots.slotsOf(group);
-            runners.add(new EntryRunner(new ReplicaState(1, MEMORY_BYTES), new LongReplies(loop), (_, _, _) -> {},
-                    () -> 0, new ScriptReach(List.of(new SlotRange(own.nextSetBit(0), own.length() - 1)))));
+            runners.add(new EntryRunner(
+                    new ReplicaState(1, MEMORY_BYTES),
+                    new LongReplies(loop),
+                    (_, _, _) -> {},
+                    () -> 0,
+                    new ScriptReach(List.of(new SlotRange(own.nextSetBit(0), own.length() - 1)))));
         }
     }
 
@@ -87,20 +91,26 @@ final class ScriptedGroups implements GroupClient, LoopClock, RouteLimits, AutoC
 
     /** Watches a key, and returns the arguments that EXEC needs for it. */
     String watch(String key) {
-        return "1 0 " + key + " " + call(slots.groupOf(words(key).copy(0)), "BALSA WATCH " + key).replace("*1 :", "");
+        return "1 0 " + key + " "
+                + call(slots.groupOf(words(key).copy(0)), "BALSA WATCH " + key).replace("*1 :", "");
     }
 
     /** Encodes a transaction as the frontend does. */
     static String multi(String watches, String... commands) {
-        return "BALSA EXEC " + watches + Stream.of(commands)
-                .map(command -> " 0 " + words(command).count() + " " + command).collect(Collectors.joining());
+        return "BALSA EXEC " + watches
+                + Stream.of(commands)
+                        .map(command -> " 0 " + words(command).count() + " " + command)
+                        .collect(Collectors.joining());
     }
 
     /** Starts a two-phase commit. */
     ScriptedGroups start(String command) {
         result = "";
-        coordinator.run(this, new CrossGroupCommand(COMMANDS, 0, words(command)), outcome ->
-                result = outcome instanceof TransactionResult.Committed(byte[] reply) ? text(reply) : "" + outcome);
+        coordinator.run(
+                this,
+                new CrossGroupCommand(COMMANDS, 0, words(command)),
+                outcome -> result =
+                        outcome instanceof TransactionResult.Committed(byte[] reply) ? text(reply) : "" + outcome);
         return this;
     }
 
@@ -153,7 +163,8 @@ final class ScriptedGroups implements GroupClient, LoopClock, RouteLimits, AutoC
     /** Replaces the state of a group with one loaded from its snapshot. */
     void restart(int group, Path parent) throws IOException {
         Path directory = Files.createTempDirectory(parent, "snapshot");
-        try (ReplicaState old = state(group); StateSnapshot view = old.snapshot()) {
+        try (ReplicaState old = state(group);
+                StateSnapshot view = old.snapshot()) {
             SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
             ReplicaState restored = new ReplicaState(1, MEMORY_BYTES);
             runners.get(group).restore(restored, index, SnapshotFiles.load(directory, restored));

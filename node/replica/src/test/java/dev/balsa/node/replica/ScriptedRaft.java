@@ -26,6 +26,7 @@ final class ScriptedRaft implements RaftGroup {
     MemberFormats formats = new MemberFormats(ClusterVersion.V2.advertised(), true);
     /** Whether queries of the members never end. */
     boolean silent;
+
     Leadership leadership = new Leadership(1, "127.0.0.1:1", true);
 
     @Override

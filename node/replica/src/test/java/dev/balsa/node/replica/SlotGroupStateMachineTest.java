@@ -13,12 +13,25 @@ import org.junit.jupiter.api.Test;
 class SlotGroupStateMachineTest extends LoopSteps {
     private final SlotGroupConfig config = new SlotGroupConfig(
             16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
-    private final SlotGroup group = new SlotGroup("g0", config, loop, new Surroundings(System::currentTimeMillis),
-            new EntryRunner(emptyState(), new LongReplies(loop), (_, _, _) -> {}, System::nanoTime), 42);
-    private final SlotGroupStateMachine machine = new SlotGroupStateMachine(group, config,
-            new SlotGroupStateMachine.Parts(SlotGroupStateMachineTest::emptyState, loop,
-                    new SnapshotTrigger(() -> 1 << 30, () -> {}), new SlotGroupStateMachine.Views(), new SavedState(),
-                    (_, leader) -> answers.add(leader), "self", failure -> answers.add(failure.toString())));
+    private final SlotGroup group = new SlotGroup(
+            "g0",
+            config,
+            loop,
+            new Surroundings(System::currentTimeMillis),
+            new EntryRunner(emptyState(), new LongReplies(loop), (_, _, _) -> {}, System::nanoTime),
+            42);
+    private final SlotGroupStateMachine machine = new SlotGroupStateMachine(
+            group,
+            config,
+            new SlotGroupStateMachine.Parts(
+                    SlotGroupStateMachineTest::emptyState,
+                    loop,
+                    new SnapshotTrigger(() -> 1 << 30, () -> {}),
+                    new SlotGroupStateMachine.Views(),
+                    new SavedState(),
+                    (_, leader) -> answers.add(leader),
+                    "self",
+                    failure -> answers.add(failure.toString())));
 
     @Test
     void entries_that_wait_when_a_replica_is_closed_are_not_applied_to_its_freed_memory() {
@@ -27,7 +40,8 @@ class SlotGroupStateMachineTest extends LoopSteps {
             machine.apply(1, 1, increment(), null);
             group.applied().execute(machine::close);
             machine.apply(2, 1, increment(), null);
-            group.applied().execute(() -> answers.add("applied " + group.runner().appliedIndex()));
+            group.applied()
+                    .execute(() -> answers.add("applied " + group.runner().appliedIndex()));
         });
         awaitOnLoop(() -> !answers.isEmpty());
         assertThat(answers).containsExactly("applied 1");

@@ -30,6 +30,7 @@ class SlotGroupTest extends LoopSteps {
     private long wallMillis = 1_000_000;
     /** A clock that advances by one millisecond on every read. */
     private final AtomicLong nanos = new AtomicLong();
+
     private final List<Long> tookNanos = new ArrayList<>();
     private Request.@Nullable Rest rest;
     private long maxMemoryBytes;
@@ -40,12 +41,13 @@ class SlotGroupTest extends LoopSteps {
 
     @BeforeEach
     void lead() {
-        SlotGroupConfig config =
-                new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () ->
-                        1 << 30, 1 << 30, false);
-        EntryRunner runner =
-                new EntryRunner(state, new LongReplies(loop), (request, args, took) -> tookNanos.add(took),
-                        () -> nanos.addAndGet(1_000_000));
+        SlotGroupConfig config = new SlotGroupConfig(
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+        EntryRunner runner = new EntryRunner(
+                state,
+                new LongReplies(loop),
+                (request, args, took) -> tookNanos.add(took),
+                () -> nanos.addAndGet(1_000_000));
         group = new SlotGroup("g0", config, loop, new Limited(), runner, 42);
         lead(group);
     }
@@ -112,7 +114,8 @@ class SlotGroupTest extends LoopSteps {
             onLoop(() -> write("SETRANGE", key, "50000", "x"));
             commit();
         }
-        Snapshot snapshot = loop.submit(state.keyspace()::snapshot).syncUninterruptibly().getNow();
+        Snapshot snapshot =
+                loop.submit(state.keyspace()::snapshot).syncUninterruptibly().getNow();
         onLoop(() -> write("FLUSHALL"));
         commit();
         answers.clear();
@@ -216,8 +219,8 @@ class SlotGroupTest extends LoopSteps {
         CompletableFuture<Long> leftWhenOthersRun = new CompletableFuture<>();
         loop.execute(() -> {
             applyNext();
-            var _ = loop.schedule(() -> leftWhenOthersRun.complete(state.keyspace().usedBytes()), 0,
-                    TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(
+                    () -> leftWhenOthersRun.complete(state.keyspace().usedBytes()), 0, TimeUnit.NANOSECONDS);
         });
         assertThat(leftWhenOthersRun.get()).isPositive();
         awaitOnLoop(() -> state.keyspace().usedBytes() == 0);
@@ -599,8 +602,9 @@ class SlotGroupTest extends LoopSteps {
 
         @Override
         public long overMemoryBytes() {
-            return maxMemoryBytes == 0 ? 0 : state.keyspace().usedBytes() - state.keyspace()
-                    .leavingBytes() - maxMemoryBytes;
+            return maxMemoryBytes == 0
+                    ? 0
+                    : state.keyspace().usedBytes() - state.keyspace().leavingBytes() - maxMemoryBytes;
         }
 
         @Override

@@ -40,8 +40,7 @@ final class SlotMigrationStateTest {
 
     private final class Group {
         final ReplicaState state = new ReplicaState(new Keyspace(2, 1L << 30, true));
-        final EntryRunner runner =
-                new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
+        final EntryRunner runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
         long index;
 
         void apply(String... commands) {
@@ -50,7 +49,11 @@ final class SlotMigrationStateTest {
 
         /** @param version the slots version that the leader knew when it accepted the commands */
         void applyUnder(int version, String... commands) {
-            apply(version, List.of(commands).stream().map(command -> Args.of(command.split(" ", -1))).toList());
+            apply(
+                    version,
+                    List.of(commands).stream()
+                            .map(command -> Args.of(command.split(" ", -1)))
+                            .toList());
         }
 
         void apply(int version, List<Args> commands) {
@@ -104,7 +107,8 @@ final class SlotMigrationStateTest {
     void a_group_answers_for_all_groups_only_while_it_holds_every_slot() {
         List<String> outcomes = new ArrayList<>();
         Args size = Args.of("DBSIZE");
-        FakeRequest request = new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(size)).spec()) {
+        FakeRequest request = new FakeRequest(
+                loop, Objects.requireNonNull(Commands.TABLE.find(size)).spec()) {
             @Override
             public boolean assumesOneGroup() {
                 return true;
@@ -163,7 +167,8 @@ final class SlotMigrationStateTest {
         source.apply("BALSA SLOTS FENCE 7 1 " + SLOT, "RPUSH b x");
 
         assertThat(source.state.waiters().size()).isZero();
-        assertThat(source.state.keyspace().database(0).find(bytes("b"), 0, 1) != Keyspace.MISSING).isEqualTo(kept);
+        assertThat(source.state.keyspace().database(0).find(bytes("b"), 0, 1) != Keyspace.MISSING)
+                .isEqualTo(kept);
     }
 
     @Test
@@ -184,7 +189,8 @@ final class SlotMigrationStateTest {
             try (ReplicaState restored = new ReplicaState(new Keyspace(2, 1L << 30, true))) {
                 restored.keyspace().time(SnapshotFiles.load(directory, restored), 1_000);
                 assertThat(digest(restored)).isEqualTo(digest(group.state));
-                assertThat(restored.slots().toBytes()).isEqualTo(group.state.slots().toBytes());
+                assertThat(restored.slots().toBytes())
+                        .isEqualTo(group.state.slots().toBytes());
             }
         }
     }

@@ -24,7 +24,9 @@ final class SourceTest {
     Path directory = Path.of("");
 
     private void apply(long millis, String... commands) {
-        log.apply(millis, Stream.of(commands).map(command -> Args.of(command.split(" "))).toArray(Args[]::new));
+        log.apply(
+                millis,
+                Stream.of(commands).map(command -> Args.of(command.split(" "))).toArray(Args[]::new));
     }
 
     private static long integer(Database database, String key) {
@@ -54,8 +56,11 @@ final class SourceTest {
     @Test
     void it_stops_before_a_command_that_it_cannot_take() {
         apply(1_000, "BALSA FOLLOW k BEGIN - " + ID);
-        apply(1_001, "BALSA APPLY k " + ID + " 0 10 0 3 SET n x 20 0 2 INCR n 30 0 3 SET m 1",
-                "BALSA APPLY k " + ID + " 10 20 0 2 MODULE.DO n", "BALSA APPLY k " + ID + " 10 20 7 3 SET a 1");
+        apply(
+                1_001,
+                "BALSA APPLY k " + ID + " 0 10 0 3 SET n x 20 0 2 INCR n 30 0 3 SET m 1",
+                "BALSA APPLY k " + ID + " 10 20 0 2 MODULE.DO n",
+                "BALSA APPLY k " + ID + " 10 20 7 3 SET a 1");
         assertThat(log.state().source().streams().getFirst().offset()).isEqualTo(10);
         assertThat(find(log.keyspace().database(0), "m")).isEqualTo(Keyspace.MISSING);
     }
@@ -77,8 +82,13 @@ final class SourceTest {
 
     @Test
     void clients_write_nothing_meanwhile_and_nobody_begins_in_between() {
-        apply(1_000, "BALSA FOLLOW k BEGIN - " + ID, "SET a 1", "BALSA EXEC 0 0 3 SET a 1",
-                "EVAL redis.call('SET','a',1) 0", "BALSA FOLLOW k BEGIN - other");
+        apply(
+                1_000,
+                "BALSA FOLLOW k BEGIN - " + ID,
+                "SET a 1",
+                "BALSA EXEC 0 0 3 SET a 1",
+                "EVAL redis.call('SET','a',1) 0",
+                "BALSA FOLLOW k BEGIN - other");
         assertThat(log.keyspace().database(0).size()).isZero();
         assertThat(log.state().source().streams().getFirst().id()).isEqualTo(ID);
         apply(1_001, "BALSA FOLLOW k MOVE " + ID + " 0 other 7", "BALSA FOLLOW k MOVE " + ID + " 0 other 7");
@@ -87,15 +97,21 @@ final class SourceTest {
 
     @Test
     void each_master_of_a_cluster_has_a_place_of_its_own_and_empties_its_slots_alone() throws IOException {
-        apply(1_000, "BALSA FOLLOW k BEGIN - copy",
+        apply(
+                1_000,
+                "BALSA FOLLOW k BEGIN - copy",
                 "BALSA APPLY k copy 0 1 0 3 SET foo 1 2 0 3 SET bar 1 3 0 3 SET baz 1",
                 "BALSA FOLLOW k MOVE copy 3 a@0-8191 500 b@8192-16383 70",
-                "BALSA APPLY k a@0-8191 500 510 0 2 INCR bar", "BALSA APPLY k b@8192-16383 70 80 0 2 INCR foo");
+                "BALSA APPLY k a@0-8191 500 510 0 2 INCR bar",
+                "BALSA APPLY k b@8192-16383 70 80 0 2 INCR foo");
         log.restart(directory);
         // foo is in slot 12182, bar in 5061, baz in 4813.
-        apply(1_001, "BALSA APPLY k a@0-8191 500 510 0 2 INCR bar",
+        apply(
+                1_001,
+                "BALSA APPLY k a@0-8191 500 510 0 2 INCR bar",
                 "BALSA APPLY k b@8192-16383 80 90 0 3 BALSA-EMPTY FLUSHALL 8192-16383",
-                "BALSA FOLLOW k MOVE a@0-8191 510 c@0-8191 510", "BALSA FOLLOW k MOVE a@0-8191 510 c@0-8191 510");
+                "BALSA FOLLOW k MOVE a@0-8191 510 c@0-8191 510",
+                "BALSA FOLLOW k MOVE a@0-8191 510 c@0-8191 510");
         assertThat(integer(log.keyspace().database(0), "bar")).isEqualTo(2);
         assertThat(find(log.keyspace().database(0), "foo")).isEqualTo(Keyspace.MISSING);
         assertThat(find(log.keyspace().database(0), "baz")).isNotEqualTo(Keyspace.MISSING);

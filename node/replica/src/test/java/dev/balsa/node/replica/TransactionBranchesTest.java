@@ -22,9 +22,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs cross-group transactions message by message. The hash tags b, c and a belong to the groups 0, 1 and 2. */
 class TransactionBranchesTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "{a}2", "{b}2", "{c}2", "f");
-    private static final List<String> COMMANDS = List.of("INCR K", "INCR K", "APPEND K 1", "GET K", "RPUSH K x",
-            "DEL K K K", "EXISTS K K", "MGET K K K", "MSET K 1 K 2", "MSET K 1 K", "RENAME K K", "MSETNX K 3 K 4",
-            "EVAL return(redis.pcall('INCR',KEYS[1])) 1 K", "EVAL return(redis.pcall('INCR',ARGV[1])) 1 f K",
+    private static final List<String> COMMANDS = List.of(
+            "INCR K",
+            "INCR K",
+            "APPEND K 1",
+            "GET K",
+            "RPUSH K x",
+            "DEL K K K",
+            "EXISTS K K",
+            "MGET K K K",
+            "MSET K 1 K 2",
+            "MSET K 1 K",
+            "RENAME K K",
+            "MSETNX K 3 K 4",
+            "EVAL return(redis.pcall('INCR',KEYS[1])) 1 K",
+            "EVAL return(redis.pcall('INCR',ARGV[1])) 1 f K",
             "EVAL return(redis.pcall('INCR',ARGV[1])) 1 {b}2 {b}2");
 
     @AutoClose
@@ -38,10 +50,13 @@ class TransactionBranchesTest {
         Random random = new Random(Seed.of(TransactionBranchesTest.class));
         try (ScriptedGroups model = new ScriptedGroups(1)) {
             for (int i = 0; i < 300; i++) {
-                String transaction = multi("0", random.ints(1 + random.nextInt(6), 0, COMMANDS.size())
-                        .mapToObj(at -> Pattern.compile("\\bK\\b").matcher(COMMANDS.get(at))
-                                .replaceAll(_ -> KEYS.get(random.nextInt(KEYS.size()))))
-                        .toArray(String[]::new));
+                String transaction = multi(
+                        "0",
+                        random.ints(1 + random.nextInt(6), 0, COMMANDS.size())
+                                .mapToObj(at -> Pattern.compile("\\bK\\b")
+                                        .matcher(COMMANDS.get(at))
+                                        .replaceAll(_ -> KEYS.get(random.nextInt(KEYS.size()))))
+                                .toArray(String[]::new));
                 groups.start(transaction);
                 while (groups.step()) {
                     if (!groups.network.isEmpty() && random.nextInt(8) == 0) {
@@ -67,8 +82,13 @@ class TransactionBranchesTest {
 
     @Test
     void log_bytes_do_not_depend_on_the_size_of_the_values() {
-        String transaction = multi("0", "SETBIT a 7 1", "SETBIT b 7 1", "EVAL redis.call('SETBIT',KEYS[1],7,1) 1 c",
-                "EXISTS a b c", "COPY {b}2 {a}2");
+        String transaction = multi(
+                "0",
+                "SETBIT a 7 1",
+                "SETBIT b 7 1",
+                "EVAL redis.call('SETBIT',KEYS[1],7,1) 1 c",
+                "EXISTS a b c",
+                "COPY {b}2 {a}2");
         groups.start(transaction).finish();
         long small = groups.logBytes;
         Stream.of("a", "b", "c").forEach(key -> groups.call("SETRANGE " + key + " 2000000 x"));
@@ -107,14 +127,19 @@ class TransactionBranchesTest {
         String watch = groups.watch(key);
         groups.call("INCR " + key);
 
-        assertThat(groups.start(multi(watch, "INCR {a}2", "INCR {b}2", "INCR {c}2")).finish())
+        assertThat(groups.start(multi(watch, "INCR {a}2", "INCR {b}2", "INCR {c}2"))
+                        .finish())
                 .isIn("*-1", "WatchFailed[]");
         assertThat(groups.start("EXISTS {a}2 {b}2 {c}2").finish()).isEqualTo(":0");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BALSA EXEC 0 0 2 INCR a 0 2 INCR b 0 2 DEL b",
-        "BALSA EXEC 0 0 2 INCR b 0 3 RENAME b a", "EVAL redis.call('INCR',KEYS[2])redis.call('DEL',KEYS[2]) 2 a b"})
+    @ValueSource(
+            strings = {
+                "BALSA EXEC 0 0 2 INCR a 0 2 INCR b 0 2 DEL b",
+                "BALSA EXEC 0 0 2 INCR b 0 3 RENAME b a",
+                "EVAL redis.call('INCR',KEYS[2])redis.call('DEL',KEYS[2]) 2 a b"
+            })
     void watch_sees_a_key_that_is_created_and_deleted(String command) {
         String watch = groups.watch("b");
         groups.start(command).finish();
@@ -155,7 +180,8 @@ class TransactionBranchesTest {
     void script_of_a_branch_reaches_only_locked_slots() {
         String script = "EVAL return(redis.call('INCR',ARGV[1])) 1 {b}1 ";
 
-        assertThat(groups.start(multi("0", "INCR a", script + "{b}2", script + "f")).finish())
+        assertThat(groups.start(multi("0", "INCR a", script + "{b}2", script + "f"))
+                        .finish())
                 .startsWith("*3 :1 :1 -ERR Script attempted to access a non local key");
     }
 
@@ -165,7 +191,8 @@ class TransactionBranchesTest {
         groups.versions[group] = ClusterVersion.V3;
         groups.call("HSET b n 1");
 
-        assertThat(groups.start(multi("0", "INCR a", "HINCRBY b n 1", "INCR c")).finish()).isEqualTo("*3 :1 :2 :1");
+        assertThat(groups.start(multi("0", "INCR a", "HINCRBY b n 1", "INCR c")).finish())
+                .isEqualTo("*3 :1 :2 :1");
         assertThat(groups.call("HGET b n") + groups.call("GET c")).isEqualTo("$1 2$1 1");
     }
 }

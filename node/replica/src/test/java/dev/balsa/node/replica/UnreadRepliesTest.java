@@ -20,8 +20,8 @@ class UnreadRepliesTest {
     private static final int ELEMENT_BYTES = 64 << 20;
 
     private final ReplicaState state = new ReplicaState(16, 1L << 30);
-    private final EntryRunner runner = new EntryRunner(
-            state, new LongReplies(new DefaultEventLoop()), (request, args, took) -> {}, () -> 0);
+    private final EntryRunner runner =
+            new EntryRunner(state, new LongReplies(new DefaultEventLoop()), (request, args, took) -> {}, () -> 0);
     private long index;
 
     @Test

@@ -33,6 +33,7 @@ class WaitingClientsTest extends LoopSteps {
 
     /** A clock that advances by one millisecond on every read. */
     private final AtomicLong nanos = new AtomicLong();
+
     private final ReplicaState state = new ReplicaState(new Keyspace(16, 1 << 30, true));
     private final EntryRunner follower = runner(new ReplicaState(new Keyspace(16, 1 << 30, true)));
     private final AtomicLong wallMillis = new AtomicLong(1_000_000);
@@ -42,15 +43,14 @@ class WaitingClientsTest extends LoopSteps {
     private Path directory;
 
     private EntryRunner runner(ReplicaState of) {
-        return new EntryRunner(of, new LongReplies(loop), (request, args, nanos) -> {},
-                () -> nanos.addAndGet(1_000_000));
+        return new EntryRunner(
+                of, new LongReplies(loop), (request, args, nanos) -> {}, () -> nanos.addAndGet(1_000_000));
     }
 
     @BeforeEach
     void lead() {
-        SlotGroupConfig config =
-                new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 3, 1 << 20, () ->
-                        1 << 30, 1 << 30, false);
+        SlotGroupConfig config = new SlotGroupConfig(
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 3, 1 << 20, () -> 1 << 30, 1 << 30, false);
         EntryRunner runner = runner(state);
         group = new SlotGroup("g0", config, loop, new Surroundings(wallMillis::get), runner, 42);
         lead(group);
@@ -91,8 +91,9 @@ class WaitingClientsTest extends LoopSteps {
     @Test
     void a_transaction_serves_at_its_end_and_waits_for_nothing_itself() {
         ask("waits", "BLPOP", "k", "0");
-        ask("several", "BALSA", "EXEC", "0", "0", "3", "BLPOP", "k", "0", "0", "3", "RPUSH", "k", "a", "0", "2", "LPOP",
-                "k", "0", "3", "RPUSH", "k", "b");
+        ask(
+                "several", "BALSA", "EXEC", "0", "0", "3", "BLPOP", "k", "0", "0", "3", "RPUSH", "k", "a", "0", "2",
+                "LPOP", "k", "0", "3", "RPUSH", "k", "b");
         commit();
         assertThat(answers).containsExactly("several *4 *-1 :1 $1 a :1", "waits *2 $1 k $1 b");
     }
@@ -162,8 +163,9 @@ class WaitingClientsTest extends LoopSteps {
         });
         ask("pusher", "RPUSH", "k", "a");
         commit();
-        assertThat(answers).containsExactly("error -UNBLOCKED client unblocked via CLIENT UNBLOCK", "timeout *-1",
-                "gone *-1", "pusher :1");
+        assertThat(answers)
+                .containsExactly(
+                        "error -UNBLOCKED client unblocked via CLIENT UNBLOCK", "timeout *-1", "gone *-1", "pusher :1");
         followerAgrees();
     }
 
@@ -271,8 +273,9 @@ class WaitingClientsTest extends LoopSteps {
         awaitOnLoop(() -> answers.contains("ends *-1"));
         ask("writes", "XADD", "s", "2-1", "f", "w");
         commit();
-        assertThat(answers).containsExactly("added $3 1-1", "ends *-1", "writes $3 2-1",
-                "waits *1 *2 $1 s *1 *2 $3 2-1 *2 $1 f $1 w");
+        assertThat(answers)
+                .containsExactly(
+                        "added $3 1-1", "ends *-1", "writes $3 2-1", "waits *1 *2 $1 s *1 *2 $3 2-1 *2 $1 f $1 w");
         ask("stays", "XREAD", "BLOCK", "0", "STREAMS", "s", "$");
         roundReady();
         onLoop(group::leaderStop);
@@ -335,10 +338,12 @@ class WaitingClientsTest extends LoopSteps {
 
     private DataDigest digest(ReplicaState of) {
         return loop.submit(() -> {
-            try (StateSnapshot view = of.snapshot()) {
-                return view.digest();
-            }
-        }).syncUninterruptibly().getNow();
+                    try (StateSnapshot view = of.snapshot()) {
+                        return view.digest();
+                    }
+                })
+                .syncUninterruptibly()
+                .getNow();
     }
 
     /** A request that records its outcome. */

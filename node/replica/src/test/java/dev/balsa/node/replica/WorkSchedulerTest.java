@@ -19,15 +19,19 @@ class WorkSchedulerTest {
     private final ReplicaState state = new ReplicaState(1, 1 << 30);
     /** For each slice, the names of its steps. */
     private final List<StringBuilder> slices = new ArrayList<>();
+
     private long micros;
     private WorkScheduler scheduler;
 
     @BeforeEach
     void start() {
         channel.freezeTime();
-        SlotGroupConfig config = new SlotGroupConfig(1, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20,
-                () -> 1 << 30, 1 << 30, false);
-        EntryRunner runner = new EntryRunner(state, new LongReplies(channel.eventLoop()), (_, _, _) -> {},
+        SlotGroupConfig config = new SlotGroupConfig(
+                1, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+        EntryRunner runner = new EntryRunner(
+                state,
+                new LongReplies(channel.eventLoop()),
+                (_, _, _) -> {},
                 () -> TimeUnit.MICROSECONDS.toNanos(micros));
         scheduler = new GroupContext("g0", config, channel.eventLoop(), new LoopSteps.Surroundings(() -> 1), runner, 1)
                 .background;
@@ -78,8 +82,8 @@ class WorkSchedulerTest {
             micros += STEP_MICROS;
             slices.getLast().append(name);
         };
-        scheduler.add(paced ? BackgroundWork.paced(() -> left[0] > 0, step)
-                : BackgroundWork.of(() -> left[0] > 0, step));
+        scheduler.add(
+                paced ? BackgroundWork.paced(() -> left[0] > 0, step) : BackgroundWork.of(() -> left[0] > 0, step));
     }
 
     /** Lets the time pass, and returns the slices that are due then. */

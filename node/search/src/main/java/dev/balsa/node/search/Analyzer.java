@@ -57,7 +57,9 @@ final class Analyzer {
         String name = "org.tartarus.snowball.ext." + Character.toUpperCase(language.charAt(0)) + language.substring(1)
                 + "Stemmer";
         try {
-            return Class.forName(name).asSubclass(SnowballStemmer.class).getConstructor()
+            return Class.forName(name)
+                    .asSubclass(SnowballStemmer.class)
+                    .getConstructor()
                     .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the stemmer for " + language + " is missing", e);

@@ -12,6 +12,7 @@ final class Closest {
     private final Map<Integer, Float> distances;
     /** The {@code k} least distances with which documents were first added. */
     private final Nearest least = new Nearest();
+
     private float bound = Float.POSITIVE_INFINITY;
     private long sizeMax;
 

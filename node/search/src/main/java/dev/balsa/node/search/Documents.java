@@ -24,6 +24,7 @@ final class Documents {
     private long[] refs = {};
     /** No lower number is free. */
     private int firstFree;
+
     private int count;
     private long totalLength;
     private long bytes;

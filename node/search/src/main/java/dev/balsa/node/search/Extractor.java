@@ -43,10 +43,15 @@ final class Extractor {
     /** Returns whether the FILTER of the index accepts the document. */
     boolean isAccepted(String key) {
         Expression filter = index.filter();
-        return filter == null || filter.term().of(name -> {
-            Field field = index.field(name);
-            return name.equals("__key") ? Value.of(key) : source.load(field == null ? name : field.identifier(), false);
-        }).isTrue();
+        return filter == null
+                || filter.term()
+                        .of(name -> {
+                            Field field = index.field(name);
+                            return name.equals("__key")
+                                    ? Value.of(key)
+                                    : source.load(field == null ? name : field.identifier(), false);
+                        })
+                        .isTrue();
     }
 
     /** @throws SearchException if a field has a value that its type does not allow */
@@ -97,7 +102,10 @@ final class Extractor {
     }
 
     private static float[] floats(JsonValue array, Field field) {
-        require(array.type() == JsonValue.Type.ARRAY && array.size() == field.vectors().dimensions(), field);
+        require(
+                array.type() == JsonValue.Type.ARRAY
+                        && array.size() == field.vectors().dimensions(),
+                field);
         float[] vector = new float[field.vectors().dimensions()];
         for (Entries elements = array.entries(); elements.next(); ) {
             require(elements.value().isNumeric(), field);
@@ -195,7 +203,9 @@ final class Extractor {
         for (int start = 0, end; start <= text.length(); start = end + 1) {
             end = field.separator().isEmpty() ? -1 : text.indexOf(field.separator(), start);
             end = end < 0 ? text.length() : end;
-            String tag = field.separator().isEmpty() ? text : text.substring(start, end).trim();
+            String tag = field.separator().isEmpty()
+                    ? text
+                    : text.substring(start, end).trim();
             if (!tag.isEmpty() || field.has(Field.Flag.INDEXEMPTY)) {
                 add(number, field, field.has(Field.Flag.CASESENSITIVE) ? tag : Letters.lower(tag));
             }

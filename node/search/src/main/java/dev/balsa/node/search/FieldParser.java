@@ -73,8 +73,10 @@ record FieldParser(QueryText text, IndexDefinition index) {
         double radius = text.number();
         Double unit = METERS.get(Letters.lower(text.argument()));
         if (center == null || unit == null || radius < 0) {
-            throw text.error(center == null ? "Invalid GeoFilter lat/lon"
-                    : unit == null ? "Invalid GeoFilter unit" : "Invalid GeoFilter radius");
+            throw text.error(
+                    center == null
+                            ? "Invalid GeoFilter lat/lon"
+                            : unit == null ? "Invalid GeoFilter unit" : "Invalid GeoFilter radius");
         }
         return new Condition.Circle(field, center, radius * unit);
     }
@@ -83,12 +85,12 @@ record FieldParser(QueryText text, IndexDefinition index) {
         text.require(text.peek() == '$');
         String bytes = text.word();
         Field.Vectors vectors = index.fields().get(field).vectors();
-        SearchException.require(bytes.length() == VectorBytes.size(vectors),
+        SearchException.require(
+                bytes.length() == VectorBytes.size(vectors),
                 "Error parsing vector similarity query: query vector blob size (" + bytes.length()
                         + ") does not match index's expected size (" + VectorBytes.size(vectors) + ").");
         float[] vector = VectorBytes.read(bytes, vectors);
-        SearchException.require(VectorBytes.isFinite(vector),
-                "ERR an element of the query vector is not finite");
+        SearchException.require(VectorBytes.isFinite(vector), "ERR an element of the query vector is not finite");
         return vector;
     }
 
@@ -104,8 +106,11 @@ record FieldParser(QueryText text, IndexDefinition index) {
             if (pattern.text().isEmpty() && !settings.has(Field.Flag.INDEXEMPTY)) {
                 throw text.error(NOT_FOR_EMPTY);
             }
-            tags.add(new Condition.Tag(field, settings.has(Field.Flag.CASESENSITIVE) ? pattern
-                    : new TermPattern(pattern.kind(), Letters.lower(pattern.text()), 0)));
+            tags.add(new Condition.Tag(
+                    field,
+                    settings.has(Field.Flag.CASESENSITIVE)
+                            ? pattern
+                            : new TermPattern(pattern.kind(), Letters.lower(pattern.text()), 0)));
         } while (text.take("|"));
         text.expect("}");
         return new Condition.Or(tags);
@@ -125,8 +130,8 @@ record FieldParser(QueryText text, IndexDefinition index) {
             String escaped = text.upTo("|}*");
             trailing = text.takeAdjacent('*');
             String trimmed = escaped.stripTrailing();
-            tag = QueryText.unescape(escaped.substring(0,
-                    Math.min(escaped.length(), trimmed.length() + (endsWithEscape(trimmed) ? 1 : 0))));
+            tag = QueryText.unescape(escaped.substring(
+                    0, Math.min(escaped.length(), trimmed.length() + (endsWithEscape(trimmed) ? 1 : 0))));
             text.require(!tag.isEmpty());
         }
         return new TermPattern(kind(leading, trailing), tag, 0);
@@ -141,7 +146,8 @@ record FieldParser(QueryText text, IndexDefinition index) {
     }
 
     static TermPattern.Kind kind(boolean leadingStar, boolean trailingStar) {
-        return leadingStar ? trailingStar ? TermPattern.Kind.INFIX : TermPattern.Kind.SUFFIX
+        return leadingStar
+                ? trailingStar ? TermPattern.Kind.INFIX : TermPattern.Kind.SUFFIX
                 : trailingStar ? TermPattern.Kind.PREFIX : TermPattern.Kind.EXACT;
     }
 

@@ -9,6 +9,7 @@ import java.util.Arrays;
 final class Frequencies {
     /** For each document, its last position in the list. */
     private final Sums positions;
+
     private int[] documents = new int[16];
     private double[] frequencies = new double[16];
     private int size;

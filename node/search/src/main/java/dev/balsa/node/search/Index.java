@@ -57,11 +57,13 @@ public final class Index {
     private final BitSet unscanned = new BitSet();
     /** The slots whose documents the sweep reads again. */
     private final BitSet doubtful = new BitSet();
+
     private int swept;
     private int scannedSlot;
     private long scanPosition;
     /** No document expires before this time. */
     private long expiryMillis = Long.MAX_VALUE;
+
     private long failures;
     private @Nullable Pin pin;
 
@@ -76,7 +78,9 @@ public final class Index {
         documents = new Documents(space);
         for (int number = 0; number < definition.fields().size(); number++) {
             if (definition.fields().get(number).type() == Field.Type.VECTOR) {
-                vectors.put(number, new VectorField(space, definition.fields().get(number).vectors()));
+                vectors.put(
+                        number,
+                        new VectorField(space, definition.fields().get(number).vectors()));
             }
         }
     }
@@ -107,14 +111,17 @@ public final class Index {
     }
 
     /** Opens a key as it is now, or as it was when the index was pinned. */
-    @Nullable Source open(String key, Source.Paths parsed) {
+    @Nullable
+    Source open(String key, Source.Paths parsed) {
         Source copy = pin == null ? null : pin.copyOf(key);
-        return copy != null ? copy
+        return copy != null
+                ? copy
                 : Source.open(keyspace.database(0), Letters.bytes(key), definition.isOfJson(), parsed);
     }
 
     /** Returns null unless searches have paused. */
-    @Nullable Pin pin() {
+    @Nullable
+    Pin pin() {
         return pin;
     }
 
@@ -125,14 +132,22 @@ public final class Index {
 
     /** Returns the figures of FT.INFO. */
     public Partial.Counts counts() {
-        return new Partial.Counts(Map.of(
-                IndexInfo.DOCUMENTS, (double) documents.count(),
-                IndexInfo.TERM_BYTES, (double) entries.memoryBytes(),
-                IndexInfo.DOCUMENT_BYTES, (double) documents.memoryBytes(),
-                IndexInfo.VECTOR_BYTES, vectors.values().stream().mapToDouble(VectorField::memoryBytes).sum(),
-                IndexInfo.UNLINKED, vectors.values().stream().mapToDouble(VectorField::unlinked).sum(),
-                IndexInfo.UNSCANNED_SLOTS, (double) unscanned.cardinality(),
-                IndexInfo.FAILURES, (double) failures), definition.words());
+        return new Partial.Counts(
+                Map.of(
+                        IndexInfo.DOCUMENTS, (double) documents.count(),
+                        IndexInfo.TERM_BYTES, (double) entries.memoryBytes(),
+                        IndexInfo.DOCUMENT_BYTES, (double) documents.memoryBytes(),
+                        IndexInfo.VECTOR_BYTES,
+                                vectors.values().stream()
+                                        .mapToDouble(VectorField::memoryBytes)
+                                        .sum(),
+                        IndexInfo.UNLINKED,
+                                vectors.values().stream()
+                                        .mapToDouble(VectorField::unlinked)
+                                        .sum(),
+                        IndexInfo.UNSCANNED_SLOTS, (double) unscanned.cardinality(),
+                        IndexInfo.FAILURES, (double) failures),
+                definition.words());
     }
 
     // -- causes of work ---------------------------------------------------------------------------------------------
@@ -297,13 +312,17 @@ public final class Index {
             }
         }
         (document == null ? new Terms() : document.terms()).replace(before, number, entries);
-        vectors.forEach((field, stored) ->
-                stored.put(number, extractor == null ? List.of() : extractor.vectors(field)));
+        vectors.forEach(
+                (field, stored) -> stored.put(number, extractor == null ? List.of() : extractor.vectors(field)));
     }
 
     /** Frees a part of an index that is no longer used. Returns false if nothing was left. */
     boolean free(int most) {
-        return entries.free(most) + documents.free(most)
-                + vectors.values().stream().mapToInt(field -> field.free(most)).sum() > 0;
+        return entries.free(most)
+                        + documents.free(most)
+                        + vectors.values().stream()
+                                .mapToInt(field -> field.free(most))
+                                .sum()
+                > 0;
     }
 }

@@ -25,6 +25,7 @@ public final class Indexes {
     private static final int BACKLOG_KEYS = 8;
     /** The steps that a search spends on an incomplete index before it reports that. */
     private static final int SEARCH_STEPS = 256;
+
     private static final long SEARCH_STEPS_NANOS = 1_000_000;
     private static final int FREE_STEP = 64;
     /** Background work stops below this much free address space, so that the log can still be applied. */
@@ -34,6 +35,7 @@ public final class Indexes {
     private final Ownership ownership;
     /** A space of its own, because snapshots never read an index. */
     private final ValueSpace space;
+
     private final Analyzer analyzer = new Analyzer();
     private final DocumentLimit limit = new DocumentLimit();
     private final Map<String, Index> contents = new TreeMap<>();
@@ -46,6 +48,7 @@ public final class Indexes {
     private Catalog catalog = Catalog.EMPTY;
     /** Whether {@link #contents} has an index for each definition. */
     private boolean started = true;
+
     private int slotsVersion;
     /** For each slot, its epoch plus one if the contents cover it, and otherwise 0. */
     private int[] epochs = {};
@@ -102,7 +105,10 @@ public final class Indexes {
         catalog = changed;
         keyspace.indexDefinitions(changed.toBytes());
         Set<IndexDefinition> kept = new LinkedHashSet<>(changed.indexes());
-        contents.values().stream().filter(index -> !kept.contains(index.definition())).toList().forEach(this::drop);
+        contents.values().stream()
+                .filter(index -> !kept.contains(index.definition()))
+                .toList()
+                .forEach(this::drop);
         started = contents.size() == kept.size();
     }
 
@@ -194,7 +200,9 @@ public final class Indexes {
             return !dropped.isEmpty();
         }
         follow();
-        return !dropped.isEmpty() || searches.hasWork() || contents.values().stream().anyMatch(this::mayStep);
+        return !dropped.isEmpty()
+                || searches.hasWork()
+                || contents.values().stream().anyMatch(this::mayStep);
     }
 
     private boolean mayStep(Index index) {
@@ -207,7 +215,8 @@ public final class Indexes {
     }
 
     private boolean hasRoom() {
-        return keyspace.freeBytes() > Math.min(FREE_MIN_BYTES, keyspace.slabs().memory().byteSize() / 8);
+        return keyspace.freeBytes()
+                > Math.min(FREE_MIN_BYTES, keyspace.slabs().memory().byteSize() / 8);
     }
 
     /** Does a small part of the background work. */
@@ -217,7 +226,8 @@ public final class Indexes {
         }
         follow();
         searches.step();
-        keyspace.atLogTime(() -> contents.values().stream().filter(this::mayStep).forEach(Index::step));
+        keyspace.atLogTime(
+                () -> contents.values().stream().filter(this::mayStep).forEach(Index::step));
     }
 
     /** Returns whether the next entry must wait for {@link #catchUp}, which slows writers to the indexes' pace. */
@@ -236,7 +246,8 @@ public final class Indexes {
     public void catchUp() {
         owedSteps--;
         follow();
-        keyspace.atLogTime(() -> contents.values().stream().filter(this::isBehind).findFirst().ifPresent(Index::step));
+        keyspace.atLogTime(() ->
+                contents.values().stream().filter(this::isBehind).findFirst().ifPresent(Index::step));
     }
 
     /** Returns the contents of an index, which may be incomplete. */
@@ -274,7 +285,8 @@ public final class Indexes {
     }
 
     private boolean mayStepForSearch(int steps, long beganNanos) {
-        return hasRoom() && steps < SEARCH_STEPS
+        return hasRoom()
+                && steps < SEARCH_STEPS
                 && (steps < BACKLOG_KEYS || nanos.getAsLong() - beganNanos < SEARCH_STEPS_NANOS);
     }
 }

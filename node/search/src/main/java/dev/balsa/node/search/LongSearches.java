@@ -115,8 +115,12 @@ public final class LongSearches {
 
     /** Runs a slice of the oldest search. */
     void step() {
-        running.stream().map(Job::index).filter(index -> Objects.requireNonNull(index.pin()).isFull())
-                .distinct().toList().forEach(this::finish);
+        running.stream()
+                .map(Job::index)
+                .filter(index -> Objects.requireNonNull(index.pin()).isFull())
+                .distinct()
+                .toList()
+                .forEach(this::finish);
         Job job = running.peek();
         if (job != null && isAbandoned(job)) {
             end(job, new Partial.Building());
@@ -142,7 +146,8 @@ public final class LongSearches {
     /** Never throws, because a command of the log may have to finish a search, which other replicas do not have. */
     private void run(Job job, BooleanSupplier mustPause) {
         try {
-            Partial.Outcome outcome = keyspace.atTime(Objects.requireNonNull(job.index().pin()).millis(),
+            Partial.Outcome outcome = keyspace.atTime(
+                    Objects.requireNonNull(job.index().pin()).millis(),
                     () -> Search.orRefusal(() -> job.search.run(mustPause)));
             if (!(outcome instanceof Partial.Running)) {
                 end(job, outcome);

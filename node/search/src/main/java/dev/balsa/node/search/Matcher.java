@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 final class Matcher {
     /** The limit of the entries that a query reads: about a second. It is the same on every replica. */
     private static final long STEPS_MAX = 100_000_000;
+
     private static final int ENTRIES_PER_STEP = 64;
 
     private final Index index;
@@ -32,6 +33,7 @@ final class Matcher {
     private final HeapBudget budget;
     /** The matches of the conditions that scores and phrases need again. */
     private final IdentityHashMap<Condition, BitSet> matches = new IdentityHashMap<>();
+
     private final IdentityHashMap<Condition, Set<String>> expansions = new IdentityHashMap<>();
     private final Map<String, Map<Integer, Float>> distances = new TreeMap<>();
     private long steps;
@@ -56,8 +58,8 @@ final class Matcher {
     private void spend(long more) {
         steps += more;
         if (steps > STEPS_MAX) {
-            throw new SearchException("ERR the query reads more than " + STEPS_MAX
-                    + " index entries: use fewer or longer patterns");
+            throw new SearchException(
+                    "ERR the query reads more than " + STEPS_MAX + " index entries: use fewer or longer patterns");
         }
     }
 
@@ -98,12 +100,14 @@ final class Matcher {
                 postings(List.of(Term.PRESENT + field), "", (_, document, _) -> present.set(document));
                 addComplement(present, to);
             }
-            case Condition.Word word -> agenda.each(expand(word),
-                    term -> postings(word.fields(), term, (_, document, _) -> to.set(document)));
-            case Condition.Tag tag -> agenda.each(expand(List.of(tag.field()), tag.pattern(), false),
-                    term -> postings(List.of(tag.field()), term, (_, document, _) -> to.set(document)));
-            case Condition.Range range -> between(range.field(), range.least(), range.most(),
-                    entry -> to.set(Term.document(entry)));
+            case Condition.Word word ->
+                agenda.each(expand(word), term -> postings(word.fields(), term, (_, document, _) -> to.set(document)));
+            case Condition.Tag tag ->
+                agenda.each(
+                        expand(List.of(tag.field()), tag.pattern(), false),
+                        term -> postings(List.of(tag.field()), term, (_, document, _) -> to.set(document)));
+            case Condition.Range range ->
+                between(range.field(), range.least(), range.most(), entry -> to.set(Term.document(entry)));
             case Condition.Circle circle -> addCircle(circle, to);
             case Condition.Ball ball -> addBall(ball, to);
             case Condition.Neighbors _ -> throw new IllegalArgumentException("a KNN clause is the root of a query");
@@ -128,16 +132,25 @@ final class Matcher {
         agenda.then(() -> found.or(parts.getFirst()));
         agenda.each(parts, found::and);
         if (and.slop() >= 0 || and.inOrder()) {
-            agenda.each(found, document -> found.set(document, Proximity.holds(
-                    positionsOfParts(and, document, index.documents().terms(document)), and.slop(),
-                    and.inOrder())));
+            agenda.each(
+                    found,
+                    document -> found.set(
+                            document,
+                            Proximity.holds(
+                                    positionsOfParts(
+                                            and, document, index.documents().terms(document)),
+                                    and.slop(),
+                                    and.inOrder())));
         }
     }
 
     /** Returns the positions of the words of each part that has some in a document. */
     List<int[]> positionsOfParts(Condition.And and, int document, Terms terms) {
-        return and.parts().stream().map(part -> positions(part, document, terms).sorted().distinct().toArray())
-                .filter(positions -> positions.length > 0).toList();
+        return and.parts().stream()
+                .map(part ->
+                        positions(part, document, terms).sorted().distinct().toArray())
+                .filter(positions -> positions.length > 0)
+                .toList();
     }
 
     private IntStream positions(Condition condition, int document, Terms terms) {
@@ -145,12 +158,16 @@ final class Matcher {
             case Condition.Word word -> {
                 spend(terms.size());
                 Set<String> texts = expand(word);
-                yield terms.stream().filter(term -> texts.contains(term.text()) && word.fields().contains(term.field()))
+                yield terms.stream()
+                        .filter(term ->
+                                texts.contains(term.text()) && word.fields().contains(term.field()))
                         .mapToInt(Term::position);
             }
             case Condition.Or or -> or.parts().stream().flatMapToInt(part -> positions(part, document, terms));
-            case Condition.And and -> and.parts().stream().filter(_ -> match(and).get(document))
-                    .flatMapToInt(part -> positions(part, document, terms));
+            case Condition.And and ->
+                and.parts().stream()
+                        .filter(_ -> match(and).get(document))
+                        .flatMapToInt(part -> positions(part, document, terms));
             case Condition.Weighted weighted -> positions(weighted.inner(), document, terms);
             default -> IntStream.empty();
         };
@@ -158,13 +175,18 @@ final class Matcher {
 
     private void addCircle(Condition.Circle circle, BitSet to) {
         double degrees = Math.toDegrees(circle.meters() / GeoPoint.EARTH_RADIUS_METERS) + 1e-9;
-        between(circle.field(), circle.center().latitude() - degrees, circle.center().latitude() + degrees, entry -> {
-            GeoPoint place = new GeoPoint(Term.number(entry.key(), Term.FIELD_BYTES + Double.BYTES),
-                    Term.number(entry.key(), Term.FIELD_BYTES));
-            if (place.metersTo(circle.center()) <= circle.meters()) {
-                to.set(Term.document(entry));
-            }
-        });
+        between(
+                circle.field(),
+                circle.center().latitude() - degrees,
+                circle.center().latitude() + degrees,
+                entry -> {
+                    GeoPoint place = new GeoPoint(
+                            Term.number(entry.key(), Term.FIELD_BYTES + Double.BYTES),
+                            Term.number(entry.key(), Term.FIELD_BYTES));
+                    if (place.metersTo(circle.center()) <= circle.meters()) {
+                        to.set(Term.document(entry));
+                    }
+                });
     }
 
     private void addBall(Condition.Ball ball, BitSet to) {
@@ -203,8 +225,10 @@ final class Matcher {
 
     private void between(int field, double least, double most, Consumer<OrderedMap.Cursor> visitor) {
         byte[] prefix = Term.prefix(field, "");
-        scan(Term.prefix(field, Term.ofNumber(least)),
-                entry -> entry.startsWith(prefix) && Term.number(entry.key(), Term.FIELD_BYTES) <= most, visitor);
+        scan(
+                Term.prefix(field, Term.ofNumber(least)),
+                entry -> entry.startsWith(prefix) && Term.number(entry.key(), Term.FIELD_BYTES) <= most,
+                visitor);
     }
 
     void postings(List<Integer> fields, String term, Postings visitor) {
@@ -223,8 +247,10 @@ final class Matcher {
     Set<String> expand(Condition.Word word) {
         return expansions.computeIfAbsent(word, _ -> {
             Set<String> terms = expand(word.fields(), word.pattern(), true);
-            if (word.stems() && word.fields().stream()
-                    .anyMatch(field -> !index.definition().fields().get(field).has(Field.Flag.NOSTEM))) {
+            if (word.stems()
+                    && word.fields().stream()
+                            .anyMatch(field ->
+                                    !index.definition().fields().get(field).has(Field.Flag.NOSTEM))) {
                 String stem = index.analyzer().stem(word.pattern().text(), language);
                 terms.addAll(List.of(stem, Term.STEM + stem));
             }
@@ -238,12 +264,14 @@ final class Matcher {
             terms.add(pattern.text());
             return terms;
         }
-        agenda.each(fields, field -> distinctTerms(field, pattern.prefix(), term -> {
-            spend(10L + term.length());
-            if (!(areWords && term.startsWith(Term.STEM)) && pattern.matches(term) && terms.add(term)) {
-                budget.spend(100L + term.length());
-            }
-        }));
+        agenda.each(
+                fields,
+                field -> distinctTerms(field, pattern.prefix(), term -> {
+                    spend(10L + term.length());
+                    if (!(areWords && term.startsWith(Term.STEM)) && pattern.matches(term) && terms.add(term)) {
+                        budget.spend(100L + term.length());
+                    }
+                }));
         return terms;
     }
 

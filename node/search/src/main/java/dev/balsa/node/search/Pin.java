@@ -24,6 +24,7 @@ final class Pin {
     private final Map<String, Source> copies = new LinkedHashMap<>();
     /** The keys that were too large to copy. */
     private final Set<String> lost = new LinkedHashSet<>();
+
     private long heapBytes;
 
     Pin(Keyspace keyspace) {
@@ -46,17 +47,20 @@ final class Pin {
         try {
             // One entry may change any number of keys before the searches can end.
             SearchException.require(heapBytes <= 2 * maxBytes, LOST);
-            var _ = copies.computeIfAbsent(key, _ -> keyspace.<@Nullable Source>atTime(millis, () -> {
-                Source source = open.apply(paths);
-                return source == null ? null : source.copy(bytes -> heapBytes += bytes);
-            }));
+            var _ = copies.computeIfAbsent(
+                    key,
+                    _ -> keyspace.<@Nullable Source>atTime(millis, () -> {
+                        Source source = open.apply(paths);
+                        return source == null ? null : source.copy(bytes -> heapBytes += bytes);
+                    }));
         } catch (SearchException _) {
             lost.add(key);
         }
     }
 
     /** Returns null if the key has not changed. */
-    @Nullable Source copyOf(String key) {
+    @Nullable
+    Source copyOf(String key) {
         SearchException.require(!lost.contains(key), LOST);
         return copies.get(key);
     }

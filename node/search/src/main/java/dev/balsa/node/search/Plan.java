@@ -40,8 +40,12 @@ final class Plan {
         this.reproducible = reproducible;
         query = QueryParser.parse(index.definition(), request);
         filter = query instanceof Condition.Neighbors neighbors ? neighbors.filter() : query;
-        matcher = new Matcher(index, agenda, limit.another(),
-                Objects.requireNonNullElse(request.language(), index.definition().language()));
+        matcher = new Matcher(
+                index,
+                agenda,
+                limit.another(),
+                Objects.requireNonNullElse(
+                        request.language(), index.definition().language()));
         ranking = new Ranking(index, agenda, matcher, request.scorer(), filter);
     }
 
@@ -51,8 +55,10 @@ final class Plan {
     }
 
     private boolean usesScores() {
-        return request.needsScores() && (!(query instanceof Condition.Neighbors) || request.aggregation() != null
-                || request.has(SearchRequest.Flag.WITHSCORES));
+        return request.needsScores()
+                && (!(query instanceof Condition.Neighbors)
+                        || request.aggregation() != null
+                        || request.has(SearchRequest.Flag.WITHSCORES));
     }
 
     Partial.Counts statistics() {
@@ -63,8 +69,11 @@ final class Plan {
     void rows(Partial.@Nullable Counts statistics, Consumer<Partial.Rows> result) {
         BitSet matches = matches();
         if (usesScores()) {
-            scores = ranking.scores(matches, statistics != null ? statistics : needsStatistics() ? statistics()
-                    : new Partial.Counts(Collections.emptyMap(), List.of()));
+            scores = ranking.scores(
+                    matches,
+                    statistics != null
+                            ? statistics
+                            : needsStatistics() ? statistics() : new Partial.Counts(Collections.emptyMap(), List.of()));
         }
         Map<Integer, Float> distances = new HashMap<>();
         if (query instanceof Condition.Neighbors neighbors) {
@@ -111,8 +120,7 @@ final class Plan {
         });
     }
 
-    private void aggregate(Aggregation.InGroup steps, BitSet matches, RowLoader loader,
-            Consumer<Partial.Rows> result) {
+    private void aggregate(Aggregation.InGroup steps, BitSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
         IntConsumer add = document -> {
             ResultRow row = row(document, 0, loader);
             loader.fill(document, row);
@@ -120,33 +128,51 @@ final class Plan {
         };
         if (reproducible) {
             // A sum of doubles depends on their order, and the numbers of documents differ between replicas.
-            matches.stream().boxed().sorted(Comparator.comparing(index.documents()::key)).forEachOrdered(add::accept);
+            matches.stream()
+                    .boxed()
+                    .sorted(Comparator.comparing(index.documents()::key))
+                    .forEachOrdered(add::accept);
         } else {
             agenda.each(matches, add);
         }
         agenda.then(() -> result.accept(steps.result()));
     }
 
-    private void nearest(Condition.Neighbors clause, BitSet matches, Map<Integer, Float> distances, RowLoader loader,
+    private void nearest(
+            Condition.Neighbors clause,
+            BitSet matches,
+            Map<Integer, Float> distances,
+            RowLoader loader,
             Consumer<Partial.Rows> result) {
         boolean all = matches.cardinality() == index.documents().count();
-        index.vectors(clause.field()).nearest(clause.center(), new Closest(clause.k(), distances),
-                all ? null : matches, reproducible ? -1 : clause.ef(), agenda);
+        index.vectors(clause.field())
+                .nearest(
+                        clause.center(),
+                        new Closest(clause.k(), distances),
+                        all ? null : matches,
+                        reproducible ? -1 : clause.ef(),
+                        agenda);
         TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), limit.another());
         agenda.each(distances.entrySet(), near -> top.add(row(near.getKey(), near.getValue(), loader)));
         agenda.then(() -> {
             // The rows behind the requested page only count towards the total, so they need no content.
             List<ResultRow> rows = top.rows();
-            fill(!request.ordersByDistance(clause.alias()) ? rows : rows.stream().sorted(ResultRow.BY_DISTANCE)
-                    .limit((long) request.offset() + request.count()).toList(), loader);
+            fill(
+                    !request.ordersByDistance(clause.alias())
+                            ? rows
+                            : rows.stream()
+                                    .sorted(ResultRow.BY_DISTANCE)
+                                    .limit((long) request.offset() + request.count())
+                                    .toList(),
+                    loader);
             agenda.then(() -> result.accept(new Partial.Rows(rows.size(), clause.k(), rows)));
         });
     }
 
     private ResultRow row(int document, double distance, RowLoader loader) {
         String key = index.documents().key(document);
-        return new ResultRow(key, scores.applyAsDouble(document), distance, loader.sortKey(document, key),
-                new LinkedHashMap<>());
+        return new ResultRow(
+                key, scores.applyAsDouble(document), distance, loader.sortKey(document, key), new LinkedHashMap<>());
     }
 
     private void fill(List<ResultRow> rows, RowLoader loader) {

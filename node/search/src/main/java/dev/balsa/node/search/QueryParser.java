@@ -54,9 +54,12 @@ final class QueryParser {
 
     private Condition query() {
         List<String> only = request.inFields();
-        List<Integer> fields = IntStream.range(0, index.fields().size()).boxed()
+        List<Integer> fields = IntStream.range(0, index.fields().size())
+                .boxed()
                 .filter(field -> index.fields().get(field).type() == Field.Type.TEXT
-                        && (only == null || only.contains(index.fields().get(field).name()))).toList();
+                        && (only == null
+                                || only.contains(index.fields().get(field).name())))
+                .toList();
         Condition query = text.peekOperand() == 0 ? null : expression(fields);
         query = Objects.requireNonNullElse(query, Condition.NOTHING);
         if (text.take("=>")) {
@@ -68,7 +71,8 @@ final class QueryParser {
     }
 
     private @Nullable Condition expression(List<Integer> fields) {
-        return request.dialect() == 1 ? sequence(() -> alternatives(() -> unary(fields)))
+        return request.dialect() == 1
+                ? sequence(() -> alternatives(() -> unary(fields)))
                 : alternatives(() -> sequence(() -> unary(fields)));
     }
 
@@ -89,8 +93,11 @@ final class QueryParser {
     }
 
     private @Nullable Condition all(List<Condition> parts) {
-        return parts.isEmpty() ? null : parts.size() == 1 ? parts.getFirst()
-                : new Condition.And(parts, request.slop(), request.has(SearchRequest.Flag.INORDER));
+        return parts.isEmpty()
+                ? null
+                : parts.size() == 1
+                        ? parts.getFirst()
+                        : new Condition.And(parts, request.slop(), request.has(SearchRequest.Flag.INORDER));
     }
 
     private static void add(List<Condition> parts, @Nullable Condition part) {
@@ -187,9 +194,10 @@ final class QueryParser {
             }
             return new Condition.Word(fields, new TermPattern(TermPattern.Kind.EXACT, "", 0), false);
         }
-        List<Condition> words = Analyzer.words(quoted).stream().filter(word -> !isStopWord(word))
-                .<Condition>map(word -> new Condition.Word(fields, new TermPattern(TermPattern.Kind.EXACT, word, 0),
-                false))
+        List<Condition> words = Analyzer.words(quoted).stream()
+                .filter(word -> !isStopWord(word))
+                .<Condition>map(
+                        word -> new Condition.Word(fields, new TermPattern(TermPattern.Kind.EXACT, word, 0), false))
                 .toList();
         operands += words.size();
         return words.size() < 2 ? all(words) : new Condition.And(words, 0, true);
@@ -202,8 +210,8 @@ final class QueryParser {
     private @Nullable Condition word(List<Integer> fields) {
         SearchException.require(++operands <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
         if (text.sees("w'") && text.take("w")) {
-            return new Condition.Word(fields,
-                    new TermPattern(TermPattern.Kind.WILDCARD, Letters.lower(text.quoted()), 0), false);
+            return new Condition.Word(
+                    fields, new TermPattern(TermPattern.Kind.WILDCARD, Letters.lower(text.quoted()), 0), false);
         }
         int edits = 0;
         while (edits < EDITS_MAX && text.takeAdjacent('%')) {
@@ -219,8 +227,10 @@ final class QueryParser {
         }
         TermPattern.Kind kind = edits > 0 ? TermPattern.Kind.FUZZY : FieldParser.kind(leading, text.takeAdjacent('*'));
         boolean exact = kind == TermPattern.Kind.EXACT;
-        return exact && isStopWord(word) ? null : new Condition.Word(fields, new TermPattern(kind, word, edits),
-                exact && !request.has(SearchRequest.Flag.VERBATIM));
+        return exact && isStopWord(word)
+                ? null
+                : new Condition.Word(
+                        fields, new TermPattern(kind, word, edits), exact && !request.has(SearchRequest.Flag.VERBATIM));
     }
 
     /** Reads {@code =>{$name: value; ...}}, if that follows. */
@@ -254,12 +264,14 @@ final class QueryParser {
         switch (name) {
             case "slop" -> {
                 int slop = text.integer(-1, Integer.MAX_VALUE);
-                return condition instanceof Condition.And and ? new Condition.And(and.parts(), slop, and.inOrder())
+                return condition instanceof Condition.And and
+                        ? new Condition.And(and.parts(), slop, and.inOrder())
                         : condition;
             }
             case "inorder" -> {
                 boolean inOrder = text.argument().equalsIgnoreCase("true");
-                return condition instanceof Condition.And and ? new Condition.And(and.parts(), and.slop(), inOrder)
+                return condition instanceof Condition.And and
+                        ? new Condition.And(and.parts(), and.slop(), inOrder)
                         : condition;
             }
             case "phonetic" -> throw SearchException.unsupported("phonetic matching");
@@ -269,7 +281,8 @@ final class QueryParser {
                     throw text.error("Invalid attribute " + SearchException.shown(name));
                 }
                 String value = text.argument();
-                return name.equals("epsilon") ? ball
+                return name.equals("epsilon")
+                        ? ball
                         : new Condition.Ball(ball.field(), ball.center(), ball.radius(), value);
             }
         }

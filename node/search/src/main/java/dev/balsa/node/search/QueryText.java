@@ -22,8 +22,8 @@ final class QueryText {
 
     SearchException error(String problem) {
         int offset = Math.min(at, text.length());
-        return new SearchException(problem + " at offset " + offset + " near "
-                + SearchException.shown(text.substring(offset)));
+        return new SearchException(
+                problem + " at offset " + offset + " near " + SearchException.shown(text.substring(offset)));
     }
 
     void require(boolean condition) {
@@ -145,7 +145,8 @@ final class QueryText {
             number = Numbers.parse(word());
         } else {
             int from = at;
-            while (!Analyzer.isSeparator(current()) || current() == '.'
+            while (!Analyzer.isSeparator(current())
+                    || current() == '.'
                     || "+-".indexOf(current()) >= 0 && at > from && "eE".indexOf(text.charAt(at - 1)) >= 0) {
                 at++;
             }

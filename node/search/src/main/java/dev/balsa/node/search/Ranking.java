@@ -22,6 +22,7 @@ final class Ranking {
     private static final String LENGTH = "length";
     /** Precedes a term in the statistics. */
     private static final String TERM = ":";
+
     private static final double K1 = 1.2f;
     private static final double B = 0.75;
     private static final double TANH_FACTOR = 4;
@@ -43,7 +44,9 @@ final class Ranking {
         this.query = query;
         having = new Frequencies(index.documents().all().length());
         List<Field> fields = index.definition().fields();
-        textFields = IntStream.range(0, fields.size()).boxed().filter(i -> fields.get(i).type() == Field.Type.TEXT)
+        textFields = IntStream.range(0, fields.size())
+                .boxed()
+                .filter(i -> fields.get(i).type() == Field.Type.TEXT)
                 .toList();
     }
 
@@ -58,12 +61,14 @@ final class Ranking {
     }
 
     private static Stream<Condition.Word> words(Condition condition) {
-        return condition instanceof Condition.Word word ? Stream.of(word)
+        return condition instanceof Condition.Word word
+                ? Stream.of(word)
                 : scoredParts(condition).stream().flatMap(Ranking::words);
     }
 
     boolean needsStatistics() {
-        return scorer != SearchRequest.Scorer.DOCSCORE && scorer != SearchRequest.Scorer.DISMAX
+        return scorer != SearchRequest.Scorer.DOCSCORE
+                && scorer != SearchRequest.Scorer.DISMAX
                 && words(query).findAny().isPresent();
     }
 
@@ -72,13 +77,14 @@ final class Ranking {
         Map<String, Double> counts = new TreeMap<>();
         counts.put(DOCUMENTS, (double) index.documents().count());
         counts.put(LENGTH, (double) index.documents().totalLength());
-        words(query).forEach(word -> agenda.each(matcher.expand(word), term -> {
-            if (!counts.containsKey(TERM + term)) {
-                having.clear();
-                matcher.postings(textFields, term, (_, document, _) -> having.add(document, 1));
-                agenda.then(() -> counts.put(TERM + term, (double) having.size()));
-            }
-        }));
+        words(query)
+                .forEach(word -> agenda.each(matcher.expand(word), term -> {
+                    if (!counts.containsKey(TERM + term)) {
+                        having.clear();
+                        matcher.postings(textFields, term, (_, document, _) -> having.add(document, 1));
+                        agenda.then(() -> counts.put(TERM + term, (double) having.size()));
+                    }
+                }));
         return new Partial.Counts(counts, List.of());
     }
 
@@ -120,7 +126,9 @@ final class Ranking {
             having.clear();
             matcher.postings(word.fields(), term, (field, document, occurrences) -> {
                 if (candidates.get(document)) {
-                    having.add(document, occurrences * index.definition().fields().get(field).weight());
+                    having.add(
+                            document,
+                            occurrences * index.definition().fields().get(field).weight());
                 }
             });
             // A word that matches both itself and its stem counts once.
@@ -135,13 +143,26 @@ final class Ranking {
             agenda.count(having::size, position -> {
                 int document = having.document(position);
                 double f = having.frequency(position);
-                sums.add(document, weight * switch (scorer) {
-                    case BM25STD, BM25STD_TANH ->
-                        idf * f * (K1 + 1) / (f + K1 * (1 - B + B * index.documents().length(document) / meanLength));
-                    case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
-                    case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
-                    case DISMAX, DOCSCORE -> f;
-                });
+                sums.add(
+                        document,
+                        weight
+                                * switch (scorer) {
+                                    case BM25STD, BM25STD_TANH ->
+                                        idf
+                                                * f
+                                                * (K1 + 1)
+                                                / (f
+                                                        + K1
+                                                                * (1
+                                                                        - B
+                                                                        + B
+                                                                                * index.documents()
+                                                                                        .length(document)
+                                                                                / meanLength));
+                                    case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
+                                    case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
+                                    case DISMAX, DOCSCORE -> f;
+                                });
             });
         }
     }
@@ -160,9 +181,12 @@ final class Ranking {
 
     private double highestFrequency(int document) {
         Map<String, Double> frequencies = new LinkedHashMap<>();
-        index.documents().terms(document).stream().filter(term -> textFields.contains(term.field()))
-                .forEach(term -> frequencies.merge(term.text(), index.definition().fields().get(term.field()).weight(),
-                Double::sum));
+        index.documents().terms(document).stream()
+                .filter(term -> textFields.contains(term.field()))
+                .forEach(term -> frequencies.merge(
+                        term.text(),
+                        index.definition().fields().get(term.field()).weight(),
+                        Double::sum));
         return frequencies.values().stream().reduce(1.0, Math::max);
     }
 
@@ -171,7 +195,8 @@ final class Ranking {
         if (!(query instanceof Condition.And and)) {
             return 1;
         }
-        List<int[]> words = matcher.positionsOfParts(and, document, index.documents().terms(document));
+        List<int[]> words =
+                matcher.positionsOfParts(and, document, index.documents().terms(document));
         double squares = 0;
         for (int i = 1; i < words.size(); i++) {
             double distance = Proximity.span(words.subList(i - 1, i + 1));

@@ -25,6 +25,7 @@ final class RowLoader {
     private final Map<String, Map<Integer, Float>> distances;
     /** The fields that the steps of an aggregation read, and that LOAD does not name. */
     private final List<String> implied = new ArrayList<>();
+
     private final boolean asArrays;
 
     RowLoader(Index index, SearchRequest request, Map<String, Map<Integer, Float>> distances, HeapBudget limit) {
@@ -35,19 +36,26 @@ final class RowLoader {
         this.asArrays = request.dialect() > 2 && index.definition().isOfJson();
         Aggregation aggregation = request.aggregation();
         String sortBy = request.sortBy();
-        for (String name : aggregation != null ? aggregation.inputs() : sortBy != null ? List.of(sortBy)
-                : List.<String>of()) {
-            boolean loaded = request.loads().stream().anyMatch(load -> load.alias().equals(name));
-            SearchException.require(loaded || index.definition().field(name) != null || distances.containsKey(name)
-                    || name.equals(KEY) || aggregation != null
-                    && (request.loadsAll() || name.equals(SCORE) && request.needsScores()),
+        for (String name :
+                aggregation != null ? aggregation.inputs() : sortBy != null ? List.of(sortBy) : List.<String>of()) {
+            boolean loaded =
+                    request.loads().stream().anyMatch(load -> load.alias().equals(name));
+            SearchException.require(
+                    loaded
+                            || index.definition().field(name) != null
+                            || distances.containsKey(name)
+                            || name.equals(KEY)
+                            || aggregation != null
+                                    && (request.loadsAll() || name.equals(SCORE) && request.needsScores()),
                     "Property `" + SearchException.shown(name) + "` not loaded nor in schema");
             if (!loaded && aggregation != null && !name.equals(SCORE)) {
                 implied.add(name);
             }
         }
-        request.loads().stream().map(SearchRequest.Load::identifier)
-                .filter(identifier -> index.definition().isOfJson() && identifier.startsWith("$")).forEach(paths::get);
+        request.loads().stream()
+                .map(SearchRequest.Load::identifier)
+                .filter(identifier -> index.definition().isOfJson() && identifier.startsWith("$"))
+                .forEach(paths::get);
     }
 
     /** Returns the value that FT.SEARCH sorts a document by. Text is compared without its case. */
@@ -56,8 +64,11 @@ final class RowLoader {
         if (name == null) {
             return Value.NIL;
         }
-        String identifier = request.loads().stream().filter(load -> load.alias().equals(name))
-                .map(SearchRequest.Load::identifier).findAny().orElse(name);
+        String identifier = request.loads().stream()
+                .filter(load -> load.alias().equals(name))
+                .map(SearchRequest.Load::identifier)
+                .findAny()
+                .orElse(name);
         Value value = load(document, key, index.open(key, paths), identifier, true, false);
         Field field = index.definition().field(identifier);
         boolean folds = field != null && !field.has(Field.Flag.UNF) && !field.has(Field.Flag.CASESENSITIVE);

@@ -41,8 +41,12 @@ public final class Search {
      * @param statistics the sum over all groups, or null
      * @param isOnlyGroup whether this group's statistics are those of all
      */
-    public static Search of(Index index, SearchRequest request, Partial.@Nullable Counts statistics,
-            boolean isOnlyGroup, HeapBudget limit) {
+    public static Search of(
+            Index index,
+            SearchRequest request,
+            Partial.@Nullable Counts statistics,
+            boolean isOnlyGroup,
+            HeapBudget limit) {
         Search search = new Search(index);
         Plan plan = new Plan(index, request, search.agenda, limit, false);
         if (statistics == null && !isOnlyGroup && plan.needsStatistics()) {
@@ -62,8 +66,11 @@ public final class Search {
         Search search = new Search(index);
         Set<String> tags = new LinkedHashSet<>();
         HeapBudget budget = limit.another();
-        new Matcher(index, search.agenda, limit.another(), index.definition().language()).distinctTerms(
-                index.definition().numberOf(name), "", tag -> budget.spend(tags.add(tag) ? 100L + tag.length() : 0));
+        new Matcher(index, search.agenda, limit.another(), index.definition().language())
+                .distinctTerms(
+                        index.definition().numberOf(name),
+                        "",
+                        tag -> budget.spend(tags.add(tag) ? 100L + tag.length() : 0));
         search.agenda.then(() -> search.end(new Partial.Counts(Collections.emptyMap(), List.copyOf(tags))));
         return search;
     }

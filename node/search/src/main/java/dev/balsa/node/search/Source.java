@@ -39,8 +39,10 @@ sealed interface Source {
         if (!ofJson) {
             return database.type(ref) == ValueType.HASH ? new Hash(database.hashes(), ref, paths.heapCheck) : null;
         }
-        return database.type(ref) == ValueType.MODULE && database.entry(ref).module().type().equals(JSON)
-                ? new Json(JsonDocument.rootOf(database.entry(ref).module()), paths) : null;
+        return database.type(ref) == ValueType.MODULE
+                        && database.entry(ref).module().type().equals(JSON)
+                ? new Json(JsonDocument.rootOf(database.entry(ref).module()), paths)
+                : null;
     }
 
     /**
@@ -123,7 +125,8 @@ sealed interface Source {
     record Json(JsonValue root, Paths paths) implements Source {
         List<JsonValue> select(String path) {
             return paths.get(path).select(Node.root(root), new Budget(paths.heapCheck)).stream()
-                    .map(Node::value).toList();
+                    .map(Node::value)
+                    .toList();
         }
 
         @Override
@@ -134,7 +137,8 @@ sealed interface Source {
             }
             if (all) {
                 paths.heapCheck.accept(matches.stream().mapToLong(TextSize::of).sum());
-                return Value.of("[" + String.join(",", matches.stream().map(this::text).toList()) + "]");
+                return Value.of(
+                        "[" + String.join(",", matches.stream().map(this::text).toList()) + "]");
             }
             JsonValue first = matches.getFirst();
             return switch (first.type()) {

@@ -28,13 +28,16 @@ record Term(int field, String text, int position) {
     static final int KEY = 0x7fff;
     /** Precedes a stem. No word has control characters. */
     static final String STEM = "\1";
+
     static final int FIELD_BYTES = 2;
 
     private static final int SUFFIX_BYTES = 1 + Integer.BYTES;
 
     static String ofNumber(double number) {
         long bits = Double.doubleToLongBits(number + 0.0);
-        return Letters.of(ByteBuffer.allocate(Long.BYTES).putLong(bits ^ (bits >> 63 | Long.MIN_VALUE)).array());
+        return Letters.of(ByteBuffer.allocate(Long.BYTES)
+                .putLong(bits ^ (bits >> 63 | Long.MIN_VALUE))
+                .array());
     }
 
     static double number(byte[] bytes, int at) {
@@ -43,13 +46,19 @@ record Term(int field, String text, int position) {
     }
 
     static byte[] prefix(int field, String text) {
-        return ByteBuffer.allocate(FIELD_BYTES + text.length()).putShort((short) field).put(Letters.bytes(text))
+        return ByteBuffer.allocate(FIELD_BYTES + text.length())
+                .putShort((short) field)
+                .put(Letters.bytes(text))
                 .array();
     }
 
     byte[] key(int document) {
-        return ByteBuffer.allocate(FIELD_BYTES + text.length() + SUFFIX_BYTES).putShort((short) field)
-                .put(Letters.bytes(text)).put((byte) 0).putInt(document).array();
+        return ByteBuffer.allocate(FIELD_BYTES + text.length() + SUFFIX_BYTES)
+                .putShort((short) field)
+                .put(Letters.bytes(text))
+                .put((byte) 0)
+                .putInt(document)
+                .array();
     }
 
     static int textLength(OrderedMap.Cursor entry) {

@@ -9,14 +9,23 @@ import java.util.stream.IntStream;
  * @param edits the Levenshtein distance of a fuzzy word
  */
 record TermPattern(Kind kind, String text, int edits) {
-    enum Kind { EXACT, PREFIX, SUFFIX, INFIX, WILDCARD, FUZZY }
+    enum Kind {
+        EXACT,
+        PREFIX,
+        SUFFIX,
+        INFIX,
+        WILDCARD,
+        FUZZY
+    }
 
     /** Returns the text that all matches begin with. */
     String prefix() {
         return switch (kind) {
             case EXACT, PREFIX -> text;
             case SUFFIX, INFIX, FUZZY -> "";
-            case WILDCARD -> text.substring(0, (int) text.chars().takeWhile(c -> "*?\\".indexOf(c) < 0).count());
+            case WILDCARD ->
+                text.substring(0, (int)
+                        text.chars().takeWhile(c -> "*?\\".indexOf(c) < 0).count());
         };
     }
 
@@ -66,8 +75,8 @@ record TermPattern(Kind kind, String text, int edits) {
             int least = row[0];
             for (int j = 1; j <= b.length(); j++) {
                 int above = row[j];
-                row[j] = Math.min(diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1),
-                        Math.min(above, row[j - 1]) + 1);
+                row[j] = Math.min(
+                        diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1), Math.min(above, row[j - 1]) + 1);
                 diagonal = above;
                 least = Math.min(least, row[j]);
             }

@@ -41,7 +41,8 @@ final class Terms extends AbstractCollection<Term> {
     public boolean add(Term term) {
         int most = HEAD_MAX_BYTES + term.text().length();
         if (packed.remaining() < most) {
-            packed = ByteBuffer.allocate(packed.capacity() + Math.max(most, packed.capacity() / 2)).put(packed.flip());
+            packed = ByteBuffer.allocate(packed.capacity() + Math.max(most, packed.capacity() / 2))
+                    .put(packed.flip());
         }
         OrderedMap.writeVarint(packed, term.field());
         OrderedMap.writeVarint(packed, term.position() - position);
@@ -77,8 +78,8 @@ final class Terms extends AbstractCollection<Term> {
                 int field = readVarint(in);
                 at += readVarint(in);
                 int length = readVarint(in);
-                String text = new String(in.array(), in.arrayOffset() + in.position(), length,
-                        StandardCharsets.ISO_8859_1);
+                String text =
+                        new String(in.array(), in.arrayOffset() + in.position(), length, StandardCharsets.ISO_8859_1);
                 in.position(in.position() + length);
                 return new Term(field, text, at);
             }
@@ -102,8 +103,10 @@ final class Terms extends AbstractCollection<Term> {
 
     private void replaceInBatches(Terms before, int document, OrderedMap entries) {
         for (Iterator<Term> old = before.iterator(); old.hasNext(); ) {
-            nextBatch(old).keySet().stream().map(term -> term.key(document))
-                    .filter(key -> entries.get(key) != OrderedMap.ABSENT).forEach(entries::remove);
+            nextBatch(old).keySet().stream()
+                    .map(term -> term.key(document))
+                    .filter(key -> entries.get(key) != OrderedMap.ABSENT)
+                    .forEach(entries::remove);
         }
         for (Iterator<Term> added = iterator(); added.hasNext(); ) {
             nextBatch(added).forEach((term, count) -> {

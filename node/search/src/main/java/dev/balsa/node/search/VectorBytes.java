@@ -10,12 +10,13 @@ final class VectorBytes {
     private VectorBytes() {}
 
     static int size(Field.Vectors vectors) {
-        return vectors.dimensions() * switch (vectors.element()) {
-            case FLOAT64 -> Double.BYTES;
-            case FLOAT32 -> Float.BYTES;
-            case FLOAT16, BFLOAT16 -> Short.BYTES;
-            case INT8, UINT8 -> Byte.BYTES;
-        };
+        return vectors.dimensions()
+                * switch (vectors.element()) {
+                    case FLOAT64 -> Double.BYTES;
+                    case FLOAT32 -> Float.BYTES;
+                    case FLOAT16, BFLOAT16 -> Short.BYTES;
+                    case INT8, UINT8 -> Byte.BYTES;
+                };
     }
 
     static boolean isFinite(float[] vector) {

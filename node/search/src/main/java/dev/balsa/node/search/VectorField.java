@@ -31,18 +31,22 @@ final class VectorField {
     private static final int EF_MAX = 2_000;
     /** A filter with fewer matches, or with a smaller share of the vectors, is answered exactly. */
     private static final int EXACT_MAX = 2_000;
+
     private static final int EXACT_SHARE = 10;
     /** A shorter vector is read about as quickly as its approximation. */
     private static final int APPROXIMATED_DIMENSIONS_MIN = 128;
+
     private static final int NODES_PER_STEP = 64;
 
     private final Field.Vectors settings;
     /** The payload of a node is its document, and its position among the vectors of that document. */
     private final Nodes nodes;
+
     private final Graph graph;
     private final @Nullable Approximations approximations;
     /** Maps the payloads to the nodes that are not obsolete. */
     private final OrderedMap current;
+
     private final BitSet unlinked = new BitSet();
     private final BitSet obsolete = new BitSet();
     private long added;
@@ -56,13 +60,15 @@ final class VectorField {
         };
         nodes = new Nodes(space, new Nodes.Shape(metric, settings.dimensions(), settings.hnsw() ? settings.m() : 0));
         graph = new Graph(nodes, node -> !unlinked.get(node));
-        approximations = settings.hnsw() || settings.dimensions() < APPROXIMATED_DIMENSIONS_MIN ? null
+        approximations = settings.hnsw() || settings.dimensions() < APPROXIMATED_DIMENSIONS_MIN
+                ? null
                 : new Approximations(space, metric, settings.dimensions());
         current = new OrderedMap(space);
     }
 
     long memoryBytes() {
-        return nodes.memoryBytes() + current.memoryBytes()
+        return nodes.memoryBytes()
+                + current.memoryBytes()
                 + (approximations == null ? 0 : approximations.memoryBytes());
     }
 
@@ -77,7 +83,10 @@ final class VectorField {
     // -- changes ----------------------------------------------------------------------------------------------------
 
     private static byte[] payload(int document, int position) {
-        return ByteBuffer.allocate(2 * Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(document).putInt(position)
+        return ByteBuffer.allocate(2 * Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putInt(document)
+                .putInt(position)
                 .array();
     }
 
@@ -101,7 +110,9 @@ final class VectorField {
                 }
             }
             if (vector != null) {
-                int level = Graph.level(Murmur.hash64(payload, 0, payload.length, added++), nodes.shape().m());
+                int level = Graph.level(
+                        Murmur.hash64(payload, 0, payload.length, added++),
+                        nodes.shape().m());
                 int node = nodes.add(vector, level, payload);
                 unlinked.set(node);
                 if (approximations != null) {
@@ -189,16 +200,21 @@ final class VectorField {
 
     /** Schedules the search for the documents within a radius. */
     void within(float[] query, double radius, Agenda agenda, Distances found) {
-        scan(nodes.shape().metric().encode(query), IntStream.range(0, nodes.size()).iterator(), (vector, node) -> {
-            float distance = nodes.distance(vector, node);
-            if (distance <= (float) radius && !obsolete.get(node)) {
-                found.accept(nodes.payloadInt(node), distance);
-            }
-        }, agenda);
+        scan(
+                nodes.shape().metric().encode(query),
+                IntStream.range(0, nodes.size()).iterator(),
+                (vector, node) -> {
+                    float distance = nodes.distance(vector, node);
+                    if (distance <= (float) radius && !obsolete.get(node)) {
+                        found.accept(nodes.payloadInt(node), distance);
+                    }
+                },
+                agenda);
     }
 
     private IntStream nodesOf(int document) {
-        return IntStream.iterate(0, i -> i + 1).map(i -> current.get(payload(document, i)))
+        return IntStream.iterate(0, i -> i + 1)
+                .map(i -> current.get(payload(document, i)))
                 .takeWhile(node -> node != OrderedMap.ABSENT);
     }
 

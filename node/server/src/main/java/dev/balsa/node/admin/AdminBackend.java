@@ -99,8 +99,9 @@ public final class AdminBackend implements Backend {
         } else if (known) {
             call.reply().error("ERR wrong number of arguments for '" + name + "' command");
         } else if (name.indexOf('|') > 0) {
-            call.reply().error("ERR unknown subcommand '" + shortened(call.args().text(1)) + "'. Try "
-                    + call.args().text(0).toUpperCase(Locale.ROOT) + " HELP.");
+            call.reply()
+                    .error("ERR unknown subcommand '" + shortened(call.args().text(1)) + "'. Try "
+                            + call.args().text(0).toUpperCase(Locale.ROOT) + " HELP.");
         } else {
             call.reply().error("ERR unknown command '" + shortened(call.args().text(0)) + "'");
         }

@@ -143,7 +143,8 @@ public final class AdminCall {
     }
 
     /** Parses a subcommand's single, optional integer argument. On failure, writes the error and returns null. */
-    @Nullable Long onlyNumber(long otherwise) {
+    @Nullable
+    Long onlyNumber(long otherwise) {
         if (args.count() > 3) {
             syntaxError();
             return null;
@@ -163,8 +164,8 @@ public final class AdminCall {
     }
 
     private static String reason(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause()
-                : failure;
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }
 }

@@ -38,26 +38,40 @@ public final class Administration implements AutoCloseable {
      * @param members queried to find out how far this node lags
      * @param more the handlers that other components provide
      */
-    public Administration(NodeState node, Settings settings, SlowLog slowLog, SlowRequests slow,
-            LatencyEvents events, Readiness.Members members, ClusterSettings cluster, List<AdminRow> more) {
+    public Administration(
+            NodeState node,
+            Settings settings,
+            SlowLog slowLog,
+            SlowRequests slow,
+            LatencyEvents events,
+            Readiness.Members members,
+            ClusterSettings cluster,
+            List<AdminRow> more) {
         this.node = node;
         this.stats = slow.stats();
         this.expire = new ActiveExpire(node::expiry);
         Sampler sampler = new Sampler(node);
         BalsaCommands balsa = new BalsaCommands(node, settings);
-        HealthQuery health = new HealthQuery(node::map, member -> member.id().equals(node.nodeId())
-                ? CompletableFuture.completedFuture(balsa.status())
-                : members.ask(member.clusterAddress(), InternalCommand.STATUS.args()));
+        HealthQuery health = new HealthQuery(
+                node::map,
+                member -> member.id().equals(node.nodeId())
+                        ? CompletableFuture.completedFuture(balsa.status())
+                        : members.ask(member.clusterAddress(), InternalCommand.STATUS.args()));
         NodeSample.Sources sources = new NodeSample.Sources(node, settings, stats, slowLog, events, sampler, health);
         Supplier<NodeSample> readings = () -> new NodeSample(sources);
         this.historyRecorder = new HistoryRecorder(readings, sampler, slow);
         this.metrics = new NodeMetrics(readings, new Readiness(node, members));
         settings.found("node-id", node.nodeId());
         follow(settings, slowLog, slow, events);
-        ConfigCommands config = new ConfigCommands(node.config(), settings, node::users, () -> {
-            stats.reset();
-            node.resetCounts();
-        }, cluster);
+        ConfigCommands config = new ConfigCommands(
+                node.config(),
+                settings,
+                node::users,
+                () -> {
+                    stats.reset();
+                    node.resetCounts();
+                },
+                cluster);
         CommandCommands commands = new CommandCommands(Commands.TABLE.specs());
         this.backend = new AdminBackend(
                 List.of(
@@ -94,7 +108,8 @@ public final class Administration implements AutoCloseable {
         }
         settings.followNumber("latency-monitor-threshold", events::thresholdMillis);
         settings.follow("latency-tracking", value -> stats.tracking(value.equals("yes")));
-        settings.follow("latency-tracking-info-percentiles",
+        settings.follow(
+                "latency-tracking-info-percentiles",
                 value -> stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" "))));
     }
 

@@ -12,8 +12,8 @@ record BackupCommands(NodeState node) {
     private static final long BACKUPS_DEFAULT = 20;
 
     List<AdminRow> table() {
-        return List.of(new AdminRow(InternalCommand.BACKUP, this::begin),
-                new AdminRow(InternalCommand.BACKUPS, this::list));
+        return List.of(
+                new AdminRow(InternalCommand.BACKUP, this::begin), new AdminRow(InternalCommand.BACKUPS, this::list));
     }
 
     // BALSA BACKUP
@@ -21,9 +21,12 @@ record BackupCommands(NodeState node) {
         if (node.backUp()) {
             call.reply().simple("Backup started");
         } else {
-            call.reply().error(node.backups().copying() ? "ERR a backup is already in progress"
-                    : "ERR this node does not write backups: the leader of the metadata group does, if backup-to is"
-                            + " set");
+            call.reply()
+                    .error(
+                            node.backups().copying()
+                                    ? "ERR a backup is already in progress"
+                                    : "ERR this node does not write backups: the leader of the metadata group does, if backup-to is"
+                                            + " set");
         }
     }
 
@@ -41,7 +44,8 @@ record BackupCommands(NodeState node) {
         reply.entry("copying", now.copying() ? 1 : 0);
         reply.entry("trouble", now.trouble());
         reply.bulk("backups");
-        List<Backup> newest = now.backups().reversed().stream().limit(Math.max(0, count)).toList();
+        List<Backup> newest =
+                now.backups().reversed().stream().limit(Math.max(0, count)).toList();
         reply.array(newest.size());
         for (Backup backup : newest) {
             reply.array(3);

@@ -32,13 +32,15 @@ import java.util.stream.Collectors;
 record BalsaCommands(NodeState node, Settings settings) {
     /** The metrics reported for each group, in the order of its line in INFO. */
     private static final List<Metric<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()
-            .filter(figure -> !figure.name().status().isEmpty()).toList();
+            .filter(figure -> !figure.name().status().isEmpty())
+            .toList();
 
     List<AdminRow> table() {
         return List.of(
                 new AdminRow(InternalCommand.MAP, this::map),
                 new AdminRow(InternalCommand.STATUS, call -> status(call.reply())),
-                new AdminRow(InternalCommand.LEADERS,
+                new AdminRow(
+                        InternalCommand.LEADERS,
                         call -> LeaderUpdates.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
                 new AdminRow(InternalCommand.LEVEL, this::level),
                 new AdminRow(InternalCommand.DIGEST, this::digest),
@@ -66,7 +68,8 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
         Definition users = node.users();
         RespWriter reply = call.reply();
-        boolean known = call.args().count() > 2 && users.version() > 0
+        boolean known = call.args().count() > 2
+                && users.version() > 0
                 && call.args().text(2).equals(Long.toString(users.version()));
         reply.array(known ? 1 : 1 + 2L * users.rules().size());
         reply.integer(users.version());
@@ -118,10 +121,14 @@ record BalsaCommands(NodeState node, Settings settings) {
         reply.entry("background-failures", BackgroundFailures.count());
         reply.entry("background-failure", BackgroundFailures.last());
         reply.entry("durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
-        reply.entry("settings", settings.table().all().stream()
-                .filter(row -> Scope.isClusterWide(row) && row.effect() == Directive.Effect.AT_ONCE
-                        && !settings.value(row.name()).equals(row.initial()))
-                .map(row -> row.name() + " " + settings.value(row.name())).collect(Collectors.joining("\n")));
+        reply.entry(
+                "settings",
+                settings.table().all().stream()
+                        .filter(row -> Scope.isClusterWide(row)
+                                && row.effect() == Directive.Effect.AT_ONCE
+                                && !settings.value(row.name()).equals(row.initial()))
+                        .map(row -> row.name() + " " + settings.value(row.name()))
+                        .collect(Collectors.joining("\n")));
         // Standard aliases. The tools read the released names, which older nodes also report.
         reply.entry("cluster-version", node.level().number());
         reply.entry("groups-desired", node.desiredGroups());
@@ -201,8 +208,8 @@ record BalsaCommands(NodeState node, Settings settings) {
 
     // BALSA DIGEST [group]: the ID, applied index and state digest of each local replica.
     private void digest(AdminCall call) {
-        Long only = call.args().count() > 2 ? call.number(2, "value is not an integer or out of range")
-                : Long.valueOf(-1);
+        Long only =
+                call.args().count() > 2 ? call.number(2, "value is not an integer or out of range") : Long.valueOf(-1);
         if (only == null) {
             return;
         }

@@ -61,7 +61,8 @@ public record ClusterAdminCommands(TopologyView view, MetadataStore metadata, No
             for (int group : followed) {
                 policy = policy.lead(group, view.nodeId());
             }
-            if (policy.equals(now.groups().policy()) || metadata.compareAndSet(now.groups().with(policy))) {
+            if (policy.equals(now.groups().policy())
+                    || metadata.compareAndSet(now.groups().with(policy))) {
                 return;
             }
         }
@@ -108,7 +109,9 @@ public record ClusterAdminCommands(TopologyView view, MetadataStore metadata, No
     static ClusterMap without(ClusterReport report, ClusterMap.Node node, PlacementPolicy policy) {
         ClusterMap map = report.map();
         if (!policy.drained().contains(node.id()) && report.statusOf(node.id()) != null) {
-            long replicas = map.groups().stream().filter(group -> group.members().contains(node.id())).count();
+            long replicas = map.groups().stream()
+                    .filter(group -> group.members().contains(node.id()))
+                    .count();
             throw new IllegalStateException(map.name(node) + " is alive and has replicas of " + replicas
                     + (replicas == 1 ? " group" : " groups") + ". Drain it first: balsa cluster drain "
                     + map.name(node) + ". Or remove it immediately: balsa cluster remove " + map.name(node));
@@ -122,6 +125,8 @@ public record ClusterAdminCommands(TopologyView view, MetadataStore metadata, No
 
     /** Returns the status of the other nodes that respond, by ID. */
     private Map<String, NodeReport> answers() throws InterruptedException {
-        return nodes.status(view.map().nodes().stream().filter(node -> !node.id().equals(view.nodeId())).toList());
+        return nodes.status(view.map().nodes().stream()
+                .filter(node -> !node.id().equals(view.nodeId()))
+                .toList());
     }
 }

@@ -20,13 +20,25 @@ final class ClusterRows {
                 row(cluster, "nodes", (call, reply) -> cluster.nodes(reply)),
                 row(cluster, "info", (call, reply) -> cluster.info(reply)),
                 row(cluster, "myid", (call, reply) -> reply.bulk(cluster.view().nodeId())),
-                row(cluster, "myshardid", (call, reply) -> reply.bulk(ClusterIds.replicationId(cluster.view()
-                        .map()))),
-                row(cluster, "replicas", (call, reply) -> cluster.replicas(reply, call.args().text(2))),
-                row(cluster, "slaves", (call, reply) -> cluster.replicas(reply, call.args().text(2))),
+                row(
+                        cluster,
+                        "myshardid",
+                        (call, reply) -> reply.bulk(
+                                ClusterIds.replicationId(cluster.view().map()))),
+                row(
+                        cluster,
+                        "replicas",
+                        (call, reply) -> cluster.replicas(reply, call.args().text(2))),
+                row(
+                        cluster,
+                        "slaves",
+                        (call, reply) -> cluster.replicas(reply, call.args().text(2))),
                 row(cluster, "links", (call, reply) -> reply.array(0)),
-                row(cluster, "count-failure-reports",
-                        (call, reply) -> cluster.countFailureReports(reply, call.args().text(2))),
+                row(
+                        cluster,
+                        "count-failure-reports",
+                        (call, reply) ->
+                                cluster.countFailureReports(reply, call.args().text(2))),
                 row(cluster, "countkeysinslot", (call, reply) -> countKeysInSlot(cluster, call)),
                 row(cluster, "getkeysinslot", (call, reply) -> getKeysInSlot(cluster, call)),
                 new AdminRow("cluster|keyslot", call -> call.reply().integer(Slots.slot(call.args(), 2))),

@@ -24,8 +24,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** BALSA CONFIG, which also serves CONFIG SET for non-cluster clients. Immutable. */
-public record ClusterSettings(Settings settings, ReplicatedSettings replicated, MetadataStore metadata,
-        Supplier<Frontend> frontend, VersionFile version) {
+public record ClusterSettings(
+        Settings settings,
+        ReplicatedSettings replicated,
+        MetadataStore metadata,
+        Supplier<Frontend> frontend,
+        VersionFile version) {
     private static final long RETRY_MILLIS = 20;
 
     // BALSA CONFIG SET|LOCAL name value ..., RESET name ..., LIST. Other nodes send APPLY. Proxies send SHARED, which
@@ -33,9 +37,9 @@ public record ClusterSettings(Settings settings, ReplicatedSettings replicated, 
     void run(AdminCall call, BiFunction<AdminCall, Integer, @Nullable List<Settings.Change>> parser) {
         String verb = call.word(2);
         switch (verb) {
-            case String _ when Set.of("set", "shared", "reset").contains(verb)
-                    && !version.supports(Feature.SHARED_CONFIG) ->
-                    call.reply().error("ERR " + version.get().unfinalizedReason());
+            case String _
+            when Set.of("set", "shared", "reset").contains(verb) && !version.supports(Feature.SHARED_CONFIG) ->
+                call.reply().error("ERR " + version.get().unfinalizedReason());
             case "set", "shared", "local" -> {
                 List<Settings.Change> changes = parser.apply(call, 3);
                 if (changes != null) {
@@ -46,8 +50,9 @@ public record ClusterSettings(Settings settings, ReplicatedSettings replicated, 
             case "list" -> {
                 SharedConfig now = replicated.applied();
                 call.reply().map(now.values().size());
-                now.values().forEach((name, value) ->
-                        call.reply().entry(name, ConfigText.bytes(ReplicatedSettings.text(value))));
+                now.values()
+                        .forEach((name, value) ->
+                                call.reply().entry(name, ConfigText.bytes(ReplicatedSettings.text(value))));
             }
             case "apply" -> {
                 // The message is only a hint to catch up, so that it cannot override the group.
@@ -62,8 +67,10 @@ public record ClusterSettings(Settings settings, ReplicatedSettings replicated, 
 
     private void change(String verb, List<Settings.Change> changes, RespWriter reply) throws InterruptedException {
         String refused = verb.equals("local") ? settings.set(changes) : set(changes);
-        long local = changes.stream().map(change -> settings.table().find(change.name()))
-                .filter(row -> row != null && !Scope.isClusterWide(row)).count();
+        long local = changes.stream()
+                .map(change -> settings.table().find(change.name()))
+                .filter(row -> row != null && !Scope.isClusterWide(row))
+                .count();
         if (refused == null && verb.equals("shared") && local > 0) {
             reply.integer(local);
         } else {
@@ -86,18 +93,23 @@ public record ClusterSettings(Settings settings, ReplicatedSettings replicated, 
 
     /** Applies the changes here, which validates them, and then replicates them. Returns null or the error line. */
     private @Nullable String set(List<Settings.Change> changes) throws InterruptedException {
-        List<Directive> known = changes.stream().map(change -> settings.table().find(change.name()))
-                .filter(Objects::nonNull).toList();
-        List<Settings.Change> before =
-                known.stream().map(row -> new Settings.Change(row.name(), settings.value(row.name()))).toList();
+        List<Directive> known = changes.stream()
+                .map(change -> settings.table().find(change.name()))
+                .filter(Objects::nonNull)
+                .toList();
+        List<Settings.Change> before = known.stream()
+                .map(row -> new Settings.Change(row.name(), settings.value(row.name())))
+                .toList();
         List<byte[]> pairs = new ArrayList<>();
         synchronized (replicated) {
             String refused = settings.set(changes);
             if (refused != null) {
                 return refused;
             }
-            known.stream().filter(Scope::isClusterWide).forEach(row ->
-                    pairs.addAll(RequestBytes.words(row.name(), ConfigText.bytes(settings.value(row.name())))));
+            known.stream()
+                    .filter(Scope::isClusterWide)
+                    .forEach(row ->
+                            pairs.addAll(RequestBytes.words(row.name(), ConfigText.bytes(settings.value(row.name())))));
         }
         String failure = pairs.isEmpty() ? null : replicate(RequestBytes.words(pairs.size() / 2, pairs));
         if (failure != null) {
@@ -115,7 +127,9 @@ public record ClusterSettings(Settings settings, ReplicatedSettings replicated, 
                 RespReply reply =
                         metadata.cluster().call(metadata.replica().id(), InternalCommand.SET_CONFIG.words(arguments));
                 replicated.apply(SharedConfig.of(((RespReply.Bulk) reply).bytes()));
-                frontend.get().askOthers(2, InternalCommand.CONFIG.words("APPLY"), true).join();
+                frontend.get()
+                        .askOthers(2, InternalCommand.CONFIG.words("APPLY"), true)
+                        .join();
                 return null;
             } catch (IOException e) {
                 // The command is idempotent, so it is also repeated after an unknown outcome.

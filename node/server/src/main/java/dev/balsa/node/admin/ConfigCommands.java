@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * @param users the users in force
  * @param resetStatistics resets everything that CONFIG RESETSTAT covers
  */
-record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition> users, Runnable resetStatistics,
+record ConfigCommands(
+        NodeConfig started,
+        Settings settings,
+        Supplier<Definition> users,
+        Runnable resetStatistics,
         ClusterSettings cluster) {
     private static final Set<String> OF_PORTS = Set.of("port", "bind");
 
@@ -65,11 +69,13 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
         }
         List<Settings.Change> changes = new ArrayList<>();
         for (int i = first; i < call.args().count(); i += 2) {
-            changes.add(new Settings.Change(call.word(i), ConfigText.of(call.args().copy(i + 1))));
+            changes.add(
+                    new Settings.Change(call.word(i), ConfigText.of(call.args().copy(i + 1))));
         }
         String password = DefaultPassword.shown(settings.value("requirepass"), users.get());
         // Once ACL defines the users, CONFIG GET may return a hash. Setting that same value must be a no-op.
-        changes.removeIf(change -> change.name().equals("requirepass") && change.value().equals(password));
+        changes.removeIf(
+                change -> change.name().equals("requirepass") && change.value().equals(password));
         return changes;
     }
 
@@ -123,7 +129,8 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
     /** A secret passed in an environment variable, or in a file that one names, must not be written to another file. */
     private boolean isSecretOfEnvironment(String name, String value) {
         String variable = "BALSA_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
-        return ConfigFile.isSecret(name) && value.equals(started.value(name))
+        return ConfigFile.isSecret(name)
+                && value.equals(started.value(name))
                 && (System.getenv(variable) != null || System.getenv(variable + "_FILE") != null);
     }
 

@@ -24,8 +24,14 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
     private static final double SLEEP_MAX_SECONDS = 3600;
 
     /** Switches for parts of redis-server that Balsa does not have. Test suites toggle them, so they are accepted. */
-    private static final List<String> SWITCHES = List.of("aof-flush-sleep", "change-repl-id", "pause-cron",
-            "quicklist-packed-threshold", "replybuffer", "set-disable-deny-scripts", "set-skip-checksum-validation");
+    private static final List<String> SWITCHES = List.of(
+            "aof-flush-sleep",
+            "change-repl-id",
+            "pause-cron",
+            "quicklist-packed-threshold",
+            "replybuffer",
+            "set-disable-deny-scripts",
+            "set-skip-checksum-validation");
 
     List<AdminRow> table() {
         List<AdminRow> rows = new ArrayList<>(List.of(
@@ -40,7 +46,8 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
                 new AdminRow("debug|log", DebugCommands::log),
                 new AdminRow("debug|protocol", call -> ProtocolSample.write(call.word(2), call.reply())),
                 new AdminRow("debug|help", DebugCommands::help)));
-        SWITCHES.forEach(name -> rows.add(new AdminRow("debug|" + name, call -> call.reply().ok())));
+        SWITCHES.forEach(name ->
+                rows.add(new AdminRow("debug|" + name, call -> call.reply().ok())));
         return rows;
     }
 
@@ -58,8 +65,9 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
             }
         }
         if (reads) {
-            call.reply().error("ERR DEBUG RELOAD NOSAVE is not supported: use `balsa import FILE` to load a dump into"
-                    + " a running server.");
+            call.reply()
+                    .error("ERR DEBUG RELOAD NOSAVE is not supported: use `balsa import FILE` to load a dump into"
+                            + " a running server.");
         } else {
             call.answerWith(node.save(), (reply, _) -> reply.ok());
         }
@@ -90,15 +98,17 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
         CommandSpec spec = call.request().spec();
         long clientId = call.request().clientId();
         Args args = RequestBytes.copy(call.args());
-        var _ = call.request().loop().schedule(
-                () -> {
-                    stats.ran(spec, clientId, args, System.nanoTime() - from);
-                    RespWriter reply = new RespWriter(16);
-                    reply.ok();
-                    call.answer(reply);
-                },
-                micros,
-                TimeUnit.MICROSECONDS);
+        var _ = call.request()
+                .loop()
+                .schedule(
+                        () -> {
+                            stats.ran(spec, clientId, args, System.nanoTime() - from);
+                            RespWriter reply = new RespWriter(16);
+                            reply.ok();
+                            call.answer(reply);
+                        },
+                        micros,
+                        TimeUnit.MICROSECONDS);
     }
 
     // DEBUG DIGEST: the XOR of the digests of all local replicas.

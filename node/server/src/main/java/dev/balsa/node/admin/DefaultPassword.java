@@ -25,6 +25,9 @@ final class DefaultPassword {
         }
         return words.contains("#" + Password.hash(configured.getBytes(StandardCharsets.UTF_8)))
                 ? configured
-                : words.stream().filter(word -> word.startsWith("#")).findFirst().orElse("");
+                : words.stream()
+                        .filter(word -> word.startsWith("#"))
+                        .findFirst()
+                        .orElse("");
     }
 }

@@ -10,7 +10,8 @@ import java.util.Map;
 record HealthCommand(HealthQuery health) {
 
     AdminRow row() {
-        return new AdminRow(InternalCommand.HEALTH,
+        return new AdminRow(
+                InternalCommand.HEALTH,
                 call -> call.answerWith(health.verdict(), (reply, verdict) -> write(reply, verdict.fields())));
     }
 

@@ -36,8 +36,8 @@ final class HistoryRecorder implements AutoCloseable {
 
     /** Called when the node's frontend has been created. */
     synchronized void start(ScheduledExecutorService thread) {
-        timer = thread.scheduleAtFixedRate(BackgroundFailures.guarded("metrics history", this::tick),
-                0, 1, TimeUnit.SECONDS);
+        timer = thread.scheduleAtFixedRate(
+                BackgroundFailures.guarded("metrics history", this::tick), 0, 1, TimeUnit.SECONDS);
     }
 
     private void tick() {
@@ -49,7 +49,8 @@ final class HistoryRecorder implements AutoCloseable {
     }
 
     List<AdminRow> table() {
-        return List.of(new AdminRow(InternalCommand.EVENTS, this::events),
+        return List.of(
+                new AdminRow(InternalCommand.EVENTS, this::events),
                 new AdminRow(InternalCommand.HISTORY, this::history),
                 new AdminRow(InternalCommand.SLOW, this::slow));
     }

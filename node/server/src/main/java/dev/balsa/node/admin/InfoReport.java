@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 /** INFO: renders the metric tables in Redis' sections. Immutable. */
 record InfoReport(Supplier<NodeSample> readings) {
     private static final Map<String, List<Metric<NodeSample>>> SECTIONS = InfoLayout.sections(Stream.concat(
-            FrontendMetrics.ALL.stream().map(figure -> figure.from(NodeSample::frontend)), NodeTable.ALL.stream())
-                    .toList());
+                    FrontendMetrics.ALL.stream().map(figure -> figure.from(NodeSample::frontend)),
+                    NodeTable.ALL.stream())
+            .toList());
     private static final Set<String> ONLY_WHEN_ASKED = Set.of("commandstats", "latencystats");
 
     List<AdminRow> table() {

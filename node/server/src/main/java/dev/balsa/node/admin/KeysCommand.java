@@ -27,7 +27,8 @@ record KeysCommand(NodeState node) {
         reply.entry("lasting", counts.lasting());
         reply.entry("missing-bytes", counts.missingBytes());
         reply.bulk("prefixes");
-        List<KeyCounts.Prefix> prefixes = counts.prefixes().stream().limit(Math.max(0, count)).toList();
+        List<KeyCounts.Prefix> prefixes =
+                counts.prefixes().stream().limit(Math.max(0, count)).toList();
         reply.array(prefixes.size());
         for (KeyCounts.Prefix prefix : prefixes) {
             reply.array(4);

@@ -57,7 +57,8 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
     private void graph(AdminCall call) {
         LatencyEvents.History history = events.history(call.word(2));
         if (history == null) {
-            call.reply().error("ERR No samples available for event '" + call.args().cText(2) + "'");
+            call.reply()
+                    .error("ERR No samples available for event '" + call.args().cText(2) + "'");
             return;
         }
         long now = wallMillis.getAsLong() / 1000;
@@ -69,8 +70,12 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
             low = Math.min(low, sample.millis());
             high = Math.max(high, sample.millis());
         }
-        call.reply().verbatim("txt", history.event() + " - high " + high + " ms, low " + low + " ms (all time high "
-                + history.maxMillis() + " ms)\n" + "-".repeat(Sparkline.COLUMNS) + '\n' + Sparkline.of(bars));
+        call.reply()
+                .verbatim(
+                        "txt",
+                        history.event() + " - high " + high + " ms, low " + low + " ms (all time high "
+                                + history.maxMillis() + " ms)\n" + "-".repeat(Sparkline.COLUMNS) + '\n'
+                                + Sparkline.of(bars));
     }
 
     private static String ago(long seconds) {
@@ -97,18 +102,29 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
             text.append("No event took ").append(events.thresholdMillis()).append(" ms or more.\n");
         }
         for (LatencyEvents.History history : all) {
-            double mean = history.samples().stream().mapToLong(LatencyEvents.Sample::millis).average().orElse(0);
-            text.append("* ").append(history.event()).append(": ").append(history.samples().size())
-                    .append(" seconds with an event, ").append(Math.round(mean)).append(" ms on average, ")
-                    .append(history.maxMillis()).append(" ms at worst. ").append(advice(history.event())).append('\n');
+            double mean = history.samples().stream()
+                    .mapToLong(LatencyEvents.Sample::millis)
+                    .average()
+                    .orElse(0);
+            text.append("* ")
+                    .append(history.event())
+                    .append(": ")
+                    .append(history.samples().size())
+                    .append(" seconds with an event, ")
+                    .append(Math.round(mean))
+                    .append(" ms on average, ")
+                    .append(history.maxMillis())
+                    .append(" ms at worst. ")
+                    .append(advice(history.event()))
+                    .append('\n');
         }
         call.reply().verbatim("txt", text.toString());
     }
 
     private static String advice(String event) {
         return switch (event) {
-            case LatencyEvents.COMMAND -> "SLOWLOG GET lists the commands; request less data per command, as with"
-                    + " SCAN.";
+            case LatencyEvents.COMMAND ->
+                "SLOWLOG GET lists the commands; request less data per command, as with" + " SCAN.";
             case LatencyEvents.FAST_COMMAND ->
                 "These commands are normally fast: check for swapping or CPU contention.";
             case LatencyEvents.GC_PAUSE ->

@@ -13,13 +13,15 @@ public final class LogLevels {
     public static void set(String level) {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         if (factory instanceof LoggerContext context) {
-            context.getLogger("dev.balsa").setLevel(switch (level) {
-                case "debug" -> Level.TRACE;
-                case "verbose" -> Level.DEBUG;
-                case "warning" -> Level.WARN;
-                case "nothing" -> Level.OFF;
-                default -> Level.INFO;
-            });
+            context.getLogger("dev.balsa")
+                    .setLevel(
+                            switch (level) {
+                                case "debug" -> Level.TRACE;
+                                case "verbose" -> Level.DEBUG;
+                                case "warning" -> Level.WARN;
+                                case "nothing" -> Level.OFF;
+                                default -> Level.INFO;
+                            });
             context.getLogger("com.alipay").setLevel(level.equals("debug") ? Level.INFO : Level.WARN);
         }
     }

@@ -16,9 +16,13 @@ record MemoryCommands(Supplier<NodeSample> readings) {
                 new AdminRow("memory|doctor", this::doctor),
                 new AdminRow("memory|stats", this::stats),
                 new AdminRow("memory|purge", MemoryCommands::purge),
-                new AdminRow("memory|malloc-stats", call -> call.reply()
-                        .verbatim("txt", "Balsa stores keys and values in its own arenas and barely uses malloc; see"
-                                + " MEMORY STATS.\n")),
+                new AdminRow(
+                        "memory|malloc-stats",
+                        call -> call.reply()
+                                .verbatim(
+                                        "txt",
+                                        "Balsa stores keys and values in its own arenas and barely uses malloc; see"
+                                                + " MEMORY STATS.\n")),
                 new AdminRow("memory|help", MemoryCommands::help));
     }
 
@@ -31,31 +35,41 @@ record MemoryCommands(Supplier<NodeSample> readings) {
         long max = now.maxMemoryBytes();
         StringBuilder text = new StringBuilder();
         if (max > 0 && used > max * 9 / 10 && now.setting("maxmemory-policy").equals("noeviction")) {
-            text.append("* Keys and values take ").append(InfoText.human(used)).append(" of maxmemory ")
+            text.append("* Keys and values take ")
+                    .append(InfoText.human(used))
+                    .append(" of maxmemory ")
                     .append(InfoText.human(max))
                     .append(": writes will soon be refused with -OOM. Raise maxmemory, delete keys, or choose a "
                             + "maxmemory-policy that evicts.\n");
         }
         if (max == 0 && used > machine / 2) {
-            text.append("* Keys and values take ").append(InfoText.human(used))
+            text.append("* Keys and values take ")
+                    .append(InfoText.human(used))
                     .append(" and maxmemory is 0: set it below the machine's ")
-                    .append(InfoText.human(machine)).append(".\n");
+                    .append(InfoText.human(machine))
+                    .append(".\n");
         }
         long tables = now.sum(GroupStats::heapBytes);
         if (tables > HeapLimits.LASTING_BYTES * 9 / 10) {
-            text.append("* The metadata of values takes ").append(InfoText.human(tables))
-                    .append(" of the Java heap: at ").append(InfoText.human(HeapLimits.LASTING_BYTES))
+            text.append("* The metadata of values takes ")
+                    .append(InfoText.human(tables))
+                    .append(" of the Java heap: at ")
+                    .append(InfoText.human(HeapLimits.LASTING_BYTES))
                     .append(", memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
         }
         if (jvm.heapUsedBytes() > jvm.heapMaxBytes() * 9 / 10) {
-            text.append("* The Java heap is nearly full (").append(InfoText.human(jvm.heapUsedBytes()))
+            text.append("* The Java heap is nearly full (")
+                    .append(InfoText.human(jvm.heapUsedBytes()))
                     .append(" of ")
                     .append(InfoText.human(jvm.heapMaxBytes()))
                     .append("): start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
         }
-        call.reply().verbatim("txt", text.isEmpty()
-                ? "No memory problem found: keys and values take " + InfoText.human(used) + ".\n"
-                : "Found:\n" + text);
+        call.reply()
+                .verbatim(
+                        "txt",
+                        text.isEmpty()
+                                ? "No memory problem found: keys and values take " + InfoText.human(used) + ".\n"
+                                : "Found:\n" + text);
     }
 
     // MEMORY STATS

@@ -37,7 +37,9 @@ public final class MigrationCommands {
     }
 
     public List<AdminRow> table() {
-        return List.of(row("migration", this::migration), row("migrateslots", this::migrateSlots),
+        return List.of(
+                row("migration", this::migration),
+                row("migrateslots", this::migrateSlots),
                 row("getslotmigrations", this::getSlotMigrations),
                 row("cancelslotmigrations", this::cancelSlotMigrations));
     }
@@ -56,7 +58,10 @@ public final class MigrationCommands {
         List<String> rest = words.subList(1, words.size());
         switch (words.getFirst()) {
             case "import" ->
-                reply.bulk(migrations.begin(List.of(new MigrationRequest(slots(rest), view.nodeId()))).getFirst().id());
+                reply.bulk(migrations
+                        .begin(List.of(new MigrationRequest(slots(rest), view.nodeId())))
+                        .getFirst()
+                        .id());
             case "cancel" -> reply.integer(migrations.cancel(chosen(rest)));
             case "status" -> status(chosen(rest.isEmpty() ? List.of("all") : rest), reply);
             default -> throw new IllegalArgumentException(SYNTAX);
@@ -83,11 +88,13 @@ public final class MigrationCommands {
             reply.entry("source", task.source());
             reply.entry("dest", task.request().node());
             reply.entry("operation", task.request().node().equals(view.nodeId()) ? "import" : "migrate");
-            reply.entry("state", switch (task.state()) {
-                case RUNNING -> "running";
-                case DONE -> "completed";
-                case CANCELLED -> "canceled";
-            });
+            reply.entry(
+                    "state",
+                    switch (task.state()) {
+                        case RUNNING -> "running";
+                        case DONE -> "completed";
+                        case CANCELLED -> "canceled";
+                    });
             reply.entry("last_error", "");
             reply.entry("create_time", task.startMillis());
             reply.entry("start_time", task.startMillis());
@@ -126,11 +133,13 @@ public final class MigrationCommands {
             reply.entry("source_node", task.source());
             reply.entry("create_time", task.startMillis() / 1000);
             reply.entry("last_update_time", Math.max(task.startMillis(), task.endMillis()) / 1000);
-            reply.entry("state", switch (task.state()) {
-                case RUNNING -> "replicating";
-                case DONE -> "success";
-                case CANCELLED -> "cancelled";
-            });
+            reply.entry(
+                    "state",
+                    switch (task.state()) {
+                        case RUNNING -> "replicating";
+                        case DONE -> "success";
+                        case CANCELLED -> "cancelled";
+                    });
             reply.entry("message", "");
         }
     }
@@ -168,7 +177,8 @@ public final class MigrationCommands {
     }
 
     private static String ranges(Task task) {
-        return ClusterMap.ranges(task.request().slots()).stream().map(range -> range.first() + "-" + range.last())
+        return ClusterMap.ranges(task.request().slots()).stream()
+                .map(range -> range.first() + "-" + range.last())
                 .collect(Collectors.joining(" "));
     }
 }

@@ -42,7 +42,11 @@ final class MigrationTasks {
     private final SecureRandom random = new SecureRandom();
     private final List<Task> tasks = new ArrayList<>();
 
-    enum State { RUNNING, DONE, CANCELLED }
+    enum State {
+        RUNNING,
+        DONE,
+        CANCELLED
+    }
 
     record MigrationRequest(BitSet slots, String node) {}
 
@@ -52,7 +56,13 @@ final class MigrationTasks {
      * @param source the node that led the first of its slots
      * @param endMillis 0 while the task is running
      */
-    record Task(String id, MigrationRequest request, int group, String source, long startMillis, State state,
+    record Task(
+            String id,
+            MigrationRequest request,
+            int group,
+            String source,
+            long startMillis,
+            State state,
             long endMillis) {
         Task ended(State how) {
             return new Task(id, request, group, source, startMillis, how, System.currentTimeMillis());
@@ -100,7 +110,8 @@ final class MigrationTasks {
     /** Lets a concurrent change notice the requests, or fails if that change came first; see {@link SpecChange}. */
     private void confirm() throws IOException, InterruptedException {
         ClusterSpec spec = requireNoResharding();
-        while (!metadata.compareAndSet(new SpecChange.ConfirmMigration().applyTo(spec, cluster.leaders().map()))) {
+        while (!metadata.compareAndSet(new SpecChange.ConfirmMigration()
+                .applyTo(spec, cluster.leaders().map()))) {
             spec = requireNoResharding();
         }
     }
@@ -126,7 +137,8 @@ final class MigrationTasks {
     private ClusterMap.Group groupOf(String node) throws IOException, InterruptedException {
         PlacementPolicy policy = metadata.cached().groups().policy();
         Optional<ClusterMap.Group> led = cluster.leaders().map().groups().stream()
-                .filter(group -> leader(group).equals(node) || node.equals(policy.leaders().get(group.id())))
+                .filter(group -> leader(group).equals(node)
+                        || node.equals(policy.leaders().get(group.id())))
                 .min(Comparator.comparingInt(group -> group.slotSet().cardinality()));
         if (led.isEmpty() && policy.drained().contains(node)) {
             String name = cluster.leaders().map().name(node);
@@ -139,14 +151,14 @@ final class MigrationTasks {
     private ClusterMap.Group bootstrap(String node) throws IOException, InterruptedException {
         ClusterMetadata state = metadata.readRetrying();
         ClusterMap map = metadata.map(state);
-        List<String> initialMembers = new ArrayList<>(Placement.initialMembers(map, 1, state.groups().policy().spread(),
-                Placement.zones(map, nodes.zones(map))).getFirst());
+        List<String> initialMembers = new ArrayList<>(Placement.initialMembers(
+                        map, 1, state.groups().policy().spread(), Placement.zones(map, nodes.zones(map)))
+                .getFirst());
         if (!initialMembers.contains(node)) {
             initialMembers.set(0, node);
         }
-        ClusterSpec plan =
-                state.groups().bootstrap(map.groups().stream().map(ClusterMap.Group::id).toList(),
-                        List.of(initialMembers));
+        ClusterSpec plan = state.groups()
+                .bootstrap(map.groups().stream().map(ClusterMap.Group::id).toList(), List.of(initialMembers));
         if (!metadata.compareAndSet(plan)) {
             throw new IllegalStateException("the cluster is being changed concurrently: try again");
         }
@@ -154,7 +166,9 @@ final class MigrationTasks {
         for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
             ClusterMap.Group founded = cluster.leaders().map().group(id);
             ClusterSpec now = metadata.readRetrying().groups();
-            if (founded != null && now.isDone() && cluster.leaders().leader(id) != null
+            if (founded != null
+                    && now.isDone()
+                    && cluster.leaders().leader(id) != null
                     && metadata.compareAndSet(now.with(now.policy().lead(id, node)))) {
                 return founded;
             }
@@ -174,8 +188,14 @@ final class MigrationTasks {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         String source = leader(Objects.requireNonNull(map.groupOf(missing.nextSetBit(0))));
-        return new Task(HexFormat.of().formatHex(id), request, target.id(), source, System.currentTimeMillis(),
-                State.RUNNING, 0);
+        return new Task(
+                HexFormat.of().formatHex(id),
+                request,
+                target.id(),
+                source,
+                System.currentTimeMillis(),
+                State.RUNNING,
+                0);
     }
 
     private String leader(ClusterMap.Group group) {
@@ -196,7 +216,8 @@ final class MigrationTasks {
             List<Map<ClusterMap.Group, SlotReport>> looks = List.of(shown(), shown());
             tasks.replaceAll(task -> task.state() == State.RUNNING ? updated(task, looks) : task);
         }
-        List<Task> ended = tasks.stream().filter(task -> task.state() != State.RUNNING).toList();
+        List<Task> ended =
+                tasks.stream().filter(task -> task.state() != State.RUNNING).toList();
         tasks.removeAll(ended.subList(0, Math.max(0, ended.size() - ENDED_KEPT)));
         return List.copyOf(tasks.reversed());
     }
@@ -204,22 +225,26 @@ final class MigrationTasks {
     private Task updated(Task task, List<Map<ClusterMap.Group, SlotReport>> looks) {
         BitSet missing = (BitSet) task.request().slots().clone();
         for (Map<ClusterMap.Group, SlotReport> look : looks) {
-            look.forEach((group, shown) -> missing.andNot(group.id() == task.group() ? shown.held()
-                    : shown.requests().getOrDefault(task.group(), new BitSet())));
+            look.forEach((group, shown) -> missing.andNot(
+                    group.id() == task.group()
+                            ? shown.held()
+                            : shown.requests().getOrDefault(task.group(), new BitSet())));
         }
         if (!missing.isEmpty()) {
             return task.ended(State.CANCELLED);
         }
         // A client that sees the task as done reads the map next, so the map must show the result.
         ClusterMap.Group target = cluster.leaders().map().group(task.group());
-        boolean mapped = target != null && without(task.request().slots(), target.slotSet()).isEmpty();
+        boolean mapped = target != null
+                && without(task.request().slots(), target.slotSet()).isEmpty();
         return mapped ? task.ended(State.DONE) : task;
     }
 
     /** Cancels the matching tasks and returns how many were running. Slots that have already moved stay moved. */
     synchronized int cancel(Predicate<Task> chosen) throws IOException, InterruptedException {
-        List<Task> running =
-                tasks().stream().filter(task -> task.state() == State.RUNNING && chosen.test(task)).toList();
+        List<Task> running = tasks().stream()
+                .filter(task -> task.state() == State.RUNNING && chosen.test(task))
+                .toList();
         withdraw(running);
         tasks.replaceAll(task -> running.contains(task) ? task.ended(State.CANCELLED) : task);
         return running.size();
@@ -229,8 +254,12 @@ final class MigrationTasks {
         for (Map.Entry<ClusterMap.Group, SlotReport> source : shown().entrySet()) {
             for (Task task : unwanted) {
                 if (source.getValue().requests().containsKey(task.group())) {
-                    cluster.call(source.getKey().id(),
-                            InternalCommand.SLOTS.words("CANCEL", task.group(), Slots.text(task.request().slots())));
+                    cluster.call(
+                            source.getKey().id(),
+                            InternalCommand.SLOTS.words(
+                                    "CANCEL",
+                                    task.group(),
+                                    Slots.text(task.request().slots())));
                 }
             }
         }

@@ -52,11 +52,17 @@ final class NodeCommands {
         text.append(" ".repeat(width / 2)).append("|\n");
         for (int log = 0; log < 3; log++) {
             // Staggers the logs.
-            text.append(" ".repeat(3 - log)).append("(@)").append("=".repeat(width - 4)).append(")\n");
+            text.append(" ".repeat(3 - log))
+                    .append("(@)")
+                    .append("=".repeat(width - 4))
+                    .append(")\n");
         }
         text.append("~".repeat(width + 4)).append('\n');
-        text.append("Logs, lashed together, float. Balsa ").append(Versions.BALSA).append(", redis ver. ")
-                .append(Versions.REDIS).append('\n');
+        text.append("Logs, lashed together, float. Balsa ")
+                .append(Versions.BALSA)
+                .append(", redis ver. ")
+                .append(Versions.REDIS)
+                .append('\n');
         call.reply().verbatim("txt", text.toString());
     }
 }

@@ -30,6 +30,7 @@ public final class ReplicatedSettings {
     private SharedConfig applied = SharedConfig.NONE;
     /** The newest version that has come from the group, rather than from the file. */
     private SharedConfig committed = SharedConfig.NONE;
+
     private volatile boolean verified;
 
     public ReplicatedSettings(Settings settings, Path directory) {
@@ -50,8 +51,13 @@ public final class ReplicatedSettings {
         SharedConfig saved = saved();
         saved.values().forEach((name, value) -> {
             if (settings.table().find(name) != null && !settings.value(name).equals(text(value))) {
-                LOG.warn("{} is '{}' because of CONFIG SET, not '{}' as configured; BALSA CONFIG RESET {} returns to"
-                        + " the configuration", name, text(value), settings.value(name), name);
+                LOG.warn(
+                        "{} is '{}' because of CONFIG SET, not '{}' as configured; BALSA CONFIG RESET {} returns to"
+                                + " the configuration",
+                        name,
+                        text(value),
+                        settings.value(name),
+                        name);
             }
         });
         apply(saved, false);
@@ -59,7 +65,9 @@ public final class ReplicatedSettings {
 
     public void follow(MetadataStore metadata) {
         // The watcher runs on the group's loop, which must not wait for a change that opens a port.
-        metadata.watch(ClusterMetadata::config, SharedConfig::version,
+        metadata.watch(
+                ClusterMetadata::config,
+                SharedConfig::version,
                 next -> Thread.ofVirtual().name("cluster-settings").start(() -> apply(next)));
     }
 
@@ -95,7 +103,8 @@ public final class ReplicatedSettings {
     /** Applies the changes since the last version. A value that was set on this node alone stays until the next one. */
     private synchronized void apply(SharedConfig next, boolean save) {
         Map<String, String> changes = new TreeMap<>();
-        applied.values().keySet().stream().filter(name -> !next.values().containsKey(name))
+        applied.values().keySet().stream()
+                .filter(name -> !next.values().containsKey(name))
                 .forEach(name -> changes.put(name, settings.startValue(name)));
         next.values().forEach((name, value) -> {
             if (!value.equals(applied.values().get(name))) {

@@ -96,9 +96,10 @@ record ReplicationCommands(NodeState node, Settings settings) {
             return;
         }
         if (!settings.value("appendfsync").equals("always")) {
-            call.reply().error("ERR WAITAOF cannot confirm an fsync with appendfsync "
-                    + settings.value("appendfsync")
-                    + ". Use appendfsync always, which syncs every write before it is acknowledged.");
+            call.reply()
+                    .error("ERR WAITAOF cannot confirm an fsync with appendfsync "
+                            + settings.value("appendfsync")
+                            + ". Use appendfsync always, which syncs every write before it is acknowledged.");
         } else {
             // A follower syncs an entry before acknowledging it, and the leader syncs before counting its own copy.
             new Wait(call, wanted, timeout, (reply, replicas) -> {
@@ -123,8 +124,8 @@ record ReplicationCommands(NodeState node, Settings settings) {
             this.call = call;
             this.wanted = wanted;
             this.forEver = timeoutMillis == 0;
-            this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMillis,
-                    Long.MAX_VALUE / 2_000_000));
+            this.deadlineNanos = System.nanoTime()
+                    + TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMillis, Long.MAX_VALUE / 2_000_000));
             this.answer = answer;
             for (GroupState group : node.groups()) {
                 if (group.leads()) {
@@ -141,7 +142,9 @@ record ReplicationCommands(NodeState node, Settings settings) {
                 RespWriter reply = new RespWriter(64);
                 reply.error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
                 call.answer(reply);
-            } else if (unblocked != null || replicas >= wanted || (!forEver && System.nanoTime() - deadlineNanos >= 0)
+            } else if (unblocked != null
+                    || replicas >= wanted
+                    || (!forEver && System.nanoTime() - deadlineNanos >= 0)
                     || call.request().loop().isShuttingDown()) {
                 RespWriter reply = new RespWriter(64).protocol(call.request().protocol());
                 answer.accept(reply, replicas);
@@ -179,7 +182,8 @@ record ReplicationCommands(NodeState node, Settings settings) {
         for (int i = 1; i < call.args().count(); i++) {
             switch (call.word(i)) {
                 case "to" -> {
-                    target = i + 2 < call.args().count() ? nodeAt(call.args().text(i + 1), call.args().text(i + 2))
+                    target = i + 2 < call.args().count()
+                            ? nodeAt(call.args().text(i + 1), call.args().text(i + 2))
                             : null;
                     if (target == null) {
                         call.reply().error("ERR FAILOVER target HOST and PORT is not a replica.");
@@ -189,8 +193,9 @@ record ReplicationCommands(NodeState node, Settings settings) {
                 }
                 case "timeout" -> i++;
                 case "force" -> {
-                    call.reply().error("ERR FAILOVER FORCE is not supported: it could lose acknowledged writes. Use "
-                            + "FAILOVER TO without it.");
+                    call.reply()
+                            .error("ERR FAILOVER FORCE is not supported: it could lose acknowledged writes. Use "
+                                    + "FAILOVER TO without it.");
                     return;
                 }
                 case "abort" -> {
@@ -224,8 +229,8 @@ record ReplicationCommands(NodeState node, Settings settings) {
     /** Returns the ID of the other member with this host and client or cluster port, or null. */
     private @Nullable String nodeAt(String host, String port) {
         for (ClusterMap.Node other : node.map().nodes()) {
-            boolean here = port.equals(Integer.toString(other.port()))
-                    || port.equals(Integer.toString(other.clusterPort()));
+            boolean here =
+                    port.equals(Integer.toString(other.port())) || port.equals(Integer.toString(other.clusterPort()));
             if (other.host().equals(host) && here && !other.id().equals(node.nodeId())) {
                 return other.id();
             }

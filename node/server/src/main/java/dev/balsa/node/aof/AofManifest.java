@@ -29,7 +29,8 @@ record AofManifest(@Nullable String base, List<String> increments) {
         String base = null;
         List<String> increments = new ArrayList<>();
         long lastSequence = 0;
-        List<String> lines = Files.readString(file, StandardCharsets.ISO_8859_1).lines().toList();
+        List<String> lines =
+                Files.readString(file, StandardCharsets.ISO_8859_1).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).startsWith("#")) {
                 continue;
@@ -38,9 +39,12 @@ record AofManifest(@Nullable String base, List<String> increments) {
             boolean second = line != null && line.type == 'b' && base != null;
             boolean falls = line != null && line.type == 'i' && line.sequence <= lastSequence;
             if (line == null || second || falls) {
-                throw new IOException(file + ", line " + (i + 1) + ": " + (second ? "a second base file"
-                        : falls ? "the sequence number does not increase"
-                                : "expected a file, a sequence number and a type"));
+                throw new IOException(file + ", line " + (i + 1) + ": "
+                        + (second
+                                ? "a second base file"
+                                : falls
+                                        ? "the sequence number does not increase"
+                                        : "expected a file, a sequence number and a type"));
             }
             if (line.type == 'b') {
                 base = line.name;

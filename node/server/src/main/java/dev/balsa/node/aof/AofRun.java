@@ -124,10 +124,11 @@ final class AofRun {
         if (!command.spec().accepts(words.count())) {
             throw in.problem("wrong number of arguments for '" + shown(words) + "'");
         }
-        keyspace.timeOfLoading(Math.max(deliveryTime(words),
-                times == null ? System.currentTimeMillis() : times.latest(in.offset())));
+        keyspace.timeOfLoading(
+                Math.max(deliveryTime(words), times == null ? System.currentTimeMillis() : times.latest(in.offset())));
         if (times != null && command.spec().doc().group().equals("hash")) {
-            List<byte[]> named = IntStream.range(2, words.count()).mapToObj(words::copy).toList();
+            List<byte[]> named =
+                    IntStream.range(2, words.count()).mapToObj(words::copy).toList();
             keyspace.database(database).hashes().removeExpired(words.copy(1), named, times.earliest(in.offset()));
         }
         reply.reset();

@@ -52,7 +52,8 @@ public record ContentDigest(long high, long low, long keys) {
         snapshot.libraries().forEach((name, code) -> digests.put("library " + name, of(bytes(code), 0)));
         snapshot.forEach((database, entry) -> {
             byte[] key = entry.key();
-            digests.put("db " + database + " " + new String(key, StandardCharsets.ISO_8859_1),
+            digests.put(
+                    "db " + database + " " + new String(key, StandardCharsets.ISO_8859_1),
                     of(hash(database, key, entry, true, snapshot.logMillis()), 1));
         });
         return digests;
@@ -60,12 +61,16 @@ public record ContentDigest(long high, long low, long keys) {
 
     /** Visits each library and key, omitting state that Redis does not replicate. Reads the view to its end. */
     static void forEachReplicated(Snapshot snapshot, boolean exact, Consumer<KeyDigest> visitor) {
-        snapshot.libraries().forEach((name, code) -> visitor.accept(
-                new KeyDigest(() -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
+        snapshot.libraries()
+                .forEach((name, code) -> visitor.accept(new KeyDigest(
+                        () -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
         snapshot.forEach((database, entry) -> {
             byte[] key = entry.key();
-            visitor.accept(new KeyDigest(() -> "'" + KeyDigest.shown(key) + "' in database " + database,
-                    Slots.slot(key, 0, key.length), entry.typeLabel(), bytes(key) + database,
+            visitor.accept(new KeyDigest(
+                    () -> "'" + KeyDigest.shown(key) + "' in database " + database,
+                    Slots.slot(key, 0, key.length),
+                    entry.typeLabel(),
+                    bytes(key) + database,
                     new Value(entry, exact, true, snapshot.logMillis()).hash(),
                     exact ? entry.expireAtMillis() : Long.signum(entry.expireAtMillis())));
         });
@@ -127,8 +132,11 @@ public record ContentDigest(long high, long low, long keys) {
                 case HASH -> fields();
                 case ZSET -> sortedSet();
                 case STREAM -> stream((Stream) entry.large());
-                case MODULE -> next(replicatedOnly && !entry.module().type().matchesRedis()
-                        ? entry.typeName().hashCode() : entry.module().digest());
+                case MODULE ->
+                    next(
+                            replicatedOnly && !entry.module().type().matchesRedis()
+                                    ? entry.typeName().hashCode()
+                                    : entry.module().digest());
             }
             return state;
         }
@@ -145,7 +153,8 @@ public record ContentDigest(long high, long low, long keys) {
 
         /** A number and its decimal text have the same hash. */
         private long text(StringView of) {
-            return of.isNumber() ? Xxh3.hash(MemorySegment.ofArray(digits), 0, Decimal.write(of.number(), digits))
+            return of.isNumber()
+                    ? Xxh3.hash(MemorySegment.ofArray(digits), 0, Decimal.write(of.number(), digits))
                     : Xxh3.hash(of.memory(), of.offset(), of.byteLength());
         }
 
@@ -155,9 +164,14 @@ public record ContentDigest(long high, long low, long keys) {
                 next(text(view.number(entry.integer())));
                 return;
             }
-            int skipped = replicatedOnly && entry.valueLength() >= HLL_HEADER_BYTES
-                    && Arrays.equals(view.bytes(entry.valueOffset(), HLL_MAGIC.length).copy(), HLL_MAGIC)
-                    ? HLL_HEADER_BYTES : 0;
+            int skipped = replicatedOnly
+                            && entry.valueLength() >= HLL_HEADER_BYTES
+                            && Arrays.equals(
+                                    view.bytes(entry.valueOffset(), HLL_MAGIC.length)
+                                            .copy(),
+                                    HLL_MAGIC)
+                    ? HLL_HEADER_BYTES
+                    : 0;
             next(text(view.bytes(entry.valueOffset() + skipped, entry.valueLength() - skipped)));
         }
 
@@ -196,15 +210,16 @@ public record ContentDigest(long high, long low, long keys) {
         private void fields() {
             if (entry.isLarge()) {
                 LargeHash hash = (LargeHash) entry.large();
-                hash.table().forEach(
-                        field -> field(text(hash.name(field, view)), text(hash.value(field, view)),
-                                hash.expireAt(field)));
+                hash.table()
+                        .forEach(field -> field(
+                                text(hash.name(field, view)), text(hash.value(field, view)), hash.expireAt(field)));
                 return;
             }
             PackedFields pack = new PackedFields(entry.segment());
             boolean timed = entry.hasFieldExpiry();
             long end = entry.valueOffset() + entry.valueLength();
-            for (long p = entry.valueOffset() + (timed ? OWN_DEADLINE_BYTES : 0); p < end;
+            for (long p = entry.valueOffset() + (timed ? OWN_DEADLINE_BYTES : 0);
+                    p < end;
                     p = pack.next(p, timed ? 3 : 2)) {
                 long value = pack.next(p);
                 field(text(view.entry(p)), text(view.entry(value)), timed ? pack.integer(pack.next(value)) : 0);
@@ -224,8 +239,12 @@ public record ContentDigest(long high, long low, long keys) {
                 CountedTree.Cursor cursor = new CountedTree.Cursor();
                 cursor.seek(set.tree(), 0);
                 for (long left = set.size(); left > 0; left--) {
-                    member(Xxh3.hash(set.elements().memory(), set.elements().nameOffset(cursor.ref()),
-                            set.elements().nameLength(cursor.ref())), cursor.score());
+                    member(
+                            Xxh3.hash(
+                                    set.elements().memory(),
+                                    set.elements().nameOffset(cursor.ref()),
+                                    set.elements().nameLength(cursor.ref())),
+                            cursor.score());
                     if (left > 1) {
                         cursor.next();
                     }

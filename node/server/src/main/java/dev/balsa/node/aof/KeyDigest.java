@@ -21,15 +21,18 @@ public record KeyDigest(Supplier<String> name, int slot, String type, long nameH
     public static String shown(byte[] key) {
         StringBuilder text = new StringBuilder();
         for (byte one : key) {
-            text.append(one < ' ' || one > '~' || one == '\\'
-                    ? String.format(Locale.ROOT, "\\x%02x", one) : (char) one);
+            text.append(
+                    one < ' ' || one > '~' || one == '\\' ? String.format(Locale.ROOT, "\\x%02x", one) : (char) one);
         }
         return text.toString();
     }
 
     /** Returns a hash of everything; the sum of the hashes of many keys does not depend on their order. */
     public long hash() {
-        ByteBuffer parts = ByteBuffer.allocate(4 * Long.BYTES).putLong(nameHash).putLong(type.hashCode()).putLong(value)
+        ByteBuffer parts = ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(nameHash)
+                .putLong(type.hashCode())
+                .putLong(value)
                 .putLong(expiryMillis);
         return Xxh3.hash(MemorySegment.ofArray(parts.array()), 0, parts.capacity());
     }

@@ -34,12 +34,17 @@ final class NamedKeys {
                 AofReader in = new AofReader(file, channel, 0);
                 while (in.next(command)) {
                     Command known = Commands.TABLE.find(command);
-                    if (known == null || ANY_KEY.contains(known.spec().name()) || SlotsEmptied.of(command) != null
-                            || known.runsScript() || known.spec().name().equals("sort") && command.count() > 4) {
+                    if (known == null
+                            || ANY_KEY.contains(known.spec().name())
+                            || SlotsEmptied.of(command) != null
+                            || known.runsScript()
+                            || known.spec().name().equals("sort") && command.count() > 4) {
                         return null;
                     }
                     MemorySegment bytes = MemorySegment.ofArray(command.array());
-                    int keys = SpecTable.keys(known.spec(), command,
+                    int keys = SpecTable.keys(
+                            known.spec(),
+                            command,
                             key -> named.add(hash(bytes, command.offset(key), command.length(key))));
                     if (keys < 0) {
                         return null;

@@ -69,8 +69,12 @@ final class PassingView implements Snapshot {
     /** Copies a key into a keyspace. */
     static void hold(ReplicaState state, int database, EntryView entry) {
         byte[] key = entry.key();
-        Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
-                DumpPayload.dumpWhole(entry), word("ABSTTL"));
+        Args restore = Args.of(
+                word("RESTORE"),
+                key,
+                word(Long.toString(entry.expireAtMillis())),
+                DumpPayload.dumpWhole(entry),
+                word("ABSTTL"));
         RespWriter reply = new RespWriter(64);
         var command = Commands.TABLE.find(restore);
         if (command != null) {
@@ -85,11 +89,14 @@ final class PassingView implements Snapshot {
     @Override
     public void forEach(Visitor visitor) {
         try {
-            DumpSlices.read(dump, RedisData.Listener.NONE, view -> view.forEach((database, entry) -> {
-                if (!isNamed(entry)) {
-                    visitor.visit(database, entry);
-                }
-            }));
+            DumpSlices.read(
+                    dump,
+                    RedisData.Listener.NONE,
+                    view -> view.forEach((database, entry) -> {
+                        if (!isNamed(entry)) {
+                            visitor.visit(database, entry);
+                        }
+                    }));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

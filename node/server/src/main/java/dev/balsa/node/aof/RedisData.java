@@ -70,8 +70,8 @@ public final class RedisData {
         this(place, files, appendOnly, passedOver, null);
     }
 
-    private RedisData(Path place, List<Path> files, boolean appendOnly, List<Path> passedOver,
-            @Nullable EntryTimes times) {
+    private RedisData(
+            Path place, List<Path> files, boolean appendOnly, List<Path> passedOver, @Nullable EntryTimes times) {
         this.times = times;
         this.place = place;
         this.files = List.copyOf(files);
@@ -98,8 +98,10 @@ public final class RedisData {
         if (Files.exists(manifest)) {
             AofManifest read = AofManifest.read(manifest);
             // An interrupted upgrade to Redis 7.0: the manifest already lists the file, which has not been moved yet.
-            boolean moves = names.appendFile().equals(read.base()) && read.increments().isEmpty()
-                    && Files.exists(file) && !Files.exists(files.resolve(names.appendFile()));
+            boolean moves = names.appendFile().equals(read.base())
+                    && read.increments().isEmpty()
+                    && Files.exists(file)
+                    && !Files.exists(files.resolve(names.appendFile()));
             return moves ? new RedisData(file, List.of(file), true) : listed(manifest, read);
         }
         return Files.isRegularFile(file) ? new RedisData(file, List.of(file), true) : null;
@@ -124,20 +126,23 @@ public final class RedisData {
     public static RedisData at(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             boolean manifest = path.toString().endsWith(AofManifest.SUFFIX);
-            return manifest ? listed(path, AofManifest.read(path))
-                    : new RedisData(path, List.of(path), !isDump(path));
+            return manifest ? listed(path, AofManifest.read(path)) : new RedisData(path, List.of(path), !isDump(path));
         }
         List<Path> manifests;
         try (Stream<Path> all = Files.list(path)) {
             manifests = all.filter(file -> file.toString().endsWith(AofManifest.SUFFIX)
-                    && !String.valueOf(file.getFileName()).startsWith("temp-")).sorted().toList();
+                            && !String.valueOf(file.getFileName()).startsWith("temp-"))
+                    .sorted()
+                    .toList();
         }
         if (manifests.size() > 1) {
             throw new IOException(path + " has several manifests: specify one, e.g. " + manifests.get(0));
         }
         RedisData found = manifests.isEmpty() ? in(path, Names.DEFAULT) : at(manifests.get(0));
         if (found == null) {
-            throw new NoSuchFileException(path.toString(), null,
+            throw new NoSuchFileException(
+                    path.toString(),
+                    null,
                     "there is no appendonlydir, appendonly.aof or dump.rdb; if the file has another name, specify it");
         }
         return found;
@@ -170,12 +175,14 @@ public final class RedisData {
     }
 
     /** Returns the first file if it is a dump and command files follow it, or else null. */
-    @Nullable Path base() throws IOException {
+    @Nullable
+    Path base() throws IOException {
         return files.size() > 1 && isDump(files.getFirst()) ? files.getFirst() : null;
     }
 
     /** Returns a view that holds no keys in memory, or null unless the data is a large dump and nothing else. */
-    @Nullable Snapshot viewOfLargeDump(Keyspace empty, Listener listener) throws IOException {
+    @Nullable
+    Snapshot viewOfLargeDump(Keyspace empty, Listener listener) throws IOException {
         if (files.size() != 1 || Files.size(files.getFirst()) < LARGE_DUMP_BYTES || !isDump(files.getFirst())) {
             return null;
         }
@@ -225,7 +232,8 @@ public final class RedisData {
     /** Returns the file, or the directory with its number of files. */
     @Override
     public String toString() {
-        return files.size() == 1 && place.equals(files.getFirst()) ? place.toString()
+        return files.size() == 1 && place.equals(files.getFirst())
+                ? place.toString()
                 : place + " (" + files.size() + (files.size() == 1 ? " file)" : " files)");
     }
 

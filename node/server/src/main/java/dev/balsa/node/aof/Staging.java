@@ -87,8 +87,8 @@ public final class Staging implements AutoCloseable {
         boolean loaded = false;
         try {
             if (base != null && named != null) {
-                Staging passing = new Staging(data, keyspace,
-                        new PassingView(base, named, data.changes(), keyspace, listener));
+                Staging passing =
+                        new Staging(data, keyspace, new PassingView(base, named, data.changes(), keyspace, listener));
                 loaded = true;
                 return passing;
             }

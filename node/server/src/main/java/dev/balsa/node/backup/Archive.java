@@ -27,7 +27,8 @@ public record Archive(Store store) {
         List<Backup> found = new ArrayList<>();
         for (Store.Item item : items) {
             // A manifest at a deeper level belongs to another destination.
-            if (item.name().endsWith(Backup.MANIFEST) && item.name().indexOf('/') == item.name().lastIndexOf('/')) {
+            if (item.name().endsWith(Backup.MANIFEST)
+                    && item.name().indexOf('/') == item.name().lastIndexOf('/')) {
                 String id = item.name().substring(0, item.name().length() - Backup.MANIFEST.length());
                 try (InputStream in = store.open(item.name())) {
                     found.add(Backup.of(id, in.readAllBytes()));
@@ -51,14 +52,18 @@ public record Archive(Store store) {
          * Returns the backup whose log comes closest to a time, or null if all backups are newer. That is not always
          * the newest one: a former writer can finish a backup after its successor, and no log follows that backup.
          */
-        @Nullable Backup baseFor(Instant time) {
-            return backups.reversed().stream().filter(backup -> !backup.recoveryPoint().isAfter(time))
-                    .reduce((newer, older) -> reachesFarther(older, newer, time) ? older : newer).orElse(null);
+        @Nullable
+        Backup baseFor(Instant time) {
+            return backups.reversed().stream()
+                    .filter(backup -> !backup.recoveryPoint().isAfter(time))
+                    .reduce((newer, older) -> reachesFarther(older, newer, time) ? older : newer)
+                    .orElse(null);
         }
 
         private boolean reachesFarther(Backup older, Backup newer, Instant time) {
             Instant reached = log.end(newer);
-            return reached.isBefore(time) && log.end(older).isAfter(reached)
+            return reached.isBefore(time)
+                    && log.end(older).isAfter(reached)
                     && log.end(older).isBefore(Instant.now().plus(CLOCK_SKEW_MAX));
         }
     }
@@ -74,14 +79,21 @@ public record Archive(Store store) {
     }
 
     private static List<UserVersion> userVersions(List<Store.Item> items) {
-        return items.stream().map(Store.Item::name).filter(name -> name.startsWith(UserVersion.FOLDER))
-                .map(UserVersion::of).filter(Objects::nonNull)
-                .sorted(Comparator.comparing(UserVersion::since)).toList();
+        return items.stream()
+                .map(Store.Item::name)
+                .filter(name -> name.startsWith(UserVersion.FOLDER))
+                .map(UserVersion::of)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparing(UserVersion::since))
+                .toList();
     }
 
     public Backup backup(String id) throws IOException {
-        return backups().stream().filter(backup -> backup.id().equals(id)).findFirst().orElseThrow(
-                () -> new UserError("there is no backup '" + id + "' in " + store + ": see 'balsa backup list'"));
+        return backups().stream()
+                .filter(backup -> backup.id().equals(id))
+                .findFirst()
+                .orElseThrow(() ->
+                        new UserError("there is no backup '" + id + "' in " + store + ": see 'balsa backup list'"));
     }
 
     /**
@@ -96,7 +108,9 @@ public record Archive(Store store) {
         Catalog catalog = catalog();
         Backup backup = Objects.requireNonNull(catalog.baseFor(Instant.MAX));
         List<LogIndex.Part> log = catalog.log().after(backup);
-        String name = log.isEmpty() ? backup.id() + Backup.CHANGES : log.getLast().piece().name();
+        String name = log.isEmpty()
+                ? backup.id() + Backup.CHANGES
+                : log.getLast().piece().name();
         byte[] tail = {};
         try (InputStream in = store.open(name)) {
             for (byte[] next = in.readNBytes(TAIL_BYTES); next.length > 0; next = in.readNBytes(TAIL_BYTES)) {
@@ -105,7 +119,8 @@ public record Archive(Store store) {
                 tail = Arrays.copyOfRange(both, Math.max(0, both.length - TAIL_BYTES), both.length);
             }
         }
-        return new End(log.isEmpty() ? backup.stream() : log.getLast().piece().stream(),
+        return new End(
+                log.isEmpty() ? backup.stream() : log.getLast().piece().stream(),
                 log.isEmpty() ? backup.to() : log.getLast().to(),
                 RecoveryPointMarker.last(new String(tail, StandardCharsets.ISO_8859_1)));
     }
@@ -142,12 +157,14 @@ public record Archive(Store store) {
         Instant oldest = left.getFirst().recoveryPoint();
         LogPiece piece = LogPiece.of(name);
         if (piece != null) {
-            return piece.recoveryPoint().isBefore(oldest) && left.stream()
-                    .noneMatch(backup -> backup.stream().equals(piece.stream()) && piece.to() > backup.from());
+            return piece.recoveryPoint().isBefore(oldest)
+                    && left.stream()
+                            .noneMatch(backup -> backup.stream().equals(piece.stream()) && piece.to() > backup.from());
         }
         LogJoint joint = LogJoint.of(name);
         UserVersion users = UserVersion.of(name);
-        return joint != null && joint.since().isBefore(oldest) || users != null && users.since().isBefore(oldest);
+        return joint != null && joint.since().isBefore(oldest)
+                || users != null && users.since().isBefore(oldest);
     }
 
     @Override

@@ -32,8 +32,16 @@ import org.jspecify.annotations.Nullable;
  * @param to the stream offset of the recovery point
  * @param users null if the backup has none
  */
-public record Backup(String id, Instant recoveryPoint, String stream, long from, long to, Part data, Part changes,
-        @Nullable Part users, int revision) {
+public record Backup(
+        String id,
+        Instant recoveryPoint,
+        String stream,
+        long from,
+        long to,
+        Part data,
+        Part changes,
+        @Nullable Part users,
+        int revision) {
     static final int REVISION = 2;
     static final String USERS = "/users.acl";
     static final String MANIFEST = "/appendonly.aof.manifest";
@@ -83,7 +91,9 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
             throw new UserError("the backup " + id + " is encrypted: specify its key with --key-file");
         }
         Map<String, String> said = new HashMap<>();
-        new String(manifest, StandardCharsets.US_ASCII).lines().filter(line -> line.startsWith(REMARK))
+        new String(manifest, StandardCharsets.US_ASCII)
+                .lines()
+                .filter(line -> line.startsWith(REMARK))
                 .forEach(line -> {
                     String[] parts = line.substring(REMARK.length()).split(" ", 2);
                     said.put(parts[0], parts.length < 2 ? "" : parts[1]);
@@ -94,9 +104,13 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
                     "the backup " + id + " was written by a newer release of Balsa: use that release to read it");
         }
         try {
-            return new Backup(id, Instant.ofEpochMilli(Long.parseLong(said.getOrDefault("moment", ""))),
-                    said.getOrDefault("stream", ""), Long.parseLong(said.getOrDefault("from", "")),
-                    Long.parseLong(said.getOrDefault("to", "")), Part.of(said.getOrDefault("data", "")),
+            return new Backup(
+                    id,
+                    Instant.ofEpochMilli(Long.parseLong(said.getOrDefault("moment", ""))),
+                    said.getOrDefault("stream", ""),
+                    Long.parseLong(said.getOrDefault("from", "")),
+                    Long.parseLong(said.getOrDefault("to", "")),
+                    Part.of(said.getOrDefault("data", "")),
                     Part.of(said.getOrDefault("changes", "")),
                     said.containsKey("users") ? Part.of(said.getOrDefault("users", "")) : null,
                     Integer.parseInt(said.getOrDefault("revision", "1")));

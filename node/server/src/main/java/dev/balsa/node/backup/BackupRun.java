@@ -30,16 +30,22 @@ public final class BackupRun {
     /** Writes a full backup to an archive. A failure leaves no valid backup behind. */
     public static Backup run(Origin origin, Archive archive, LongConsumer progress) throws IOException {
         // The random suffix distinguishes backups that start in the same second.
-        String id = TIME.format(Instant.now()) + String.format(Locale.ROOT, "-%04x",
-                new SecureRandom().nextInt(NAME_MAX));
+        String id =
+                TIME.format(Instant.now()) + String.format(Locale.ROOT, "-%04x", new SecureRandom().nextInt(NAME_MAX));
         Store store = archive.store();
         try (Origin.Copy copy = origin.copy()) {
             Backup.Part data = put(store, id + Backup.DATA, into -> copy.data(into, progress));
             byte[] changes = copy.changes();
             long millis = lastRecoveryPoint(changes);
             List<String> users = origin.users();
-            Backup backup = new Backup(id, Instant.ofEpochMilli(millis), copy.stream(), copy.from(),
-                    copy.from() + changes.length, data, put(store, id + Backup.CHANGES, into -> into.write(changes)),
+            Backup backup = new Backup(
+                    id,
+                    Instant.ofEpochMilli(millis),
+                    copy.stream(),
+                    copy.from(),
+                    copy.from() + changes.length,
+                    data,
+                    put(store, id + Backup.CHANGES, into -> into.write(changes)),
                     users == null ? null : put(store, id + Backup.USERS, into -> into.write(UserVersion.file(users))),
                     Backup.REVISION);
             store.put(id + Backup.MANIFEST, into -> into.write(backup.manifest()));
@@ -92,7 +98,8 @@ public final class BackupRun {
         }
 
         Backup.Part part() {
-            return new Backup.Part(bytes, HexFormat.of().formatHex(getMessageDigest().digest()));
+            return new Backup.Part(
+                    bytes, HexFormat.of().formatHex(getMessageDigest().digest()));
         }
     }
 

@@ -43,8 +43,8 @@ public final class BackupScheduler implements AutoCloseable {
      * @param vacancy why no node can write backups, if this node is responsible for reporting that; else empty
      * @param spool the directory that buffers changes while the destination is unavailable
      */
-    public BackupScheduler(Settings settings, Origin origin, BooleanSupplier turn, Supplier<String> vacancy,
-            Path spool) {
+    public BackupScheduler(
+            Settings settings, Origin origin, BooleanSupplier turn, Supplier<String> vacancy, Path spool) {
         this.vacancy = vacancy;
         this.origin = origin;
         this.turn = turn;
@@ -68,7 +68,9 @@ public final class BackupScheduler implements AutoCloseable {
     /** Starts or stops the backups as needed. Called every second. */
     public synchronized void reconcile() {
         Map<String, String> now = turn.getAsBoolean() && isConfigured() ? Map.copyOf(wanted) : Map.of();
-        origin.standBy(standby && isConfigured() && wanted.getOrDefault("backup-log", "").equals("yes"));
+        origin.standBy(standby
+                && isConfigured()
+                && wanted.getOrDefault("backup-log", "").equals("yes"));
         String absent = isConfigured() ? vacancy.get() : "";
         if (!absent.isEmpty() && !absent.equals(vacant)) {
             LOG.warn("backups are not running: {}", absent);
@@ -91,12 +93,17 @@ public final class BackupScheduler implements AutoCloseable {
             while (true) {
                 try {
                     Archive archive = new Archive(Stores.at(place, plan.getOrDefault("backup-key-file", "")));
-                    ContinuousBackup now = new ContinuousBackup(origin, archive,
-                            new ContinuousBackup.Plan(Times.of(plan.getOrDefault("backup-every", "")),
+                    ContinuousBackup now = new ContinuousBackup(
+                            origin,
+                            archive,
+                            new ContinuousBackup.Plan(
+                                    Times.of(plan.getOrDefault("backup-every", "")),
                                     keep.isEmpty() ? null : Times.of(keep),
-                                    plan.getOrDefault("backup-log", "").equals("yes"), spool),
-                            line -> LOG.atLevel(line.matches("(?s)(failed|broken|waiting) .*") ? Level.WARN
-                                    : Level.INFO).log("backups: {}", line));
+                                    plan.getOrDefault("backup-log", "").equals("yes"),
+                                    spool),
+                            line -> LOG.atLevel(
+                                            line.matches("(?s)(failed|broken|waiting) .*") ? Level.WARN : Level.INFO)
+                                    .log("backups: {}", line));
                     report(now, ContinuousBackup.Stats.NONE);
                     now.run();
                 } catch (IOException | RuntimeException | Error e) {
@@ -125,7 +132,8 @@ public final class BackupScheduler implements AutoCloseable {
     public ContinuousBackup.Stats stats() {
         ContinuousBackup now = backup;
         String absent = vacant;
-        return now != null ? now.stats()
+        return now != null
+                ? now.stats()
                 : absent.isEmpty() ? without : new ContinuousBackup.Stats("", List.of(), 0, false, absent);
     }
 

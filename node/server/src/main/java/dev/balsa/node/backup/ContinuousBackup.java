@@ -40,10 +40,12 @@ public final class ContinuousBackup {
     private volatile Instant logged = Instant.EPOCH;
     /** Each activity clears only its own error. */
     private volatile String logTrouble = "";
+
     private volatile String copyTrouble = "";
     private volatile String pruneTrouble = "";
     /** The users last written to the destination; null until they have been read. */
     private @Nullable List<String> users;
+
     private String stream = "";
     private long place;
     /** A pending joint, written as soon as a segment follows it. */
@@ -117,12 +119,14 @@ public final class ContinuousBackup {
     }
 
     static String reason(Throwable e) {
-        return e instanceof IOException io ? IoErrors.reason(io)
+        return e instanceof IOException io
+                ? IoErrors.reason(io)
                 : e instanceof UserError ? String.valueOf(e.getMessage()) : e.toString();
     }
 
     public Stats stats() {
-        String trouble = Stream.of(copyTrouble, logTrouble, pruneTrouble).filter(text -> !text.isEmpty())
+        String trouble = Stream.of(copyTrouble, logTrouble, pruneTrouble)
+                .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
         return new Stats(archive.toString(), backups, logged.toEpochMilli(), copying.get(), trouble);
     }
@@ -287,8 +291,8 @@ public final class ContinuousBackup {
         } catch (IOException | RuntimeException | Error e) {
             copyTrouble = reason(e);
             // A quick failure, such as during a slot migration, is cheap and often transient, so it is retried sooner.
-            long pause = Math.clamp(2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN,
-                    AGAIN_SECONDS_MAX);
+            long pause = Math.clamp(
+                    2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN, AGAIN_SECONDS_MAX);
             out.accept("failed     no backup: " + reason(e) + "; will retry in " + pause + " s");
             next = Instant.now().plusSeconds(pause);
         } finally {

@@ -27,6 +27,7 @@ final class CutSearch {
     private final List<SlotsEmptied> emptied = new ArrayList<>();
     /** The position of the last deletion of each key of the DEL or UNLINK being searched for. */
     private final Map<String, Cut> deletions = new HashMap<>();
+
     private final NavigableMap<Long, Long> points = new TreeMap<>();
     private @Nullable Cut found;
 
@@ -54,7 +55,8 @@ final class CutSearch {
      * @param first the length of the shortest log that yields a consistent state
      * @return null if the log has no such position
      */
-    @Nullable Cut run(AofReader in, long first) throws IOException {
+    @Nullable
+    Cut run(AofReader in, long first) throws IOException {
         Args command = new Args();
         long transaction = -1;
         long last = RecoveryPointMarker.NONE;
@@ -103,14 +105,16 @@ final class CutSearch {
     /** Each group logs its own part of a DEL, and a key that did not exist may be left out. */
     private Cut firstPartOfDeletion() {
         int newest = deletions.values().stream().mapToInt(Cut::point).max().orElseThrow();
-        return deletions.values().stream().filter(cut -> cut.point() >= newest - POINTS_APART_MAX)
-                .min(Comparator.comparingLong(Cut::offset)).orElseThrow();
+        return deletions.values().stream()
+                .filter(cut -> cut.point() >= newest - POINTS_APART_MAX)
+                .min(Comparator.comparingLong(Cut::offset))
+                .orElseThrow();
     }
 
     /** Returns whether this marker starts a new flush. The other groups follow, once each. */
     private boolean isFirst(SlotsEmptied group) {
-        boolean first = emptied.isEmpty() || emptied.getFirst().database() != group.database()
-                || emptied.contains(group);
+        boolean first =
+                emptied.isEmpty() || emptied.getFirst().database() != group.database() || emptied.contains(group);
         if (first) {
             emptied.clear();
         }

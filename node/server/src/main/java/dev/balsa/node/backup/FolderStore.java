@@ -51,8 +51,10 @@ record FolderStore(Path folder) implements Store {
 
     @Override
     public List<Item> list(String beginning) throws IOException {
-        return files(beginning).stream().filter(item -> !item.name().endsWith(DRAFT))
-                .sorted(Comparator.comparing(Item::name)).toList();
+        return files(beginning).stream()
+                .filter(item -> !item.name().endsWith(DRAFT))
+                .sorted(Comparator.comparing(Item::name))
+                .toList();
     }
 
     private List<Item> files(String beginning) throws IOException {
@@ -73,7 +75,8 @@ record FolderStore(Path folder) implements Store {
                     BasicFileAttributes kind = Files.readAttributes(entry, BasicFileAttributes.class);
                     if (kind.isRegularFile() && name.startsWith(beginning)) {
                         found.add(new Item(name, kind.size()));
-                    } else if (kind.isDirectory() && depth < DEPTH_MAX
+                    } else if (kind.isDirectory()
+                            && depth < DEPTH_MAX
                             && (name.startsWith(beginning) || beginning.startsWith(name + "/"))) {
                         collect(entry, name + "/", beginning, depth + 1, found);
                     }
@@ -111,7 +114,8 @@ record FolderStore(Path folder) implements Store {
         Instant old = Instant.now().minus(ABANDONED);
         for (Item item : files("")) {
             Path file = folder.resolve(item.name());
-            if (item.name().endsWith(DRAFT) && Store.isOwn(item.name())
+            if (item.name().endsWith(DRAFT)
+                    && Store.isOwn(item.name())
                     && file.toFile().lastModified() < old.toEpochMilli()) {
                 Files.deleteIfExists(file);
             }

@@ -58,26 +58,36 @@ public final class LogIndex {
     }
 
     /** Returns a segment that follows a gap at the end of a backup's log, or null if there is none. */
-    @Nullable LogPiece behindGap(Backup backup) {
+    @Nullable
+    LogPiece behindGap(Backup backup) {
         List<Part> log = after(backup);
         String stream = log.isEmpty() ? backup.stream() : log.getLast().piece().stream();
         long end = log.isEmpty() ? backup.to() : log.getLast().to();
-        return pieces.getOrDefault(stream, List.of()).stream().filter(piece -> piece.from() > end).findFirst()
+        return pieces.getOrDefault(stream, List.of()).stream()
+                .filter(piece -> piece.from() > end)
+                .findFirst()
                 .orElse(null);
     }
 
     private Route route(String stream, long start) {
         List<Part> own = chain(pieces.getOrDefault(stream, List.of()), start);
         long end = own.isEmpty() ? start : own.getLast().to();
-        Route best = own.isEmpty() ? Route.EMPTY : new Route(own, null, own.getLast().piece().recoveryPoint());
+        Route best = own.isEmpty()
+                ? Route.EMPTY
+                : new Route(own, null, own.getLast().piece().recoveryPoint());
         for (LogJoint joint : joints.getOrDefault(stream, List.of())) {
             Route next = joint.place() < start || joint.place() > end ? Route.EMPTY : route(joint);
             // The clocks of two nodes may disagree, but a log that extends another one is always later.
-            boolean extendsOwn = best.next() == null && joint.place() == end && !next.end().equals(Instant.MIN);
+            boolean extendsOwn =
+                    best.next() == null && joint.place() == end && !next.end().equals(Instant.MIN);
             if (extendsOwn || next.end().isAfter(best.end())) {
-                best = new Route(own.stream().filter(part -> part.from() < joint.place())
-                        .map(part -> new Part(part.piece(), part.from(), Math.min(part.to(), joint.place())))
-                        .toList(), next, next.end());
+                best = new Route(
+                        own.stream()
+                                .filter(part -> part.from() < joint.place())
+                                .map(part -> new Part(part.piece(), part.from(), Math.min(part.to(), joint.place())))
+                                .toList(),
+                        next,
+                        next.end());
             }
         }
         return best;

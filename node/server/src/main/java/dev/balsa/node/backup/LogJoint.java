@@ -26,7 +26,13 @@ record LogJoint(String stream, long place, Instant since, String next, long from
     /** Parses a file name. Returns null if it does not name a joint. */
     static @Nullable LogJoint of(String name) {
         Matcher parts = NAME.matcher(name);
-        return !parts.matches() ? null : new LogJoint(parts.group(1), Long.parseLong(parts.group(2)),
-                Instant.ofEpochMilli(Long.parseLong(parts.group(3))), parts.group(4), Long.parseLong(parts.group(5)));
+        return !parts.matches()
+                ? null
+                : new LogJoint(
+                        parts.group(1),
+                        Long.parseLong(parts.group(2)),
+                        Instant.ofEpochMilli(Long.parseLong(parts.group(3))),
+                        parts.group(4),
+                        Long.parseLong(parts.group(5)));
     }
 }

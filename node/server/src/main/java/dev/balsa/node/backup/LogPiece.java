@@ -26,7 +26,12 @@ record LogPiece(String stream, long from, long to, Instant recoveryPoint) {
     /** Parses a file name. Returns null if it does not name a segment. */
     static @Nullable LogPiece of(String name) {
         Matcher parts = NAME.matcher(name);
-        return !parts.matches() ? null : new LogPiece(parts.group(1), Long.parseLong(parts.group(2)),
-                Long.parseLong(parts.group(3)), Instant.ofEpochMilli(Long.parseLong(parts.group(4))));
+        return !parts.matches()
+                ? null
+                : new LogPiece(
+                        parts.group(1),
+                        Long.parseLong(parts.group(2)),
+                        Long.parseLong(parts.group(3)),
+                        Instant.ofEpochMilli(Long.parseLong(parts.group(4))));
     }
 }

@@ -58,7 +58,10 @@ public final class LogSearch {
             }
             try (InputStream in = archive.store().open(part.piece().name())) {
                 in.skipNBytes(part.from() - part.piece().from());
-                read(in.readNBytes(Math.toIntExact(part.to() - part.from())), part.piece().name(), since);
+                read(
+                        in.readNBytes(Math.toIntExact(part.to() - part.from())),
+                        part.piece().name(),
+                        since);
             }
         }
     }

@@ -32,7 +32,8 @@ public record NodeOrigin(SourceAddress address, ConnectOptions access) implement
     /** Adds the node's address to an error message, in place of "the source". */
     private String named(Exception e) {
         String what = e instanceof IOException io ? IoErrors.reason(io) : String.valueOf(e.getMessage());
-        return what.startsWith(THE_SOURCE) ? address + what.substring(THE_SOURCE.length())
+        return what.startsWith(THE_SOURCE)
+                ? address + what.substring(THE_SOURCE.length())
                 : what.startsWith(address.toString()) ? what : address + ": " + what;
     }
 
@@ -45,7 +46,8 @@ public record NodeOrigin(SourceAddress address, ConnectOptions access) implement
             link.close();
             throw String.valueOf(e.getMessage()).contains("Unrecognized")
                     ? new UserError(address + " is not a Balsa node, or runs an older release that does not support"
-                            + " backups") : e;
+                            + " backups")
+                    : e;
         } catch (IOException e) {
             link.close();
             throw e;
@@ -79,8 +81,10 @@ public record NodeOrigin(SourceAddress address, ConnectOptions access) implement
     public @Nullable List<String> users() throws IOException {
         try (RespClient client = RespClient.open(address.host() + ":" + address.port(), access, TIMEOUT_MILLIS)) {
             client.send(RespClient.words("ACL", "LIST"));
-            return client.receive() instanceof RespReply.Array(List<RespReply> lines) ? lines.stream()
-                    .map(line -> new String(((RespReply.Bulk) line).bytes(), StandardCharsets.ISO_8859_1)).toList()
+            return client.receive() instanceof RespReply.Array(List<RespReply> lines)
+                    ? lines.stream()
+                            .map(line -> new String(((RespReply.Bulk) line).bytes(), StandardCharsets.ISO_8859_1))
+                            .toList()
                     : null;
         }
     }

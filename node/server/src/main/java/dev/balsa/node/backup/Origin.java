@@ -29,7 +29,8 @@ public interface Origin {
     }
 
     /** Returns the users as the lines of an ACL file, or null if the account may not read them. */
-    @Nullable List<String> users() throws IOException;
+    @Nullable
+    List<String> users() throws IOException;
 
     /** Sets whether changes are retained for {@link #after}. Called every second. */
     default void standBy(boolean wanted) {}

@@ -14,6 +14,7 @@ final class PieceWriter {
     private static final int LARGE_BYTES = 8 << 20;
     /** The JDK copies each write to native memory, and allocates a new buffer for every large one. */
     private static final int WRITE_BYTES = 64 << 10;
+
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final String stream;
@@ -24,6 +25,7 @@ final class PieceWriter {
     private int decoded;
     /** The end of the last recovery point marker in the buffer. */
     private int end;
+
     private long from;
     private Instant recoveryPoint = Instant.EPOCH;
     private long sinceNanos = System.nanoTime();

@@ -55,7 +55,10 @@ public final class Restoration {
      * @param problems descriptions of data that is missing from the destination
      */
     public record Result(
-            Instant moment, @Nullable List<String> users, @Nullable EntryTimes times, List<String> problems) {}
+            Instant moment,
+            @Nullable List<String> users,
+            @Nullable EntryTimes times,
+            List<String> problems) {}
 
     public static Result fetch(Archive archive, RestoreTarget wish, Path directory) throws IOException {
         Restoration restoration = new Restoration(archive, directory);
@@ -70,14 +73,18 @@ public final class Restoration {
         List<Backup> all = catalog.backups();
         Backup base = catalog.baseFor(until);
         if (base == null) {
-            throw new UserError("there is no recovery point for " + until + ": the oldest one in " + archive
-                    + " is " + all.getFirst().recoveryPoint());
+            throw new UserError("there is no recovery point for " + until + ": the oldest one in " + archive + " is "
+                    + all.getFirst().recoveryPoint());
         }
         Instant end = catalog.log().end(base);
         if (until.isAfter(end) && !until.equals(Instant.MAX)) {
             throw new UserError("there is no recovery point for " + until + ": use --at " + end
-                    + all.stream().map(Backup::recoveryPoint).filter(until::isBefore).findFirst()
-                            .map(next -> " or " + next).orElse(""));
+                    + all.stream()
+                            .map(Backup::recoveryPoint)
+                            .filter(until::isBefore)
+                            .findFirst()
+                            .map(next -> " or " + next)
+                            .orElse(""));
         }
         LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
         if (stranded != null) {
@@ -97,7 +104,8 @@ public final class Restoration {
     private Result before(RestoreTarget wish) throws IOException {
         for (Backup base : catalog.backups().reversed()) {
             Result found = base.recoveryPoint().isBefore(wish.until())
-                    ? cut(base, catalog.log().after(base), wish.until(), wish.before()) : null;
+                    ? cut(base, catalog.log().after(base), wish.until(), wish.before())
+                    : null;
             if (found != null) {
                 return found;
             }
@@ -112,8 +120,8 @@ public final class Restoration {
         Path changes = fetch(base, Backup.CHANGES, base.changes());
         List<LogIndex.Part> fetched = log.subList(0, segmentsNeeded(log, until));
         append(changes, fetched);
-        CutSearch search = new CutSearch(until.equals(Instant.MAX) ? CutSearch.END_OF_LOG : until.toEpochMilli(),
-                before);
+        CutSearch search =
+                new CutSearch(until.equals(Instant.MAX) ? CutSearch.END_OF_LOG : until.toEpochMilli(), before);
         CutSearch.Cut cut;
         try (FileChannel channel = FileChannel.open(changes, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             cut = search.run(new AofReader(changes, channel, 0), base.to() - base.from());
@@ -124,14 +132,19 @@ public final class Restoration {
         }
         Instant moment = Instant.ofEpochMilli(cut.millis());
         LogPiece last = fetched.isEmpty() ? null : fetched.getLast().piece();
-        if (before.isEmpty() && last != null && last.recoveryPoint().isAfter(moment)
+        if (before.isEmpty()
+                && last != null
+                && last.recoveryPoint().isAfter(moment)
                 && !last.recoveryPoint().isAfter(until)) {
             problems.add(last.name() + " or an earlier segment is damaged: the log ends at " + moment);
         }
         Files.write(directory.resolve(Backup.MANIFEST.substring(1)), base.manifest());
         fetch(base, Backup.DATA, base.data());
-        return new Result(moment, users(base, moment),
-                base.revision() < Backup.REVISION ? new EntryTimes(search.points()) : null, problems);
+        return new Result(
+                moment,
+                users(base, moment),
+                base.revision() < Backup.REVISION ? new EntryTimes(search.points()) : null,
+                problems);
     }
 
     /**
@@ -140,10 +153,15 @@ public final class Restoration {
      */
     private static int segmentsNeeded(List<LogIndex.Part> log, Instant until) {
         Comparator<Integer> byEnd = Comparator.comparing(i -> log.get(i).piece().recoveryPoint());
-        Map<Boolean, List<Integer>> endsLater = IntStream.range(0, log.size()).filter(i -> log.get(i).isWhole()).boxed()
-                .collect(Collectors.partitioningBy(i -> log.get(i).piece().recoveryPoint().isAfter(until)));
-        int firstAfter = endsLater.getOrDefault(true, List.of()).stream().min(byEnd).orElse(log.size());
-        int lastBefore = endsLater.getOrDefault(false, List.of()).stream().max(byEnd).orElse(-1);
+        Map<Boolean, List<Integer>> endsLater = IntStream.range(0, log.size())
+                .filter(i -> log.get(i).isWhole())
+                .boxed()
+                .collect(Collectors.partitioningBy(
+                        i -> log.get(i).piece().recoveryPoint().isAfter(until)));
+        int firstAfter =
+                endsLater.getOrDefault(true, List.of()).stream().min(byEnd).orElse(log.size());
+        int lastBefore =
+                endsLater.getOrDefault(false, List.of()).stream().max(byEnd).orElse(-1);
         return Math.min(log.size(), Math.max(firstAfter, lastBefore + 1) + 1);
     }
 
@@ -160,9 +178,12 @@ public final class Restoration {
 
     private @Nullable List<String> users(Backup base, Instant moment) throws IOException {
         for (UserVersion version : catalog.users().reversed()) {
-            if (version.since().isAfter(base.recoveryPoint()) && !version.since().isAfter(moment)) {
+            if (version.since().isAfter(base.recoveryPoint())
+                    && !version.since().isAfter(moment)) {
                 try (InputStream in = archive.store().open(version.name())) {
-                    return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).lines().toList();
+                    return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
+                            .lines()
+                            .toList();
                 }
             }
         }

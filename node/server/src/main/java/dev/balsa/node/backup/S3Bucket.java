@@ -36,22 +36,28 @@ record S3Bucket(S3Client client, String name) {
     }
 
     private IOException refusal(String key, S3Exception e) {
-        String code = e.awsErrorDetails() == null ? ""
+        String code = e.awsErrorDetails() == null
+                ? ""
                 : Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "");
-        String what = code.isEmpty() ? "status " + e.statusCode() : code + ", " + e.awsErrorDetails().errorMessage();
+        String what = code.isEmpty()
+                ? "status " + e.statusCode()
+                : code + ", " + e.awsErrorDetails().errorMessage();
         if (e.statusCode() >= SERVER_ERROR || e.statusCode() == TOO_MANY_REQUESTS || code.equals("RequestTimeout")) {
             return new IOException("S3 request for the bucket '" + name + "' failed after retries: " + what, e);
         }
         if (e.statusCode() == NOT_FOUND && !code.equals("NoSuchBucket")) {
             return new NoSuchFileException(key);
         }
-        throw new UserError(switch (code) {
-            case "NoSuchBucket" -> "there is no bucket '" + name + "'";
-            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
-                "S3 rejects the credentials (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, profile or role): " + what;
-            case "PermanentRedirect", "AuthorizationHeaderMalformed" -> "the bucket '" + name
-                    + "' is not in the region " + client.serviceClientConfiguration().region() + ": set AWS_REGION";
-            default -> "S3 refuses a request for the bucket '" + name + "': " + what;
-        });
+        throw new UserError(
+                switch (code) {
+                    case "NoSuchBucket" -> "there is no bucket '" + name + "'";
+                    case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
+                        "S3 rejects the credentials (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, profile or role): "
+                                + what;
+                    case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
+                        "the bucket '" + name + "' is not in the region "
+                                + client.serviceClientConfiguration().region() + ": set AWS_REGION";
+                    default -> "S3 refuses a request for the bucket '" + name + "': " + what;
+                });
     }
 }

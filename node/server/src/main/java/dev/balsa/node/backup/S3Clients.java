@@ -34,6 +34,7 @@ final class S3Clients {
 
     /** Bounds a request whose upload stalls, which a read timeout does not notice. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(5);
+
     private static final int ATTEMPTS = 8;
 
     private S3Clients() {}
@@ -54,14 +55,19 @@ final class S3Clients {
                 .overrideConfiguration(requests -> requests.apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
                         .retryStrategy(retries -> retries.maxAttempts(ATTEMPTS)));
         String endpoint = first(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
-        return (endpoint.isEmpty() ? client.crossRegionAccessEnabled(true)
-                : client.endpointOverride(endpoint(endpoint)).forcePathStyle(true)).build();
+        return (endpoint.isEmpty()
+                        ? client.crossRegionAccessEnabled(true)
+                        : client.endpointOverride(endpoint(endpoint)).forcePathStyle(true))
+                .build();
     }
 
     /** Returns the first of the variables that is set and not empty, or the empty string. */
     private static String first(Map<String, String> environment, String... names) {
-        return Stream.of(names).map(name -> environment.getOrDefault(name, "")).filter(value -> !value.isEmpty())
-                .findFirst().orElse("");
+        return Stream.of(names)
+                .map(name -> environment.getOrDefault(name, ""))
+                .filter(value -> !value.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private static AwsCredentialsProvider credentials(Map<String, String> environment) {
@@ -74,8 +80,10 @@ final class S3Clients {
             return DefaultCredentialsProvider.builder().build();
         }
         String token = first(environment, "AWS_SESSION_TOKEN");
-        return StaticCredentialsProvider.create(token.isEmpty() ? AwsBasicCredentials.create(id, secret)
-                : AwsSessionCredentials.create(id, secret, token));
+        return StaticCredentialsProvider.create(
+                token.isEmpty()
+                        ? AwsBasicCredentials.create(id, secret)
+                        : AwsSessionCredentials.create(id, secret, token));
     }
 
     /** The instance metadata service is not asked: AWS redirects a request to the bucket's region anyway. */
@@ -104,7 +112,8 @@ final class S3Clients {
         try (InputStream in = Files.newInputStream(Path.of(bundle))) {
             KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
             authorities.load(null, null);
-            for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
                 authorities.setCertificateEntry("ca" + authorities.size(), certificate);
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

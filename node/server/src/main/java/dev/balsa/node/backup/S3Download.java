@@ -26,8 +26,10 @@ final class S3Download extends InputStream {
     }
 
     private ResponseInputStream<GetObjectResponse> request() throws IOException {
-        return bucket.call(key, s3 -> s3.getObject(get -> get.bucket(bucket.name()).key(key)
-                .range(position == 0 ? null : "bytes=" + position + "-")));
+        return bucket.call(
+                key,
+                s3 -> s3.getObject(get ->
+                        get.bucket(bucket.name()).key(key).range(position == 0 ? null : "bytes=" + position + "-")));
     }
 
     @Override

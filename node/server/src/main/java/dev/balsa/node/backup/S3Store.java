@@ -22,8 +22,11 @@ record S3Store(S3Bucket bucket, String prefix, String place, int partBytes) impl
             throw new UserError("'" + place + "' is not a valid S3 destination: use s3://bucket/name");
         }
         String prefix = parts.group(2).replaceFirst("/+$", "");
-        return new S3Store(new S3Bucket(S3Clients.of(environment, S3Clients.IDLE_TIMEOUT), parts.group(1)),
-                prefix.isEmpty() ? "" : prefix + "/", place, S3Upload.PART_BYTES);
+        return new S3Store(
+                new S3Bucket(S3Clients.of(environment, S3Clients.IDLE_TIMEOUT), parts.group(1)),
+                prefix.isEmpty() ? "" : prefix + "/",
+                place,
+                S3Upload.PART_BYTES);
     }
 
     @Override
@@ -41,17 +44,23 @@ record S3Store(S3Bucket bucket, String prefix, String place, int partBytes) impl
 
     @Override
     public List<Item> list(String beginning) throws IOException {
-        return bucket.call(prefix, s3 -> s3
-                .listObjectsV2Paginator(list -> list.bucket(bucket.name()).prefix(prefix + beginning))
-                .contents().stream()
-                .map(object -> new Item(object.key().substring(prefix.length()), object.size()))
-                .toList());
+        return bucket.call(
+                prefix,
+                s3 -> s3
+                        .listObjectsV2Paginator(
+                                list -> list.bucket(bucket.name()).prefix(prefix + beginning))
+                        .contents()
+                        .stream()
+                        .map(object -> new Item(object.key().substring(prefix.length()), object.size()))
+                        .toList());
     }
 
     @Override
     public void delete(String name) throws IOException {
         try {
-            var _ = bucket.call(name, s3 -> s3.deleteObject(object -> object.bucket(bucket.name()).key(prefix + name)));
+            var _ = bucket.call(
+                    name,
+                    s3 -> s3.deleteObject(object -> object.bucket(bucket.name()).key(prefix + name)));
         } catch (NoSuchFileException e) {
             // The object is already gone.
         }
@@ -61,10 +70,17 @@ record S3Store(S3Bucket bucket, String prefix, String place, int partBytes) impl
     @Override
     public void tidy() throws IOException {
         Instant old = Instant.now().minus(ABANDONED);
-        for (MultipartUpload upload : bucket.call(prefix, s3 -> s3
-                .listMultipartUploadsPaginator(list -> list.bucket(bucket.name()).prefix(prefix))
-                .uploads().stream().toList())) {
-            if (upload.initiated().isBefore(old) && upload.key().startsWith(prefix)
+        for (MultipartUpload upload :
+                bucket.call(
+                        prefix,
+                        s3 -> s3
+                                .listMultipartUploadsPaginator(
+                                        list -> list.bucket(bucket.name()).prefix(prefix))
+                                .uploads()
+                                .stream()
+                                .toList())) {
+            if (upload.initiated().isBefore(old)
+                    && upload.key().startsWith(prefix)
                     && Store.isOwn(upload.key().substring(prefix.length()))) {
                 S3Upload.abort(bucket, upload.key(), upload.uploadId());
             }

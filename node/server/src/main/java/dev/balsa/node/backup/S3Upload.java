@@ -18,6 +18,7 @@ final class S3Upload extends OutputStream {
     static final int PART_BYTES = 16 << 20;
     /** Some providers require parts of equal size, and S3 allows 10,000 parts: only the last thousand grow. */
     private static final int EQUAL_PARTS = 9_000;
+
     private static final int DOUBLES_EVERY = 200;
     private static final int FIRST_BYTES = 64 << 10;
     private static final int COMPLETE_ATTEMPTS = 3;
@@ -60,18 +61,28 @@ final class S3Upload extends OutputStream {
     }
 
     private RequestBody body() {
-        return RequestBody.fromContentProvider(() -> new ByteArrayInputStream(buffer, 0, filled), filled,
-                "application/octet-stream");
+        return RequestBody.fromContentProvider(
+                () -> new ByteArrayInputStream(buffer, 0, filled), filled, "application/octet-stream");
     }
 
     private void sendPart() throws IOException {
         if (upload.isEmpty()) {
-            upload = bucket.call(key, s3 -> s3.createMultipartUpload(start -> start.bucket(bucket.name()).key(key)))
+            upload = bucket.call(
+                            key,
+                            s3 -> s3.createMultipartUpload(
+                                    start -> start.bucket(bucket.name()).key(key)))
                     .uploadId();
         }
         int number = parts.size() + 1;
-        String tag = bucket.call(key, s3 -> s3.uploadPart(
-                part -> part.bucket(bucket.name()).key(key).uploadId(upload).partNumber(number), body())).eTag();
+        String tag = bucket.call(
+                        key,
+                        s3 -> s3.uploadPart(
+                                part -> part.bucket(bucket.name())
+                                        .key(key)
+                                        .uploadId(upload)
+                                        .partNumber(number),
+                                body()))
+                .eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
         sent += filled;
         filled = 0;
@@ -83,7 +94,9 @@ final class S3Upload extends OutputStream {
     /** Completes the upload. The object exists when this method returns. */
     void finish() throws IOException {
         if (upload.isEmpty()) {
-            var _ = bucket.call(key, s3 -> s3.putObject(object -> object.bucket(bucket.name()).key(key), body()));
+            var _ = bucket.call(
+                    key,
+                    s3 -> s3.putObject(object -> object.bucket(bucket.name()).key(key), body()));
         } else {
             sendPart();
             complete();
@@ -96,8 +109,14 @@ final class S3Upload extends OutputStream {
         IOException failure = new IOException("the response has no result");
         for (int attempt = 0; attempt < COMPLETE_ATTEMPTS; attempt++) {
             try {
-                if (bucket.call(key, s3 -> s3.completeMultipartUpload(end -> end.bucket(bucket.name()).key(key)
-                        .uploadId(upload).multipartUpload(all -> all.parts(parts)))).eTag() != null) {
+                if (bucket.call(
+                                        key,
+                                        s3 -> s3.completeMultipartUpload(end -> end.bucket(bucket.name())
+                                                .key(key)
+                                                .uploadId(upload)
+                                                .multipartUpload(all -> all.parts(parts))))
+                                .eTag()
+                        != null) {
                     return;
                 }
             } catch (IOException e) {
@@ -111,14 +130,22 @@ final class S3Upload extends OutputStream {
     }
 
     private boolean isThere() throws IOException {
-        return bucket.call(key, s3 -> s3.listObjectsV2(list -> list.bucket(bucket.name()).prefix(key))).contents()
-                .stream().anyMatch(object -> object.key().equals(key) && object.size() == sent);
+        return bucket
+                .call(
+                        key,
+                        s3 -> s3.listObjectsV2(
+                                list -> list.bucket(bucket.name()).prefix(key)))
+                .contents()
+                .stream()
+                .anyMatch(object -> object.key().equals(key) && object.size() == sent);
     }
 
     static void abort(S3Bucket bucket, String key, String upload) throws IOException {
         try {
-            var _ = bucket.call(key,
-                    s3 -> s3.abortMultipartUpload(end -> end.bucket(bucket.name()).key(key).uploadId(upload)));
+            var _ = bucket.call(
+                    key,
+                    s3 -> s3.abortMultipartUpload(
+                            end -> end.bucket(bucket.name()).key(key).uploadId(upload)));
         } catch (NoSuchFileException e) {
             // The upload is already gone.
         }

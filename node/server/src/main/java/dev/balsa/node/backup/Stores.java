@@ -11,8 +11,9 @@ public final class Stores {
 
     /** Returns why a destination is not valid, or null. */
     public static @Nullable String problem(String place) {
-        return place.matches("(?is)(?!s3:)[a-z][a-z0-9+.-]*://.*") ? "'" + place.replaceFirst("://.*", "://")
-                + "' is not supported: use a directory or s3://bucket/name, with AWS_ENDPOINT_URL for other providers"
+        return place.matches("(?is)(?!s3:)[a-z][a-z0-9+.-]*://.*")
+                ? "'" + place.replaceFirst("://.*", "://")
+                        + "' is not supported: use a directory or s3://bucket/name, with AWS_ENDPOINT_URL for other providers"
                 : null;
     }
 
@@ -26,7 +27,8 @@ public final class Stores {
             throw new UserError(problem);
         }
         try {
-            Store store = place.regionMatches(true, 0, "s3:", 0, 3) ? S3Store.of(place, System.getenv())
+            Store store = place.regionMatches(true, 0, "s3:", 0, 3)
+                    ? S3Store.of(place, System.getenv())
                     : new FolderStore(Path.of(place));
             return keyFile.isEmpty() ? store : EncryptedStore.of(store, Path.of(keyFile));
         } catch (InvalidPathException e) {

@@ -15,7 +15,8 @@ import java.util.List;
  */
 public record FirstSlots(int groups) {
     private static NumberFile file(Path directory) {
-        return new NumberFile(directory.resolve("first-groups"),
+        return new NumberFile(
+                directory.resolve("first-groups"),
                 "The number of groups with which the cluster was bootstrapped. Do not edit or remove this file.");
     }
 
@@ -36,7 +37,11 @@ public record FirstSlots(int groups) {
 
     /** Returns the group with its initial slots. */
     public ClusterMap.Group of(ClusterMap.Group row) {
-        return groups == 0 ? row : new ClusterMap.Group(row.id(),
-                row.id() < groups ? List.of(StaticMap.range(row.id(), groups)) : List.of(), row.members());
+        return groups == 0
+                ? row
+                : new ClusterMap.Group(
+                        row.id(),
+                        row.id() < groups ? List.of(StaticMap.range(row.id(), groups)) : List.of(),
+                        row.members());
     }
 }

@@ -88,12 +88,18 @@ public final class InitialMap {
         String before = slots(founded);
         String now = slots(desired.groups());
         if (!before.equals(now)) {
-            throw differs(founded.size(), founded.size() == desired.groups().size()
-                    ? "slots " + before + ", but this release assigns " + now : null);
+            throw differs(
+                    founded.size(),
+                    founded.size() == desired.groups().size()
+                            ? "slots " + before + ", but this release assigns " + now
+                            : null);
         }
         // A group that is not on all nodes may legitimately be absent.
-        desired.groups().stream().filter(group -> group.members().size() == desired.nodes().size())
-                .map(ClusterMap.Group::id).filter(id -> !Files.exists(group(id))).forEach(missing::add);
+        desired.groups().stream()
+                .filter(group -> group.members().size() == desired.nodes().size())
+                .map(ClusterMap.Group::id)
+                .filter(id -> !Files.exists(group(id)))
+                .forEach(missing::add);
         refuseMissing();
     }
 
@@ -102,8 +108,11 @@ public final class InitialMap {
     }
 
     private ConfigFile.ConfigException differs(int groups, @Nullable String otherwise) {
-        return new ConfigFile.ConfigException(directory + " was bootstrapped with " + (otherwise != null ? otherwise
-                : count(groups) + ", but the configuration has groups " + desired.groups().size())
+        return new ConfigFile.ConfigException(directory + " was bootstrapped with "
+                + (otherwise != null
+                        ? otherwise
+                        : count(groups) + ", but the configuration has groups "
+                                + desired.groups().size())
                 + ": some of its keys would not be found. Start it with 'groups " + groups
                 + "'. To change the number, start it that way, run BGSAVE, and import " + directory
                 + "/dump.rdb into a new cluster: balsa import --help");
@@ -167,8 +176,10 @@ public final class InitialMap {
             refuseMissing();
             return;
         }
-        LOG.error("{} was written with different numbers of groups, so some of its keys are not found. "
-                + "'balsa log export' writes all keys of each group to a file", directory);
+        LOG.error(
+                "{} was written with different numbers of groups, so some of its keys are not found. "
+                        + "'balsa log export' writes all keys of each group to a file",
+                directory);
     }
 
     private Set<Integer> directories() throws IOException {

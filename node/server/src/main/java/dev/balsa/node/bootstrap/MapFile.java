@@ -49,8 +49,9 @@ final class MapFile {
         if (!map.nodes().isEmpty()) {
             lines.add("epoch " + map.epoch());
             lines.add(STABLE + map.stableNumbers());
-            map.nodes().forEach(node -> lines.add("node " + node.id() + " " + node.host() + " " + node.port() + " "
-                    + node.clusterPort() + " " + node.raftPort()));
+            map.nodes()
+                    .forEach(node -> lines.add("node " + node.id() + " " + node.host() + " " + node.port() + " "
+                            + node.clusterPort() + " " + node.raftPort()));
         }
         for (ClusterMap.Group group : map.groups()) {
             lines.add("group " + group.id() + " slots " + text(group.slots()) + " members "
@@ -78,8 +79,13 @@ final class MapFile {
                 switch (words[0]) {
                     case "epoch" -> epoch = Long.parseLong(words[1]);
                     case "#" -> stable = Integer.parseInt(words[2]);
-                    case "node" -> nodes.add(new ClusterMap.Node(words[1], words[2], Integer.parseInt(words[3]),
-                            Integer.parseInt(words[4]), Integer.parseInt(words[5])));
+                    case "node" ->
+                        nodes.add(new ClusterMap.Node(
+                                words[1],
+                                words[2],
+                                Integer.parseInt(words[3]),
+                                Integer.parseInt(words[4]),
+                                Integer.parseInt(words[5])));
                     default -> groups.add(group(words));
                 }
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -93,7 +99,9 @@ final class MapFile {
     }
 
     private static ClusterMap.Group group(String[] words) {
-        if (words.length != 6 || !words[0].equals("group") || !words[2].equals("slots")
+        if (words.length != 6
+                || !words[0].equals("group")
+                || !words[2].equals("slots")
                 || !words[4].equals("members")) {
             throw new IllegalArgumentException("no group");
         }

@@ -22,9 +22,11 @@ public record MemberState(String id, boolean hasData, long epoch, Recovery recov
     }
 
     public static MemberState of(NodeReport status) {
-        return new MemberState(status.text("id"),
+        return new MemberState(
+                status.text("id"),
                 status.groups().stream().anyMatch(group -> !group.text("role").equals("waiting")),
-                status.number("map-epoch"), Recovery.of(status));
+                status.number("map-epoch"),
+                Recovery.of(status));
     }
 
     public Action upon(MemberState peer) {

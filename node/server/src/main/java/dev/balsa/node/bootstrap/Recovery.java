@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  * @param survivors the IDs of the nodes that stay; the first removes the others from the map
  * @param seeds for each group without a quorum, the survivor whose log it continues
  */
-public record Recovery(long generation, String id, long epoch, List<String> survivors,
-        SortedMap<Integer, String> seeds) {
+public record Recovery(
+        long generation, String id, long epoch, List<String> survivors, SortedMap<Integer, String> seeds) {
 
     /** The state of a cluster that has never been recovered. */
     public static final Recovery NONE = new Recovery(0, "", 0, List.of(), new TreeMap<>());
@@ -48,9 +48,12 @@ public record Recovery(long generation, String id, long epoch, List<String> surv
     }
 
     public String text() {
-        return generation == 0 ? "" : generation + " " + id + " " + epoch + " " + String.join(",", survivors)
-                + seeds.entrySet().stream().map(seed -> " " + seed.getKey() + "=" + seed.getValue())
-                        .collect(Collectors.joining());
+        return generation == 0
+                ? ""
+                : generation + " " + id + " " + epoch + " " + String.join(",", survivors)
+                        + seeds.entrySet().stream()
+                                .map(seed -> " " + seed.getKey() + "=" + seed.getValue())
+                                .collect(Collectors.joining());
     }
 
     /** Returns the recovery in a node's status. */
@@ -72,7 +75,7 @@ public record Recovery(long generation, String id, long epoch, List<String> surv
             String[] seed = words[i].split("=", -1);
             seeds.put(Integer.parseInt(seed[0]), seed[1]);
         }
-        return new Recovery(Long.parseLong(words[0]), words[1], Long.parseLong(words[2]),
-                List.of(words[3].split(",", -1)), seeds);
+        return new Recovery(
+                Long.parseLong(words[0]), words[1], Long.parseLong(words[2]), List.of(words[3].split(",", -1)), seeds);
     }
 }

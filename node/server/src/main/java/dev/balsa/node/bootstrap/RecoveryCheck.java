@@ -15,9 +15,9 @@ import java.util.Map;
  */
 public final class RecoveryCheck {
     /** Orders the replicas in status reports by their logs, as a Raft election does. */
-    public static final Comparator<NodeReport> LOG_ORDER =
-            Comparator.comparingLong((NodeReport replica) -> replica.number("last-term"))
-                    .thenComparingLong(replica -> replica.number("last-index"));
+    public static final Comparator<NodeReport> LOG_ORDER = Comparator.comparingLong(
+                    (NodeReport replica) -> replica.number("last-term"))
+            .thenComparingLong(replica -> replica.number("last-index"));
 
     private RecoveryCheck() {}
 
@@ -36,7 +36,8 @@ public final class RecoveryCheck {
             } else {
                 require(!hasLeader(replicas), "a group has a leader again");
                 NodeReport chosen = replicas.get(seed);
-                require(chosen != null && replicas.values().stream().allMatch(it -> LOG_ORDER.compare(it, chosen) <= 0),
+                require(
+                        chosen != null && replicas.values().stream().allMatch(it -> LOG_ORDER.compare(it, chosen) <= 0),
                         map.name(seed) + " no longer reports the newest log of group " + group.id());
             }
         }
@@ -64,15 +65,19 @@ public final class RecoveryCheck {
     public static RecoveryFile atStart(RecoveryFile requested, Map<String, NodeReport> peers) {
         Recovery recovery = requested.recovery();
         String self = recovery.survivors().getFirst();
-        Recovery latest = peers.values().stream().map(Recovery::of)
-                .max(Comparator.comparingLong(Recovery::generation)).orElse(recovery);
+        Recovery latest = peers.values().stream()
+                .map(Recovery::of)
+                .max(Comparator.comparingLong(Recovery::generation))
+                .orElse(recovery);
         if (latest.generation() >= recovery.generation()) {
-            boolean survives = latest.generation() == recovery.generation() && latest.survivors().contains(self);
+            boolean survives = latest.generation() == recovery.generation()
+                    && latest.survivors().contains(self);
             return new RecoveryFile(latest, survives ? RecoveryFile.Stage.REQUESTED : RecoveryFile.Stage.FENCED);
         }
         Map<String, NodeReport> members = new HashMap<>(peers);
         members.values().removeIf(status -> Recovery.of(status).generation() != recovery.generation() - 1);
-        boolean needless = recovery.seeds().keySet().stream().map(group -> replicas(members, group))
+        boolean needless = recovery.seeds().keySet().stream()
+                .map(group -> replicas(members, group))
                 .anyMatch(replicas -> !recovery.survivors().containsAll(replicas.keySet())
                         && (hasLeader(replicas) || formQuorumWith(self, replicas)));
         return needless ? new RecoveryFile(latest, RecoveryFile.Stage.DONE) : requested;
@@ -94,7 +99,11 @@ public final class RecoveryCheck {
     }
 
     private static boolean formQuorumWith(String self, Map<String, NodeReport> replicas) {
-        List<String> voters = List.of(Collections.max(replicas.values(), LOG_ORDER).text("members").split(",", -1));
-        return voters.stream().filter(id -> id.equals(self) || replicas.containsKey(id)).count() > voters.size() / 2;
+        List<String> voters = List.of(
+                Collections.max(replicas.values(), LOG_ORDER).text("members").split(",", -1));
+        return voters.stream()
+                        .filter(id -> id.equals(self) || replicas.containsKey(id))
+                        .count()
+                > voters.size() / 2;
     }
 }

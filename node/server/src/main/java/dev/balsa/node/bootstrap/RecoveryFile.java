@@ -103,8 +103,10 @@ public record RecoveryFile(Recovery recovery, Stage stage) {
                 Path aside = DiskSync.createDirectories(directory.resolve("before-recovery-" + recovery.generation()));
                 Files.move(group, aside.resolve(group.getFileName()));
                 DiskSync.directory(aside);
-                LOG.warn("moved {} to {}, because another survivor has a newer log; delete it after the recovery",
-                        group, aside);
+                LOG.warn(
+                        "moved {} to {}, because another survivor has a newer log; delete it after the recovery",
+                        group,
+                        aside);
             }
         }
         // The map cannot change at the first version, and the members that could not read later formats are gone.

@@ -41,11 +41,18 @@ public final class StartMap {
     private static ClusterMap.Node own(NodeConfig config, ClusterMap.Node kept) {
         boolean founder = config.given().contains("cluster-node") || config.membersByName();
         if (founder) {
-            return config.members().stream().filter(node -> node.id().equals(kept.id())).findFirst().orElse(kept);
+            return config.members().stream()
+                    .filter(node -> node.id().equals(kept.id()))
+                    .findFirst()
+                    .orElse(kept);
         }
         String name = config.value("node-name");
-        return new ClusterMap.Node(kept.id(), name.isEmpty() ? StaticMap.host(config, kept.host()) : name,
-                config.clientPort(), config.clusterPort(), config.raftPort());
+        return new ClusterMap.Node(
+                kept.id(),
+                name.isEmpty() ? StaticMap.host(config, kept.host()) : name,
+                config.clientPort(),
+                config.clusterPort(),
+                config.raftPort());
     }
 
     /** Returns the saved map, or null if none is saved or it adds nothing to the configuration. */
@@ -54,16 +61,22 @@ public final class StartMap {
             return null;
         }
         MapFile.Content content = MapFile.read(directory);
-        return content.nodes().isEmpty() ? null
+        return content.nodes().isEmpty()
+                ? null
                 : new ClusterMap(content.epoch(), content.nodes(), content.groups(), content.stableNumbers());
     }
 
     /** Returns the IDs of the cluster's groups, as far as the directory of a stopped node shows them. */
     public static List<Integer> groups(Path directory) throws IOException {
         return Files.exists(directory.resolve(MapFile.NAME))
-                ? MapFile.read(directory).groups().stream().map(ClusterMap.Group::id).toList()
+                ? MapFile.read(directory).groups().stream()
+                        .map(ClusterMap.Group::id)
+                        .toList()
                 : Directories.groups(directory).stream()
-                        .map(group -> Integer.valueOf(group.getFileName().toString().substring(1))).sorted().toList();
+                        .map(group ->
+                                Integer.valueOf(group.getFileName().toString().substring(1)))
+                        .sorted()
+                        .toList();
     }
 
     /** Saves a map for the next start. */

@@ -19,8 +19,12 @@ public final class StaticMap {
     /** @param nodeId the ID of this node, which is the only member if the configuration lists none */
     public static ClusterMap of(NodeConfig config, String nodeId) {
         List<ClusterMap.Node> nodes = config.members().isEmpty()
-                ? List.of(new ClusterMap.Node(nodeId, host(config, "127.0.0.1"), config.clientPort(),
-                        config.clusterPort(), config.raftPort()))
+                ? List.of(new ClusterMap.Node(
+                        nodeId,
+                        host(config, "127.0.0.1"),
+                        config.clientPort(),
+                        config.clusterPort(),
+                        config.raftPort()))
                 : config.members();
         List<String> members = nodes.stream().map(ClusterMap.Node::id).toList();
         List<ClusterMap.Group> groups = new ArrayList<>();

@@ -36,7 +36,8 @@ public final class VersionFile {
 
     /** @param initial the version of a new directory */
     public static VersionFile of(Path directory, ClusterVersion initial) throws IOException {
-        NumberFile file = new NumberFile(directory.resolve("level"),
+        NumberFile file = new NumberFile(
+                directory.resolve("level"),
                 "The cluster version of this directory. Raise it with: balsa cluster finalize-upgrade");
         int number = file.read();
         if (number > ClusterVersion.NEWEST.number()) {
@@ -73,9 +74,10 @@ public final class VersionFile {
     /** @throws IllegalArgumentException if the version is lower than the current one, or unknown */
     public synchronized void raise(long to) throws IOException {
         if (to < number() || to > ClusterVersion.NEWEST.number()) {
-            throw new IllegalArgumentException(to < number()
-                    ? "this node is at cluster version " + number() + ", which cannot be lowered"
-                    : "this release supports no cluster version above " + ClusterVersion.NEWEST.number());
+            throw new IllegalArgumentException(
+                    to < number()
+                            ? "this node is at cluster version " + number() + ", which cannot be lowered"
+                            : "this release supports no cluster version above " + ClusterVersion.NEWEST.number());
         }
         file.write((int) to);
         version = ClusterVersion.of(to);

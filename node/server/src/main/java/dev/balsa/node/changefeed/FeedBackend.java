@@ -31,7 +31,8 @@ final class FeedBackend implements Backend {
 
     FeedBackend(Replica group) {
         this.group = group;
-        recorder = new FeedRecorder(group::state, group::appliedIndex, group.spec().slotSet(), log, this::serveSoon);
+        recorder =
+                new FeedRecorder(group::state, group::appliedIndex, group.spec().slotSet(), log, this::serveSoon);
     }
 
     /** Sets the retention in bytes; 0 disables the feed. The change takes effect before the next queued entry. */
@@ -84,7 +85,10 @@ final class FeedBackend implements Backend {
             closed = true;
             group.listeners().remove(recorder);
             waiting.removeIf(this::tryServe);
-            return new RemovedFeed(group.loop(), log, FeedStatus.of(group.id(), recorder.slots(), state.slots(), log),
+            return new RemovedFeed(
+                    group.loop(),
+                    log,
+                    FeedStatus.of(group.id(), recorder.slots(), state.slots(), log),
                     System.nanoTime());
         });
     }
@@ -133,7 +137,9 @@ final class FeedBackend implements Backend {
             read.fail(refusal);
         } else if (read.tryAnswer(log)) {
             return true;
-        } else if (read.isByGroup() && !group.isLeader() && group.raft().leadership().leader() == null) {
+        } else if (read.isByGroup()
+                && !group.isLeader()
+                && group.raft().leadership().leader() == null) {
             // An empty reply would hide that this replica may be cut off from the changes.
             read.fail("TRYAGAIN this node knows no leader of group " + group.id());
         } else if (read.blockMillis() < 0 || read.request().unblocked() != null) {
@@ -149,7 +155,11 @@ final class FeedBackend implements Backend {
             return bytesMax == 0 ? DISABLED : "TRYAGAIN the feed of group " + group.id() + " has not started";
         }
         if (!read.isByGroup()
-                && !FeedKeys.isCurrent(read.key(), recorder.slots(), group.id(), group.state().slots().handovers())) {
+                && !FeedKeys.isCurrent(
+                        read.key(),
+                        recorder.slots(),
+                        group.id(),
+                        group.state().slots().handovers())) {
             return "ERR slots have moved between groups, so this key no longer identifies a feed. Use the keys of"
                     + " BALSA FEEDS GROUPS, which follow migrations, or copy the data again and use those of BALSA"
                     + " FEEDS";
@@ -172,10 +182,14 @@ final class FeedBackend implements Backend {
     private void serveSoon() {
         if (!waiting.isEmpty() && !serveScheduled) {
             serveScheduled = true;
-            var _ = group.loop().schedule(() -> {
-                serveScheduled = false;
-                waiting.removeIf(this::tryServe);
-            }, SERVE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = group.loop()
+                    .schedule(
+                            () -> {
+                                serveScheduled = false;
+                                waiting.removeIf(this::tryServe);
+                            },
+                            SERVE_MILLIS,
+                            TimeUnit.MILLISECONDS);
         }
     }
 

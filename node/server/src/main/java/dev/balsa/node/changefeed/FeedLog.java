@@ -31,10 +31,12 @@ final class FeedLog {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     /** Blocks are reused, because the garbage collector would copy all newly allocated live blocks in each pause. */
     private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
+
     private long bytes;
     private long bytesMax;
     /** The log holds all changes after this index, and none up to it. */
     private long before;
+
     private long newest;
 
     /** The changes of one entry, as commands. */
@@ -79,7 +81,8 @@ final class FeedLog {
             entry = new Entry(index, millis, last.block, last.to, last.to + length);
         } else {
             byte[] block = spare.isEmpty() || spare.getFirst().length < length
-                    ? new byte[Math.max(length, blockBytes())] : spare.remove();
+                    ? new byte[Math.max(length, blockBytes())]
+                    : spare.remove();
             entry = new Entry(index, millis, block, 0, length);
             bytes += block.length;
         }
@@ -135,7 +138,8 @@ final class FeedLog {
         Args command = new Args();
         // Searches backward, because a consumer that keeps up is near the end.
         List<Entry> unread = entries.reversed().stream()
-                .takeWhile(entry -> entry.index > index || entry.index == index && number != Long.MAX_VALUE).toList();
+                .takeWhile(entry -> entry.index > index || entry.index == index && number != Long.MAX_VALUE)
+                .toList();
         for (Entry entry : unread.reversed()) {
             if (!reader.entry(entry.index)) {
                 return;
@@ -149,10 +153,15 @@ final class FeedLog {
                     database = (int) command.number(1);
                 } else if (command.is(0, MARKER) && command.is(1, SCOPE)) {
                     slots = command.text(2);
-                } else if (!command.is(0, "MULTI") && !command.is(0, "EXEC")
+                } else if (!command.is(0, "MULTI")
+                        && !command.is(0, "EXEC")
                         && (++count > number || entry.index > index)) {
-                    reader.change(count, entry.millis, command.is(0, MARKER) ? 0 : database,
-                            !slots.isEmpty() && affectsDatabases(command) ? slots : "", command);
+                    reader.change(
+                            count,
+                            entry.millis,
+                            command.is(0, MARKER) ? 0 : database,
+                            !slots.isEmpty() && affectsDatabases(command) ? slots : "",
+                            command);
                 }
             }
         }

@@ -36,7 +36,8 @@ record FeedRead(Request request, String key, long index, long number, long count
             block = args.is(i, "BLOCK") ? value : block;
         }
         if (!args.is(i, "STREAMS") || i + 3 != args.count()) {
-            return refuse(request,
+            return refuse(
+                    request,
                     "ERR a feed must be the only stream in the command: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
         }
         String id = args.text(i + 2);

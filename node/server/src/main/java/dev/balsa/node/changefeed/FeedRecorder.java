@@ -51,6 +51,7 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
 
     /** The slot state after the last command. */
     private int slotsVersion;
+
     private BitSet slots = new BitSet();
     private Map<Integer, Long> owned = Map.of();
     private @Nullable FencedExpirations fenced;
@@ -61,7 +62,11 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
      * @param firstSlots the slots with which the group was bootstrapped
      * @param onChanges called when readers may have something to receive
      */
-    FeedRecorder(Supplier<ReplicaState> state, LongSupplier appliedIndex, BitSet firstSlots, FeedLog log,
+    FeedRecorder(
+            Supplier<ReplicaState> state,
+            LongSupplier appliedIndex,
+            BitSet firstSlots,
+            FeedLog log,
             Runnable onChanges) {
         this.state = state;
         this.appliedIndex = appliedIndex;
@@ -172,7 +177,11 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
         }
         // Without a handover time, the leader had the feed disabled when it ended the migration.
         incomplete |= states.departureMillis() == 0 || !expirations.reportUntil(states.departureMillis(), effects);
-        marker(text, "DEPARTED", FeedKeys.ofGroup(batch.target()), Long.toString(batch.attempt()),
+        marker(
+                text,
+                "DEPARTED",
+                FeedKeys.ofGroup(batch.target()),
+                Long.toString(batch.attempt()),
                 Slots.text(batch.slots()));
     }
 

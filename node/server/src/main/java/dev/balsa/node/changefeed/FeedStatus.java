@@ -19,14 +19,28 @@ import java.util.Map;
  * @param given by target group, the last attempt that gave slots away
  * @param owned by source group, the last attempt that brought slots here
  */
-record FeedStatus(int group, String slotKey, String alias, long newest, long lastChanged, long departed, BitSet slots,
-        Map<Integer, Long> given, Map<Integer, Long> owned) {
+record FeedStatus(
+        int group,
+        String slotKey,
+        String alias,
+        long newest,
+        long lastChanged,
+        long departed,
+        BitSet slots,
+        Map<Integer, Long> given,
+        Map<Integer, Long> owned) {
     static FeedStatus of(int group, BitSet slots, SlotStates states, FeedLog log) {
         int handovers = states.handovers();
         Map<Integer, Long> given = states.givenAttempts();
-        return new FeedStatus(group, FeedKeys.ofSlots(slots, group, handovers),
-                FeedKeys.ofSlots(handovers == 0 ? slots : states.beforeHandovers(), group, 0), log.newest(),
-                log.lastChanged(), handovers == 0 ? 0 : given.values().stream().reduce(0L, Math::max), slots, given,
+        return new FeedStatus(
+                group,
+                FeedKeys.ofSlots(slots, group, handovers),
+                FeedKeys.ofSlots(handovers == 0 ? slots : states.beforeHandovers(), group, 0),
+                log.newest(),
+                log.lastChanged(),
+                handovers == 0 ? 0 : given.values().stream().reduce(0L, Math::max),
+                slots,
+                given,
                 states.owned());
     }
 

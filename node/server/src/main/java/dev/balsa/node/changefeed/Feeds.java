@@ -34,6 +34,7 @@ public final class Feeds {
     private static final long REMOVED_KEPT_NANOS = TimeUnit.HOURS.toNanos(24);
     /** The time after which the cached metadata shows whether a closed replica's group was removed. */
     private static final long METADATA_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int STATUS_AGAIN_MILLIS = 10;
 
@@ -45,6 +46,7 @@ public final class Feeds {
     private final Map<Integer, FeedBackend> attached = new ConcurrentHashMap<>();
     /** The feeds of the replicas that serve, indexed by group. Replaced on each change, as each command reads it. */
     private volatile @Nullable FeedBackend[] serving = new FeedBackend[0];
+
     private final Map<Integer, RemovedFeed> closed = new ConcurrentSkipListMap<>();
     private volatile long bytesMax;
 
@@ -112,15 +114,19 @@ public final class Feeds {
         // A group whose bootstrap was abandoned has never served.
         attached.keySet().removeIf(group -> feed(group) == null && isRemoved(group));
         attached.values().forEach(FeedBackend::reconcile);
-        closed.values().removeIf(feed -> !areOn() || System.nanoTime() - feed.sinceNanos()
-                > (isRemoved(feed.status().group()) ? REMOVED_KEPT_NANOS : METADATA_NANOS));
+        closed.values()
+                .removeIf(feed -> !areOn()
+                        || System.nanoTime() - feed.sinceNanos()
+                                > (isRemoved(feed.status().group()) ? REMOVED_KEPT_NANOS : METADATA_NANOS));
     }
 
     /** Returns whether a group has left the cluster. Group IDs are never reused. */
     private boolean isRemoved(int group) {
         ClusterMetadata metadata = replicas.metadataGroup().cluster();
-        return group < metadata.groups().next() && !metadata.groups().bootstrapping().containsKey(group)
-                && map.get().group(group) == null && metadata.map().epoch() > 0
+        return group < metadata.groups().next()
+                && !metadata.groups().bootstrapping().containsKey(group)
+                && map.get().group(group) == null
+                && metadata.map().epoch() > 0
                 && ClusterMapCodec.decode(metadata.map().bytes()).group(group) == null;
     }
 
@@ -144,9 +150,11 @@ public final class Feeds {
             feed.read(call.request(), args);
         } else if (!isRemoved(group)) {
             ClusterMap.Group row = map.get().group(group);
-            call.reply().error(row == null || row.members().contains(nodeId)
-                    ? "TRYAGAIN this node has no group " + group + " yet"
-                    : "ERR " + Placement.missing(map.get(), nodeId));
+            call.reply()
+                    .error(
+                            row == null || row.members().contains(nodeId)
+                                    ? "TRYAGAIN this node has no group " + group + " yet"
+                                    : "ERR " + Placement.missing(map.get(), nodeId));
         } else if (removed != null) {
             call.later();
             removed.read(call.request(), args);
@@ -185,7 +193,8 @@ public final class Feeds {
                 }
                 problem = "slots are migrating between groups";
             } catch (ExecutionException e) {
-                problem = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+                problem = String.valueOf(
+                        Objects.requireNonNullElse(e.getCause(), e).getMessage());
             } catch (TimeoutException _) {
                 problem = "a group has no quorum, or this node lags behind it";
             }
@@ -207,8 +216,9 @@ public final class Feeds {
 
     private void write(Map<FeedBackend, FeedStatus> feeds, boolean byGroup, RespWriter reply) {
         if (byGroup) {
-            List<RemovedFeed> removed =
-                    closed.values().stream().filter(feed -> isRemoved(feed.status().group())).toList();
+            List<RemovedFeed> removed = closed.values().stream()
+                    .filter(feed -> isRemoved(feed.status().group()))
+                    .toList();
             reply.array((long) feeds.size() + removed.size());
             feeds.values().forEach(status -> status.write(reply, false));
             removed.forEach(feed -> feed.status().write(reply, true));

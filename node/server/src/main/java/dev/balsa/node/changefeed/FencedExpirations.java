@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class FencedExpirations {
     /** The longest time from the fence to the handover, including clock skew, that does not cause a gap. */
     private static final long HORIZON_MILLIS = 30_000;
+
     private static final int PAGE = 1024;
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -44,7 +45,8 @@ final class FencedExpirations {
     private record Expiration(int database, byte[] key, byte @Nullable [] field, long millis) {
         /** Independent of the order of hash tables, so that all replicas agree. A key precedes its fields. */
         static final Comparator<Expiration> ORDER = Comparator.comparingInt(Expiration::database)
-                .thenComparing(Expiration::key, Arrays::compare).thenComparing(one -> one.field != null);
+                .thenComparing(Expiration::key, Arrays::compare)
+                .thenComparing(one -> one.field != null);
 
         boolean hasKeyOf(Expiration other) {
             return database == other.database && Arrays.equals(key, other.key);
@@ -142,8 +144,12 @@ final class FencedExpirations {
             if (first.field == null) {
                 out.removed(first.database, first.key);
             } else {
-                out.fieldsExpired(first.database, first.key,
-                        sorted.subList(from, to).stream().map(one -> Objects.requireNonNull(one.field)).toList());
+                out.fieldsExpired(
+                        first.database,
+                        first.key,
+                        sorted.subList(from, to).stream()
+                                .map(one -> Objects.requireNonNull(one.field))
+                                .toList());
             }
         }
     }

@@ -22,9 +22,10 @@ record RemovedFeed(EventLoop loop, FeedLog log, FeedStatus status, long sinceNan
             FeedRead read = FeedRead.of(request, args, log);
             if (read != null && !read.tryAnswer(log)) {
                 // A replica that lagged may have been closed before it applied the last departure.
-                read.fail(status.slots().isEmpty()
-                        ? "ENDED group " + status.group() + " was removed, and its feed has no more changes"
-                        : gone(status.group()));
+                read.fail(
+                        status.slots().isEmpty()
+                                ? "ENDED group " + status.group() + " was removed, and its feed has no more changes"
+                                : gone(status.group()));
             }
         });
     }

@@ -27,7 +27,9 @@ final class BackgroundTraining implements AutoCloseable {
         }
         try {
             process = new ProcessBuilder("nice", "-n", "19", launcher, "train")
-                    .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
             report.accept("training the JVM in the background; later starts will be faster");
             var _ = process.onExit().thenAccept(ended -> reportExit(launcher, ended.exitValue()));
         } catch (IOException e) {
@@ -37,8 +39,11 @@ final class BackgroundTraining implements AutoCloseable {
 
     private synchronized void reportExit(String launcher, int status) {
         if (!closed) {
-            report.accept(status == 0 ? "JVM training finished"
-                    : "JVM training failed; the cluster is not affected. Run '" + launcher + " train' for details");
+            report.accept(
+                    status == 0
+                            ? "JVM training finished"
+                            : "JVM training failed; the cluster is not affected. Run '" + launcher
+                                    + " train' for details");
         }
     }
 

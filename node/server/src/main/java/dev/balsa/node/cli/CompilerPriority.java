@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 final class CompilerPriority {
     /** Linux truncates thread names to 15 characters. */
     private static final String COMPILER = "C2 CompilerThre";
+
     private static final int NICE = 10;
     private static final int PRIO_PROCESS = 0;
 
@@ -49,8 +50,10 @@ final class CompilerPriority {
         if (function.isEmpty()) {
             return;
         }
-        MethodHandle setpriority = linker.downcallHandle(function.get(), FunctionDescriptor.of(
-                ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+        MethodHandle setpriority = linker.downcallHandle(
+                function.get(),
+                FunctionDescriptor.of(
+                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
         try {
             // Ignore a failure: the priority is only an optimization.
             int _ = (int) setpriority.invokeExact(PRIO_PROCESS, thread, NICE);

@@ -85,9 +85,11 @@ final class EnvironmentDirectives {
             lines.add(new ConfigFile.Directive(name, List.of(value), source, 1));
             return;
         }
-        String text = value.isBlank() ? name + " \"\"" : value.lines()
-                .map(line -> line.isBlank() ? "" : name + " " + line)
-                .collect(Collectors.joining("\n"));
+        String text = value.isBlank()
+                ? name + " \"\""
+                : value.lines()
+                        .map(line -> line.isBlank() ? "" : name + " " + line)
+                        .collect(Collectors.joining("\n"));
         lines.addAll(ConfigFile.parse(text, source));
     }
 
@@ -107,7 +109,10 @@ final class EnvironmentDirectives {
                     + ". Mount the file, or unset the variable.");
         }
         try {
-            String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
             // The final newline that editors add is not part of a password.
             text = text.replaceFirst("[\r\n]+$", "");
             if (!text.isEmpty() && bytes.length <= FILE_MAX_BYTES) {
@@ -116,7 +121,7 @@ final class EnvironmentDirectives {
         } catch (CharacterCodingException _) {
             throw new UserError(variable + " names a file that is not valid UTF-8: " + file);
         }
-        throw new UserError(variable + " names a file that is " + (bytes.length > FILE_MAX_BYTES ? "too large" : "empty")
-                + ": " + file);
+        throw new UserError(variable + " names a file that is "
+                + (bytes.length > FILE_MAX_BYTES ? "too large" : "empty") + ": " + file);
     }
 }

@@ -21,11 +21,13 @@ final class G1Heap implements IdleHeap.Heap {
     static final long OLD_BYTES_MAX = 256L << 20;
     /** Only a later cycle releases what the mixed collections of a cycle have freed. */
     private static final int RELEASE_CYCLES = 3;
+
     private static final int RELEASE_FREE_PERCENT = 10;
     /** An allocation of this size during a release means that the load has returned. */
     private static final long LOAD_BYTES = 16L << 20;
     /** Remark and Cleanup. */
     private static final int PAUSES_PER_CYCLE = 2;
+
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int POLLS_MAX = 400;
     private static final String FREE_MIN = "MinHeapFreeRatio";
@@ -59,14 +61,17 @@ final class G1Heap implements IdleHeap.Heap {
     @Override
     public long releasableBytes() {
         boolean isSmall = ManagementFactory.getMemoryPoolMXBeans().stream()
-                .anyMatch(pool -> pool.getName().equals("G1 Old Gen") && pool.getUsage().getUsed() <= OLD_BYTES_MAX);
+                .anyMatch(pool ->
+                        pool.getName().equals("G1 Old Gen") && pool.getUsage().getUsed() <= OLD_BYTES_MAX);
         return isSmall ? runtime.totalMemory() - option("MinHeapSize") : 0;
     }
 
     @Override
     public void release() throws InterruptedException {
         long loaded = allocatedBytes() + LOAD_BYTES;
-        collect(new Policy(0, RELEASE_FREE_PERCENT, interval.toMillis()), RELEASE_CYCLES,
+        collect(
+                new Policy(0, RELEASE_FREE_PERCENT, interval.toMillis()),
+                RELEASE_CYCLES,
                 () -> allocatedBytes() >= loaded);
     }
 
@@ -76,7 +81,9 @@ final class G1Heap implements IdleHeap.Heap {
         long committed = runtime.totalMemory();
         if (committed < initial) {
             long used = Math.max(0, committed - runtime.freeMemory());
-            collect(new Policy(99 - 100 * used / initial, 100, POLL.toMillis()), 1,
+            collect(
+                    new Policy(99 - 100 * used / initial, 100, POLL.toMillis()),
+                    1,
                     () -> runtime.totalMemory() >= initial);
         }
     }

@@ -32,6 +32,7 @@ final class IdleHeap {
     static final long IDLE_BYTES = 4L << 20;
     /** An idle process also uses less CPU time in a period. Reads and compaction allocate almost nothing. */
     static final long IDLE_NANOS = PERIOD.toNanos() / 10;
+
     static final int IDLE_PERIODS = 3;
     /** The least allocation between two releases, which bounds their cost in a process with a light load. */
     static final long INTERVAL_BYTES = 64L << 20;

@@ -18,8 +18,11 @@ final class LauncherFiles {
 
     /** @param arguments the program and its arguments; options are ignored, and rm -rf and mkdir -p are implied */
     public static void main(String[] arguments) throws IOException {
-        List<Path> paths = Arrays.stream(arguments).skip(1).filter(word -> !word.matches("-[rfp]+"))
-                .map(Path::of).toList();
+        List<Path> paths = Arrays.stream(arguments)
+                .skip(1)
+                .filter(word -> !word.matches("-[rfp]+"))
+                .map(Path::of)
+                .toList();
         switch (arguments[0]) {
             case "rm" -> {
                 for (Path path : paths) {

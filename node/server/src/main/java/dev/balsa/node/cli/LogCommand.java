@@ -22,8 +22,8 @@ import picocli.CommandLine.ParameterException;
 final class LogCommand extends Subcommand implements Runnable {
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(),
-                "missing subcommand. For example: balsa log show --dir .balsa/node1");
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand. For example: balsa log show --dir .balsa/node1");
     }
 
     /** Returns a group's directory within a node's directory, or throws if it contains no log. */

@@ -61,16 +61,26 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--group", description = "Id of the only group to export (default: all groups).")
     private @Nullable Integer group;
 
-    @Option(names = "--out", defaultValue = "appendonly.aof", paramLabel = "FILE",
+    @Option(
+            names = "--out",
+            defaultValue = "appendonly.aof",
+            paramLabel = "FILE",
             description = "Output file, which must not exist (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path out;
 
-    @Option(names = "--until", defaultValue = "9223372036854775807", showDefaultValue = Visibility.NEVER,
-            paramLabel = "INDEX", description = "Index of the last log entry to export (default: the end of the log).")
+    @Option(
+            names = "--until",
+            defaultValue = "9223372036854775807",
+            showDefaultValue = Visibility.NEVER,
+            paramLabel = "INDEX",
+            description = "Index of the last log entry to export (default: the end of the log).")
     private long until;
 
-    @Option(names = "--databases", defaultValue = "16", paramLabel = "N",
+    @Option(
+            names = "--databases",
+            defaultValue = "16",
+            paramLabel = "N",
             description = "Number of databases that the node is configured with (default: ${DEFAULT-VALUE}).")
     private int databases;
 
@@ -90,19 +100,25 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
         Path target = out.toAbsolutePath();
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try {
-            Map<Integer, LogExport.Result> results = sources.size() > 1 ? LogExport.write(sources, temporary)
-                    : Map.of(sources.firstKey(), LogExport.write(sources.firstEntry().getValue(), temporary));
+            Map<Integer, LogExport.Result> results = sources.size() > 1
+                    ? LogExport.write(sources, temporary)
+                    : Map.of(
+                            sources.firstKey(),
+                            LogExport.write(sources.firstEntry().getValue(), temporary));
             LogExport.Result metadata = results.get(ReplicaRegistry.METADATA_GROUP);
             if (metadata != null && metadata.users().version() > 0) {
-                UserFile.write(users, UserFile.lines(new Definition(0, metadata.users().rules())));
+                UserFile.write(
+                        users, UserFile.lines(new Definition(0, metadata.users().rules())));
                 say(users + ": " + metadata.users().rules().size() + " users, in the format of an aclfile");
             }
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
             report(results);
             return 0;
         } catch (IOException e) {
-            spec.commandLine().getErr().println("balsa: nothing was exported: " + e.getMessage()
-                    + (sources.size() > 1 ? ". --group exports one group at a time" : ""));
+            spec.commandLine()
+                    .getErr()
+                    .println("balsa: nothing was exported: " + e.getMessage()
+                            + (sources.size() > 1 ? ". --group exports one group at a time" : ""));
             return 1;
         } finally {
             Files.deleteIfExists(temporary);
@@ -110,8 +126,8 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
     }
 
     private SortedMap<Integer, LogExport.Source> sources() throws IOException {
-        List<Integer> all = group != null ? List.of(group)
-                : Files.isDirectory(directory) ? StartMap.groups(directory) : List.of();
+        List<Integer> all =
+                group != null ? List.of(group) : Files.isDirectory(directory) ? StartMap.groups(directory) : List.of();
         if (all.size() > 1 && until != Long.MAX_VALUE) {
             throw new UserError("--until needs --group, because each group has its own log");
         }
@@ -128,8 +144,10 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
             if (results.size() > 1) {
                 say("  group " + id + ": its state at log index " + result.lastIndex());
             } else {
-                say("  " + (result.snapshotIndex() == 0 ? "no snapshot"
-                        : "snapshot up to index " + result.snapshotIndex()));
+                say("  "
+                        + (result.snapshotIndex() == 0
+                                ? "no snapshot"
+                                : "snapshot up to index " + result.snapshotIndex()));
                 say("  " + result.entries() + " log entries up to index " + result.lastIndex() + ": "
                         + result.commands() + " commands, " + result.expired() + " of them DELs of expired keys");
             }
@@ -141,7 +159,10 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
                         + " members: the last entries may not be committed (see --help)");
             }
         });
-        int needed = results.values().stream().mapToInt(LogExport.Result::databases).max().orElse(0);
+        int needed = results.values().stream()
+                .mapToInt(LogExport.Result::databases)
+                .max()
+                .orElse(0);
         say("To load it into Balsa:");
         say("  balsa import " + out + " --addr HOST:PORT");
         say("To load it into an empty redis-server:");

@@ -20,11 +20,10 @@ import org.slf4j.Logger;
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
     /** Time in UTC, level, thread, class, message. */
-    static final String LINE =
-            "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %-24.-24([%thread]) %-28logger{28} "
-                    // Messages quote users and peers, who must not be able to forge a line or control a terminal.
-                    + "%replace(%msg){'[\\p{Cc}\\u2028\\u2029]', '?'}%n"
-                    + "%replace(%replace(%ex){'[\\p{Cc}&&[^\\t\\n]]', '?'}){'(?m)^(?=.)', '\t'}%nopex";
+    static final String LINE = "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %-24.-24([%thread]) %-28logger{28} "
+            // Messages quote users and peers, who must not be able to forge a line or control a terminal.
+            + "%replace(%msg){'[\\p{Cc}\\u2028\\u2029]', '?'}%n"
+            + "%replace(%replace(%ex){'[\\p{Cc}&&[^\\t\\n]]', '?'}){'(?m)^(?=.)', '\t'}%nopex";
 
     private static final Map<String, Level> LEVELS = Map.of(
             "com.alipay", Level.WARN,

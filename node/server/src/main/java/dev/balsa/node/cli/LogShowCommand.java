@@ -52,7 +52,10 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--from", defaultValue = "0", description = "Index of the first log entry to show.")
     private long from;
 
-    @Option(names = "--to", defaultValue = "9223372036854775807", showDefaultValue = Visibility.NEVER,
+    @Option(
+            names = "--to",
+            defaultValue = "9223372036854775807",
+            showDefaultValue = Visibility.NEVER,
             description = "Index of the last log entry to show.")
     private long to;
 
@@ -65,8 +68,8 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        try (SegmentLogReader reader =
-                SegmentLogReader.open(LogCommand.groupDirectory(directory, group).resolve("log"))) {
+        try (SegmentLogReader reader = SegmentLogReader.open(
+                LogCommand.groupDirectory(directory, group).resolve("log"))) {
             out.printf("%10s %6s  %-23s%n", "index", "term", "time");
             show(reader, out);
             out.println(shown + (shown == 1 ? " entry, " : " entries, ") + commands
@@ -98,8 +101,9 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
 
     private int damaged(PrintWriter out, @Nullable String message) {
         out.flush();
-        spec.commandLine().getErr().println("balsa: " + message
-                + (last > 0 ? "; entries up to " + last + " are intact" : ""));
+        spec.commandLine()
+                .getErr()
+                .println("balsa: " + message + (last > 0 ? "; entries up to " + last + " are intact" : ""));
         return 1;
     }
 
@@ -128,7 +132,8 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
             }
             while (entry.next(args)) {
                 out.println((number++ == 0 ? head + time : " ".repeat(head.length() + time.length()))
-                        + (entry.database() == 0 ? "  " : "  [" + entry.database() + "] ") + CommandText.of(args));
+                        + (entry.database() == 0 ? "  " : "  [" + entry.database() + "] ")
+                        + CommandText.of(args));
             }
         } catch (EntryFormatException e) {
             throw new DamagedEntryException(record, e);
@@ -141,8 +146,10 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
         private static final long serialVersionUID = 1;
 
         DamagedEntryException(LogRecord record, EntryFormatException cause) {
-            super("Damaged log: " + record.file() + " at offset " + record.offset() + ", entry " + record.index() + ": "
-                    + cause.getMessage(), cause);
+            super(
+                    "Damaged log: " + record.file() + " at offset " + record.offset() + ", entry " + record.index()
+                            + ": " + cause.getMessage(),
+                    cause);
         }
     }
 }

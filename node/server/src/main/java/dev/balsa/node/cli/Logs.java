@@ -46,7 +46,8 @@ final class Logs {
     private static Path writable(NodeConfig config) {
         Path file = config.dir().resolve(config.logFile());
         try {
-            Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
+            Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+                    .close();
             return file;
         } catch (IOException e) {
             throw new UserError("cannot write the logfile " + file + ": " + IoErrors.reason(e));

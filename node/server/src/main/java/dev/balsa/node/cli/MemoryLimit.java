@@ -22,10 +22,15 @@ final class MemoryLimit {
      */
     static List<String> flagsOfNodes() {
         long share = Long.getLong("balsa.memory", 0) / 4;
-        return share == 0 ? List.of()
-                : share >= 4096 ? List.of("-Dbalsa.memory=" + share)
-                : List.of("-XX:InitialHeapSize=" + share / 8 + "m", "-Xmx" + share / 4 + "m",
-                        "-XX:MaxNewSize=" + share / 16 + "m", "-Dbalsa.memory=" + share);
+        return share == 0
+                ? List.of()
+                : share >= 4096
+                        ? List.of("-Dbalsa.memory=" + share)
+                        : List.of(
+                                "-XX:InitialHeapSize=" + share / 8 + "m",
+                                "-Xmx" + share / 4 + "m",
+                                "-XX:MaxNewSize=" + share / 16 + "m",
+                                "-Dbalsa.memory=" + share);
     }
 
     /**

@@ -41,7 +41,9 @@ final class NodeCommand extends Subcommand implements Callable<Integer> {
     /** Passed by {@code up}: the node stops at the end of standard input, which means that its parent has exited. */
     static final String WITH_PARENT = "--with-parent";
 
-    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE",
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CONFIG-FILE",
             description = "Configuration file, followed by directives that override it.")
     private List<String> arguments = new ArrayList<>();
 
@@ -55,7 +57,8 @@ final class NodeCommand extends Subcommand implements Callable<Integer> {
         boolean withParent = !words.isEmpty() && words.getFirst().equals(WITH_PARENT);
         List<String> given = withParent ? words.subList(1, words.size()) : words;
         // The nodes of 'up' use only their files and ignore the inherited environment.
-        NodeConfig config = StartConfig.of(given, withParent ? Map.of() : System.getenv()).node();
+        NodeConfig config =
+                StartConfig.of(given, withParent ? Map.of() : System.getenv()).node();
         if (config.members().isEmpty() && config.value("join").isEmpty()) {
             throw new UserError((config.file() == null ? "the configuration" : given.getFirst())
                     + " has no cluster members and no join address: see 'balsa help node', or use 'balsa server' for a"

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeProcess {
     /** A node that ran this long is restarted immediately. An earlier exit may be a crash loop. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long RESTART_MILLIS = 3_000;
     private static final int TAIL_BYTES = 8 * 1024;
 
@@ -52,7 +53,8 @@ final class NodeProcess {
         List<String> ignored = EnvironmentDirectives.variables(System.getenv());
         if (number == 1 && !ignored.isEmpty()) {
             board.say("'up' ignores directives in the environment: set " + String.join(", ", ignored)
-                    + " as directives in each " + directory.resolveSibling("node*").resolve(UpFiles.CONFIG));
+                    + " as directives in each "
+                    + directory.resolveSibling("node*").resolve(UpFiles.CONFIG));
         }
     }
 
@@ -134,7 +136,9 @@ final class NodeProcess {
                 // Read to the end.
             }
             String text = new String(tail.array(), 0, tail.position(), StandardCharsets.UTF_8);
-            return text.lines().filter(line -> line.startsWith(mark)).reduce("", (before, line) -> line)
+            return text.lines()
+                    .filter(line -> line.startsWith(mark))
+                    .reduce("", (before, line) -> line)
                     .replaceFirst(mark, "");
         } catch (IOException e) {
             return "";
@@ -147,7 +151,9 @@ final class NodeProcess {
 
     /** Returns the CPU time of the current process. */
     synchronized Duration worked() {
-        return process == null ? Duration.ZERO : process.info().totalCpuDuration().orElse(Duration.ZERO);
+        return process == null
+                ? Duration.ZERO
+                : process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
     int number() {

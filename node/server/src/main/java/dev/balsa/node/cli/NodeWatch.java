@@ -30,8 +30,8 @@ record NodeWatch(int number, NodeConfig config, UpBoard board) implements Runnab
     }
 
     private void watch() throws InterruptedException {
-        try (RespClient client = RespClient.open("127.0.0.1:" + config.clusterPort(), ConnectOptions.link(config),
-                TIMEOUT_MILLIS)) {
+        try (RespClient client =
+                RespClient.open("127.0.0.1:" + config.clusterPort(), ConnectOptions.link(config), TIMEOUT_MILLIS)) {
             while (!Thread.currentThread().isInterrupted()) {
                 board.onReport(number, ClusterReport.status(client));
                 TimeUnit.MILLISECONDS.sleep(board.calm() ? CALM_PERIOD_MILLIS : PERIOD_MILLIS);

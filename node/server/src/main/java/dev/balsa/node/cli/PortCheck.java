@@ -68,8 +68,8 @@ final class PortCheck {
             }
             requireRight(host, address, what, problem, owner != null);
             if (owner == null || owner.listens || System.nanoTime() - deadline > 0) {
-                throw new UserError("port " + port + " (" + what + ") is in use"
-                        + (owner == null ? "" : owner.name) + ". " + wayOut + ".");
+                throw new UserError("port " + port + " (" + what + ") is in use" + (owner == null ? "" : owner.name)
+                        + ". " + wayOut + ".");
             }
             if (!told) {
                 told = true;
@@ -85,13 +85,14 @@ final class PortCheck {
      * Throws for errors that waiting cannot resolve. The system's message is localized, so it is shown to the user but
      * the cause is also determined by other means.
      */
-    private static void requireRight(String host, InetSocketAddress address, String what, String problem, boolean owned) {
+    private static void requireRight(
+            String host, InetSocketAddress address, String what, String problem, boolean owned) {
         boolean here = problem(new InetSocketAddress(address.getAddress(), 0)) == null;
-        boolean denied = problem.contains("denied")
-                || !owned && address.getPort() < RESERVED && !problem.contains("in use");
+        boolean denied =
+                problem.contains("denied") || !owned && address.getPort() < RESERVED && !problem.contains("in use");
         if (!here || denied) {
-            throw new UserError("cannot listen on " + host + " port " + address.getPort() + " (" + what + "): " + problem
-                    + (denied ? ": ports below " + RESERVED + " require root" : ""));
+            throw new UserError("cannot listen on " + host + " port " + address.getPort() + " (" + what + "): "
+                    + problem + (denied ? ": ports below " + RESERVED + " require root" : ""));
         }
     }
 
@@ -150,7 +151,8 @@ final class PortCheck {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
                 if (holds(process.resolve("fd"), socket)) {
-                    String name = Files.readString(process.resolve("comm"), StandardCharsets.UTF_8).strip();
+                    String name = Files.readString(process.resolve("comm"), StandardCharsets.UTF_8)
+                            .strip();
                     return " by " + name + " (pid " + process.getFileName() + ")";
                 }
             }

@@ -15,7 +15,8 @@ record PortRange(int first, int last) {
     /** Returns the system's ephemeral port range. */
     static PortRange outgoing() {
         try {
-            String[] ends = Files.readString(LINUX, StandardCharsets.US_ASCII).strip().split("\\s+", -1);
+            String[] ends =
+                    Files.readString(LINUX, StandardCharsets.US_ASCII).strip().split("\\s+", -1);
             return new PortRange(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]));
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException e) {
             return USUAL;

@@ -25,7 +25,7 @@ final class PreflightChecks {
             // RocksDB is optional because it is larger than the rest of the package.
             throw new UserError(
                     "this package does not include RocksDB: set raft-log to segments, or build a package with "
-                    + "deploy/package/build --with-rocksdb");
+                            + "deploy/package/build --with-rocksdb");
         }
         directory(config.dir());
         ports(config.bind(), config.port(), "port");
@@ -42,8 +42,12 @@ final class PreflightChecks {
         for (ClusterMap.Node node : StaticMap.of(config, self).nodes()) {
             host = host.isEmpty() && node.id().equals(self) ? node.host() : host;
         }
-        PortCheck.requireFree(host, config.raftPort(), "raft-port, for replication",
-                alone ? OTHER_PORT + "--raft-port"
+        PortCheck.requireFree(
+                host,
+                config.raftPort(),
+                "raft-port, for replication",
+                alone
+                        ? OTHER_PORT + "--raft-port"
                         : "Stop that process, or change the port in every cluster-node line");
     }
 

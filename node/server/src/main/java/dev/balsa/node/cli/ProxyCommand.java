@@ -29,7 +29,9 @@ import picocli.CommandLine.Parameters;
             "  balsa proxy proxy.conf --port 7000 --bind 0.0.0.0"
         })
 final class ProxyCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE",
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CONFIG-FILE",
             description = "Configuration file, followed by directives that override it.")
     private List<String> arguments = new ArrayList<>();
 

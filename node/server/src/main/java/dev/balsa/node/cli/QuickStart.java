@@ -26,7 +26,8 @@ final class QuickStart {
     static @Nullable Integer run(String... arguments) {
         Serving command = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         List<String> words = List.of(arguments).subList(Math.min(1, arguments.length), arguments.length);
-        if (command == null || words.stream().anyMatch(QuickStart::isForParser)
+        if (command == null
+                || words.stream().anyMatch(QuickStart::isForParser)
                 || !words.isEmpty() && words.getFirst().startsWith("@")) {
             return null;
         }

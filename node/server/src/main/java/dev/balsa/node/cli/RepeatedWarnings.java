@@ -29,12 +29,20 @@ final class RepeatedWarnings extends TurboFilter {
     }
 
     @Override
-    public FilterReply decide(@Nullable Marker marker, Logger logger, Level level, @Nullable String format,
-            @Nullable Object @Nullable [] arguments, @Nullable Throwable thrown) {
-        boolean limited = level.isGreaterOrEqual(Level.WARN) && format != null && thrown == null
+    public FilterReply decide(
+            @Nullable Marker marker,
+            Logger logger,
+            Level level,
+            @Nullable String format,
+            @Nullable Object @Nullable [] arguments,
+            @Nullable Throwable thrown) {
+        boolean limited = level.isGreaterOrEqual(Level.WARN)
+                && format != null
+                && thrown == null
                 && logger.getName().startsWith("com.alipay");
         return limited && isRepeated(format + (arguments == null || arguments.length == 0 ? "" : arguments[0]))
-                ? FilterReply.DENY : FilterReply.NEUTRAL;
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
     }
 
     private synchronized boolean isRepeated(String warning) {

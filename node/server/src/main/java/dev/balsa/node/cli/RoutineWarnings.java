@@ -24,15 +24,23 @@ final class RoutineWarnings extends TurboFilter {
             // The request of a new replica and the change of the map both add it; the later attempt is redundant.
             "refused configuration concurrent changing",
             "Fail to check install snapshot connection");
+
     private static final List<String> FAILED_CALLS = List.of("Fail to issue RPC to", "Fail to install snapshot at");
     /** The peer is not connected, is still opening its replicas, or is busy with a snapshot. */
     private static final List<String> ROUTINE_CAUSES =
             List.of("Check connection[", "Peer id not found", "is installing snapshot");
 
     @Override
-    public FilterReply decide(@Nullable Marker marker, Logger logger, Level level, @Nullable String format,
-            @Nullable Object @Nullable [] arguments, @Nullable Throwable thrown) {
-        if (!level.isGreaterOrEqual(Level.WARN) || format == null || thrown != null
+    public FilterReply decide(
+            @Nullable Marker marker,
+            Logger logger,
+            Level level,
+            @Nullable String format,
+            @Nullable Object @Nullable [] arguments,
+            @Nullable Throwable thrown) {
+        if (!level.isGreaterOrEqual(Level.WARN)
+                || format == null
+                || thrown != null
                 || !logger.getName().startsWith("com.alipay")) {
             return FilterReply.NEUTRAL;
         }

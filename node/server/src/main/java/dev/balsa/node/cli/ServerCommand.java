@@ -42,7 +42,9 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
     /** The result of a node that has stopped in order to start again. No process exits with it. */
     private static final int RESTART = -1;
 
-    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE | --directive value",
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CONFIG-FILE | --directive value",
             description = "Configuration file, followed by directives that override it.")
     private List<String> arguments = new ArrayList<>();
 
@@ -66,7 +68,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             // A user who is waiting for the shell prompt would not see this in the log file.
             System.err.println(
                     "balsa: 'daemonize yes' has no effect: the server stays in the foreground; the log is in "
-                    + given.logFile());
+                            + given.logFile());
         }
         PreflightChecks.directory(given.dir());
         Logs.configure(given);
@@ -91,11 +93,14 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             StopSignals.endWell();
             AtomicReference<String> met = new AtomicReference<>("");
             AtomicReference<@Nullable Node> started = new AtomicReference<>();
-            int status = ServiceNotices.follow(serving -> NodeMain.run(config, node -> {
-                started.set(node);
-                serving.run();
-                WarmUp.start(node);
-            }, met::set));
+            int status = ServiceNotices.follow(serving -> NodeMain.run(
+                    config,
+                    node -> {
+                        started.set(node);
+                        serving.run();
+                        WarmUp.start(node);
+                    },
+                    met::set));
             if (!met.get().isEmpty()) {
                 for (Path group : Directories.groups(config.dir())) {
                     Directories.remove(group);

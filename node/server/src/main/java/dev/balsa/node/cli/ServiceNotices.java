@@ -51,7 +51,8 @@ final class ServiceNotices {
             return service.run(() -> {});
         }
         // A leading @ represents the NUL byte of an abstract socket name.
-        ServiceNotices notices = new ServiceNotices(socket.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8));
+        ServiceNotices notices =
+                new ServiceNotices(socket.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8));
         Thread.ofPlatform().daemon().name("service-notices").start(notices::askForTime);
         try {
             return service.run(notices::serving);

@@ -47,7 +47,12 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--wide", description = "Print all columns, however wide the tables become.")
     private boolean wide;
 
-    @Option(names = "--watch", arity = "0..1", paramLabel = "SECONDS", fallbackValue = "2", defaultValue = "0",
+    @Option(
+            names = "--watch",
+            arity = "0..1",
+            paramLabel = "SECONDS",
+            fallbackValue = "2",
+            defaultValue = "0",
             description = "Refresh the output at this interval in seconds (2 if no value is given) until Ctrl-C.")
     private int seconds;
 

@@ -22,8 +22,8 @@ final class StopSignals {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             for (String name : List.of("TERM", "INT")) {
-                Object stop = Proxy.newProxyInstance(StopSignals.class.getClassLoader(), new Class<?>[] {handler},
-                        (proxy, method, arguments) -> {
+                Object stop = Proxy.newProxyInstance(
+                        StopSignals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                             come(name);
                             return null;
                         });
@@ -31,8 +31,8 @@ final class StopSignals {
                         .invoke(null, signal.getConstructor(String.class).newInstance(name), stop);
             }
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
-            LoggerFactory.getLogger(StopSignals.class).debug(
-                    "cannot install signal handlers; using the JVM's exit status", e);
+            LoggerFactory.getLogger(StopSignals.class)
+                    .debug("cannot install signal handlers; using the JVM's exit status", e);
         }
     }
 

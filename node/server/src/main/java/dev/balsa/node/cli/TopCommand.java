@@ -28,11 +28,17 @@ final class TopCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final AnyNode cluster = new AnyNode();
 
-    @Option(names = "--every", defaultValue = "2", paramLabel = "SECONDS",
+    @Option(
+            names = "--every",
+            defaultValue = "2",
+            paramLabel = "SECONDS",
             description = "Refresh interval in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--times", defaultValue = "0", paramLabel = "NUMBER",
+    @Option(
+            names = "--times",
+            defaultValue = "0",
+            paramLabel = "NUMBER",
             description = "Number of screens to print before exiting; 0 (the default) runs until Ctrl-C.")
     private int times;
 
@@ -40,7 +46,9 @@ final class TopCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ConnectOptions access = cluster.access();
         Screen screen = new Screen(spec.commandLine().getOut());
-        screen.watch(Math.max(1, seconds), Math.max(0, times),
+        screen.watch(
+                Math.max(1, seconds),
+                Math.max(0, times),
                 () -> TopTable.of(cluster.again(access, TopTable.QUESTIONS), screen.columnsOrDefault()));
         return 0;
     }

@@ -33,7 +33,9 @@ final class TrainingLoad {
 
     /** Returns how many commands were answered. */
     long run(List<Integer> ports) throws InterruptedException {
-        for (Thread client : ports.stream().map(port -> Thread.ofPlatform().start(() -> work(port))).toList()) {
+        for (Thread client : ports.stream()
+                .map(port -> Thread.ofPlatform().start(() -> work(port)))
+                .toList()) {
             client.join();
         }
         return commands.sum();
@@ -65,7 +67,9 @@ final class TrainingLoad {
         int count = round % 17 == 0 ? PIPELINE : 1;
         int number = round * CONNECTIONS * PIPELINE;
         for (RespClient connection : connections) {
-            connection.send(IntStream.range(number, number + count).mapToObj(i -> request(round, i)).toList());
+            connection.send(IntStream.range(number, number + count)
+                    .mapToObj(i -> request(round, i))
+                    .toList());
             number += count;
         }
         for (RespClient connection : connections) {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Up implements AutoCloseable {
     /** The maximum time without progress during startup. The total startup time is unlimited. */
     private static final long STILL_MAX_MILLIS = 60_000;
+
     private static final long STOP_MAX_MILLIS = 12_000;
 
     private final UpOptions options;
@@ -50,7 +51,9 @@ final class Up implements AutoCloseable {
         this.configs = files.configs();
         // The file of the last node lists all members, also after the cluster has grown.
         ClusterMap members = new ClusterMap(1, configs.getLast().members(), List.of());
-        this.board = new UpBoard(out, options.groups(),
+        this.board = new UpBoard(
+                out,
+                options.groups(),
                 configs.stream().map(config -> members.name(config.nodeId())).toList());
         this.training = new BackgroundTraining(board::say);
         this.loops = RespServer.newLoops(1, configs.getFirst().ioTransport());
@@ -75,19 +78,25 @@ final class Up implements AutoCloseable {
             nodes.add(node);
             NodeConfig config = configs.get(i - 1);
             board.plain("  " + board.name(i) + "  pid " + node.pid() + "  cluster port " + config.clusterPort()
-                    + "  raft port " + config.raftPort() + "  directory " + options.nodeDirectory(i).getFileName());
+                    + "  raft port " + config.raftPort() + "  directory "
+                    + options.nodeDirectory(i).getFileName());
             watches.add(Thread.ofVirtual().name("watch-" + i).start(new NodeWatch(i, config, board)));
         }
         UpStart wait = new UpStart(board, nodes);
         if (!wait.awaitReady(STILL_MAX_MILLIS)) {
-            throw new UserError("the cluster failed to start: " + wait.missing() + ". See " + options.directory()
-                    + "/node*/log");
+            throw new UserError(
+                    "the cluster failed to start: " + wait.missing() + ". See " + options.directory() + "/node*/log");
         }
         frontend = startFrontend();
         board.plain("  leaders  " + board.leaders());
-        board.plain(String.format(Locale.ROOT, "ready %s:%d in %.1f s. Try: redis-cli %s-p %d set greeting hello",
-                options.bind(), options.port(), (System.nanoTime() - from) / 1e9,
-                servesTls() ? files.clientOptions() : "", options.port()));
+        board.plain(String.format(
+                Locale.ROOT,
+                "ready %s:%d in %.1f s. Try: redis-cli %s-p %d set greeting hello",
+                options.bind(),
+                options.port(),
+                (System.nanoTime() - from) / 1e9,
+                servesTls() ? files.clientOptions() : "",
+                options.port()));
         if (httpPort != 0) {
             board.plain("console    http://127.0.0.1:" + httpPort);
             board.plain("metrics    http://127.0.0.1:" + httpPort + "/metrics; the nodes use the next ports");
@@ -108,7 +117,9 @@ final class Up implements AutoCloseable {
 
     /** Always false in a TLS-only cluster. */
     private boolean isFreeForHttp(int port) {
-        return !servesTls() && configs.stream().noneMatch(config -> config.raftPort() == port) && PortCheck.isFree(port);
+        return !servesTls()
+                && configs.stream().noneMatch(config -> config.raftPort() == port)
+                && PortCheck.isFree(port);
     }
 
     private void checkPorts() {
@@ -127,14 +138,24 @@ final class Up implements AutoCloseable {
 
     private Proxy startFrontend() {
         httpPort = isFreeForHttp(options.httpPort(0)) ? options.httpPort(0) : 0;
-        List<String> seeds = configs.stream().map(config -> "127.0.0.1:" + config.clusterPort()).toList();
+        List<String> seeds = configs.stream()
+                .map(config -> "127.0.0.1:" + config.clusterPort())
+                .toList();
         // The proxy requires the same password as the nodes.
         String password = configs.getFirst().requirepass();
         FrontendSettings settings = new FrontendSettings().requirepass(password);
         try {
-            ProxyConfig config = new ProxyConfig(seeds, List.of(options.bind()), servesTls() ? -1 : options.port(), 1,
-                    configs.getFirst().ioTransport(), configs.getFirst().clusterSecret(),
-                    (int) (STILL_MAX_MILLIS / 1000), tls(), null, settings);
+            ProxyConfig config = new ProxyConfig(
+                    seeds,
+                    List.of(options.bind()),
+                    servesTls() ? -1 : options.port(),
+                    1,
+                    configs.getFirst().ioTransport(),
+                    configs.getFirst().clusterSecret(),
+                    (int) (STILL_MAX_MILLIS / 1000),
+                    tls(),
+                    null,
+                    settings);
             Proxy proxy = Proxy.start(config, loops, this::stop);
             WarmUp.start(proxy, config);
             return proxy;

@@ -22,6 +22,7 @@ final class UpBoard {
     private final List<String> names;
     /** The groups of each node. Until a node has replied, key 0 holds the expected groups. */
     private final Map<Integer, Set<Integer>> groups = new HashMap<>();
+
     private final Map<Integer, Lead> leads = new HashMap<>();
     private final Map<Integer, Long> terms = new HashMap<>();
     private final Set<Integer> up = new HashSet<>();
@@ -66,7 +67,9 @@ final class UpBoard {
             say(name(number) + " is up");
         }
         groups.remove(0);
-        groups.put(number, report.groups().stream().map(group -> (int) group.number("id")).collect(Collectors.toSet()));
+        groups.put(
+                number,
+                report.groups().stream().map(group -> (int) group.number("id")).collect(Collectors.toSet()));
         for (NodeReport group : report.groups()) {
             terms.merge((int) group.number("id"), group.number("term"), Math::max);
             if (group.text("role").equals("leader")) {
@@ -117,7 +120,10 @@ final class UpBoard {
         StringBuilder text = new StringBuilder();
         for (int group : all()) {
             Lead lead = leads.get(group);
-            text.append(text.isEmpty() ? "" : ", ").append("group ").append(group).append(": ");
+            text.append(text.isEmpty() ? "" : ", ")
+                    .append("group ")
+                    .append(group)
+                    .append(": ");
             text.append(lead == null ? "none" : name(lead.node()));
         }
         return text.toString();

@@ -29,12 +29,15 @@ import picocli.CommandLine.Option;
             "  kill -9 <pid of a node>                   the node restarts; no acknowledged write is lost"
         })
 final class UpCommand extends Subcommand implements Callable<Integer> {
-    @Option(names = "--nodes",
+    @Option(
+            names = "--nodes",
             description = "Number of nodes (default: 3, or the number in an existing directory). Additional nodes join"
                     + " an existing cluster. Three nodes tolerate one failure, five tolerate two.")
     private @Nullable Integer nodes;
 
-    @Option(names = "--groups", paramLabel = "<groups>",
+    @Option(
+            names = "--groups",
+            paramLabel = "<groups>",
             description = "Number of Raft groups of a new cluster (default: 1, the fastest on one machine). Use 'balsa"
                     + " cluster groups' to change the number of an existing cluster.")
     private @Nullable Integer groups;
@@ -42,17 +45,22 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--port", defaultValue = "6379", description = "Port of the proxy (default: ${DEFAULT-VALUE}).")
     private int port;
 
-    @Option(names = "--bind", defaultValue = "127.0.0.1",
+    @Option(
+            names = "--bind",
+            defaultValue = "127.0.0.1",
             description = "Address on which the proxy listens (default: ${DEFAULT-VALUE}). Nodes listen on 127.0.0.1.")
     @SuppressWarnings("NullAway.Init")
     private String bind;
 
-    @Option(names = "--dir", defaultValue = ".balsa",
+    @Option(
+            names = "--dir",
+            defaultValue = ".balsa",
             description = "Directory for the configuration, data and logs of all nodes (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @Option(names = "--tls",
+    @Option(
+            names = "--tls",
             description = "Create the cluster with TLS on every port. A private CA and certificates are generated in"
                     + " DIR/tls.")
     private boolean tls;
@@ -67,7 +75,9 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
                 groups == null ? UpOptions.AS_BOOTSTRAPPED : groups,
                 port,
                 bind,
-                directory.toAbsolutePath().normalize(), tls, !noRestart);
+                directory.toAbsolutePath().normalize(),
+                tls,
+                !noRestart);
         options.check();
         quiet();
         PrintWriter out = spec.commandLine().getOut();

@@ -37,6 +37,7 @@ final class UpFiles implements AutoCloseable {
     private static final long SNAPSHOT_BYTES_PER_SECOND = 100L << 20;
     /** The default size of a new cluster, which tolerates one failure. */
     private static final int NODES = 3;
+
     private static final String TLS = "tls";
     private static final Duration CERTIFICATES_VALID = Duration.ofDays(3650);
 
@@ -111,8 +112,8 @@ final class UpFiles implements AutoCloseable {
         PortRange outgoing = PortRange.outgoing();
         for (int i = 1; i <= options.nodes(); i++) {
             ids.add(NodeIdentity.random());
-            members.add(line(ids.getLast(), options.plainPort(i), options.clusterPort(i),
-                    options.raftPort(i, outgoing)));
+            members.add(
+                    line(ids.getLast(), options.plainPort(i), options.clusterPort(i), options.raftPort(i, outgoing)));
         }
         if (options.tls()) {
             makeCertificates();
@@ -227,14 +228,17 @@ final class UpFiles implements AutoCloseable {
             int i = 0;
             for (ClusterMap.Node before : load(file).members()) {
                 i++;
-                changes.put(line(before.id(), before.port(), before.clusterPort(), before.raftPort()),
+                changes.put(
+                        line(before.id(), before.port(), before.clusterPort(), before.raftPort()),
                         line(before.id(), options.plainPort(i), options.clusterPort(i), options.raftPort(i, outgoing)));
                 changes.put("tls-port " + before.port(), "tls-port " + options.plainPort(i));
             }
             Path next = config(file).resolveSibling(CONFIG + ".next");
-            writePrivately(next, Files.readAllLines(config(file)).stream()
-                    .map(line -> changes.getOrDefault(line, line))
-                    .toList());
+            writePrivately(
+                    next,
+                    Files.readAllLines(config(file)).stream()
+                            .map(line -> changes.getOrDefault(line, line))
+                            .toList());
             Files.move(next, config(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }
     }
@@ -252,8 +256,10 @@ final class UpFiles implements AutoCloseable {
     /** Returns whether the existing cluster matches the options, apart from the number of nodes. */
     private boolean fits() throws IOException {
         NodeConfig first = load(1);
-        return !first.members().isEmpty() && groups() == options.groups()
-                && port(first) == options.port() && (!options.tls() || first.tlsCluster());
+        return !first.members().isEmpty()
+                && groups() == options.groups()
+                && port(first) == options.port()
+                && (!options.tls() || first.tlsCluster());
     }
 
     /**
@@ -264,18 +270,20 @@ final class UpFiles implements AutoCloseable {
         List<String> lines = new ArrayList<>(Files.readAllLines(config(found)));
         lines.removeIf(line -> line.startsWith("cluster-node ") || line.startsWith("node-id "));
         List<String> members = new ArrayList<>(load(found).members().stream()
-                .map(node -> line(node.id(), node.port(), node.clusterPort(), node.raftPort())).toList());
+                .map(node -> line(node.id(), node.port(), node.clusterPort(), node.raftPort()))
+                .toList());
         List<String> ids = new ArrayList<>();
         PortRange outgoing = PortRange.outgoing();
         for (int i = found + 1; i <= options.nodes(); i++) {
             ids.add(NodeIdentity.random());
-            members.add(line(ids.getLast(), options.plainPort(i), options.clusterPort(i),
-                    options.raftPort(i, outgoing)));
+            members.add(
+                    line(ids.getLast(), options.plainPort(i), options.clusterPort(i), options.raftPort(i, outgoing)));
         }
         for (int i = options.nodes(); i > found; i--) {
             int number = i;
             List<String> own = new ArrayList<>(lines);
-            own.replaceAll(line -> line.startsWith("tls-port ") ? "tls-port " + options.plainPort(number)
+            own.replaceAll(line -> line.startsWith("tls-port ")
+                    ? "tls-port " + options.plainPort(number)
                     : line.replace("# Node " + found + " of", "# Node " + number + " of"));
             own.add("node-id " + ids.get(i - found - 1));
             own.addAll(members);

@@ -45,7 +45,8 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         int distance = RAFT_DISTANCE;
         for (int other : OTHER_RAFT_DISTANCES) {
             boolean better = outgoing.meets(port + distance + 1, port + distance + nodes)
-                    && port + other > 0 && !outgoing.meets(port + other + 1, port + other + nodes);
+                    && port + other > 0
+                    && !outgoing.meets(port + other + 1, port + other + nodes);
             distance = better ? other : distance;
         }
         return port + distance + i;
@@ -69,8 +70,8 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         }
         int portMax = 65_535 - RAFT_DISTANCE - nodes;
         if (port < 1 || port > portMax) {
-            throw new UserError("--port must be from 1 to " + portMax
-                    + ", because node ports are derived from it, not " + port);
+            throw new UserError(
+                    "--port must be from 1 to " + portMax + ", because node ports are derived from it, not " + port);
         }
     }
 }

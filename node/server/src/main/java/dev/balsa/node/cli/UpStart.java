@@ -69,7 +69,8 @@ final class UpStart {
         long steps = board.terms() - board.unled().size();
         for (NodeProcess node : nodes) {
             // CPU time does not count as progress for a node that is already up or is in a crash loop.
-            steps += board.isUp(node.number()) ? 1_000_000
+            steps += board.isUp(node.number())
+                    ? 1_000_000
                     : node.starts() > 1 ? 0 : node.worked().toSeconds() / STEP_SECONDS;
         }
         return steps;

@@ -48,12 +48,21 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     }
 
     /** A group as its leader sees it. The leader is null if no node reports being one. */
-    public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
+    public record Lead(
+            ClusterMap.Group group,
+            ClusterMap.@Nullable Node leader,
+            @Nullable NodeReport report) {}
 
     /** @param statuses of the nodes that have responded, by ID */
     public static ClusterReport of(ClusterMap map, Map<String, NodeReport> statuses) {
-        return new ClusterReport(map, map.nodes().stream().map(node -> new Answer(node, statuses.get(node.id()),
-                statuses.containsKey(node.id()) ? "" : "it does not respond")).toList());
+        return new ClusterReport(
+                map,
+                map.nodes().stream()
+                        .map(node -> new Answer(
+                                node,
+                                statuses.get(node.id()),
+                                statuses.containsKey(node.id()) ? "" : "it does not respond"))
+                        .toList());
     }
 
     public static ClusterReport ask(String address, ConnectOptions access) {
@@ -76,7 +85,9 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         }
         List<Future<Answer>> answers;
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-            answers = map.nodes().stream().map(node -> all.submit(() -> ask(node, access, questions))).toList();
+            answers = map.nodes().stream()
+                    .map(node -> all.submit(() -> ask(node, access, questions)))
+                    .toList();
         }
         return new ClusterReport(map, answers.stream().map(Future::resultNow).toList());
     }
@@ -119,9 +130,14 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         for (ClusterMap.Group group : map.groups()) {
             Lead found = new Lead(group, null, null);
             for (Answer answer : answers) {
-                for (NodeReport replica : answer.report() == null ? List.<NodeReport>of() : answer.report().groups()) {
-                    boolean leading = replica.number("id") == group.id() && replica.text("role").equals("leader");
-                    if (leading && (found.report() == null || replica.number("term") > found.report().number("term"))) {
+                for (NodeReport replica : answer.report() == null
+                        ? List.<NodeReport>of()
+                        : answer.report().groups()) {
+                    boolean leading = replica.number("id") == group.id()
+                            && replica.text("role").equals("leader");
+                    if (leading
+                            && (found.report() == null
+                                    || replica.number("term") > found.report().number("term"))) {
                         found = new Lead(group, answer.node(), replica);
                     }
                 }
@@ -153,7 +169,8 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
 
     /** Returns whether a name matches any node, although {@link #node} may refuse it as ambiguous. */
     public boolean knows(String name) {
-        return NUMBER.matcher(name).matches() ? Integer.parseInt(name) <= map.nodes().size()
+        return NUMBER.matcher(name).matches()
+                ? Integer.parseInt(name) <= map.nodes().size()
                 : removed(name) == null && !matching(map.nodes(), name).isEmpty();
     }
 
@@ -170,37 +187,51 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     }
 
     private String choice() {
-        return "use one of " + map.names(map.nodes().stream().map(ClusterMap.Node::id).toList());
+        return "use one of "
+                + map.names(map.nodes().stream().map(ClusterMap.Node::id).toList());
     }
 
     /** Names take precedence over ids, because the host name of a container consists of hex digits. */
     private static List<ClusterMap.Node> matching(List<ClusterMap.Node> nodes, String name) {
         List<ClusterMap.Node> named = NodeNames.find(nodes, name);
         return named.isEmpty() && name.matches("[0-9a-f]{8,40}")
-                ? nodes.stream().filter(node -> node.id().startsWith(name)).toList() : named;
+                ? nodes.stream().filter(node -> node.id().startsWith(name)).toList()
+                : named;
     }
 
     /** Returns the nodes whose removal some node has witnessed since its start. */
     public List<ClusterMap.Node> removed() {
-        return answers.stream().map(Answer::report).filter(Objects::nonNull)
+        return answers.stream()
+                .map(Answer::report)
+                .filter(Objects::nonNull)
                 .flatMap(status -> status.list("removed-nodes").stream())
                 .filter(node -> map.node(node.text("id")) == null)
-                .map(node -> new ClusterMap.Node(node.text("id"), node.text("host"), (int) node.number("port"),
-                        (int) node.number("cluster-port"), (int) node.number("raft-port")))
-                .distinct().toList();
+                .map(node -> new ClusterMap.Node(
+                        node.text("id"),
+                        node.text("host"),
+                        (int) node.number("port"),
+                        (int) node.number("cluster-port"),
+                        (int) node.number("raft-port")))
+                .distinct()
+                .toList();
     }
 
     /** Returns the removed node that a name means, or null if it means a member or is unknown. */
     public ClusterMap.@Nullable Node removed(String name) {
-        List<ClusterMap.Node> found = NUMBER.matcher(name).matches() ? List.of()
-                : matching(Stream.concat(map.nodes().stream(), removed().stream()).toList(), name);
+        List<ClusterMap.Node> found = NUMBER.matcher(name).matches()
+                ? List.of()
+                : matching(
+                        Stream.concat(map.nodes().stream(), removed().stream()).toList(), name);
         return found.isEmpty() || found.stream().anyMatch(map.nodes()::contains) ? null : found.getFirst();
     }
 
     /** Returns the status of a node, or null if it has not responded. */
     public @Nullable NodeReport statusOf(String nodeId) {
-        return answers.stream().filter(answer -> answer.node().id().equals(nodeId)).findFirst()
-                .map(Answer::report).orElse(null);
+        return answers.stream()
+                .filter(answer -> answer.node().id().equals(nodeId))
+                .findFirst()
+                .map(Answer::report)
+                .orElse(null);
     }
 
     /** Returns the status of the nodes that have responded, by ID. */
@@ -226,9 +257,12 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         // A leader reports a member that is not in the map by its address.
         Set<String> names = Set.of(node.id(), node.raftAddress());
         return leads().stream()
-                .filter(lead -> lead.leader() == null || lead.report() == null || names.contains(lead.leader().id())
+                .filter(lead -> lead.leader() == null
+                        || lead.report() == null
+                        || names.contains(lead.leader().id())
                         || lead.report().list("followers").stream().anyMatch(one -> names.contains(one.text("id"))))
-                .map(lead -> lead.group().id()).toList();
+                .map(lead -> lead.group().id())
+                .toList();
     }
 
     /** Returns whether every node responds and every group has a leader. */
@@ -241,10 +275,21 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     public String json(Map<String, Object> health) {
         List<Map<String, Object>> nodes = new ArrayList<>();
         for (Answer answer : answers) {
-            Map<String, Object> node = Json.object("id", answer.node().id(), "name", map.name(answer.node()),
-                    "host", answer.node().host(), "port", answer.node().port(),
-                    "cluster-port", answer.node().clusterPort(),
-                    "raft-port", answer.node().raftPort(), "state", answer.report() == null ? "down" : "up");
+            Map<String, Object> node = Json.object(
+                    "id",
+                    answer.node().id(),
+                    "name",
+                    map.name(answer.node()),
+                    "host",
+                    answer.node().host(),
+                    "port",
+                    answer.node().port(),
+                    "cluster-port",
+                    answer.node().clusterPort(),
+                    "raft-port",
+                    answer.node().raftPort(),
+                    "state",
+                    answer.report() == null ? "down" : "up");
             if (answer.report() == null) {
                 node.put("problem", answer.problem());
             } else {
@@ -267,7 +312,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
             }
             groups.add(group);
         }
-        return Json.indented(Json.object("healthy", healthy(), "health", health, "epoch", map.epoch(), "nodes", nodes,
-                "groups", groups));
+        return Json.indented(Json.object(
+                "healthy", healthy(), "health", health, "epoch", map.epoch(), "nodes", nodes, "groups", groups));
     }
 }

@@ -22,8 +22,11 @@ public final class ClusterVersions {
 
     /** Returns the responding nodes whose cluster version is below {@code version}. */
     public static List<ClusterReport.Answer> below(ClusterReport report, ClusterVersion version) {
-        return report.answers().stream().filter(answer -> answer.report() != null
-                && answer.report().has(LEVEL) && answer.report().number(LEVEL) < version.number()).toList();
+        return report.answers().stream()
+                .filter(answer -> answer.report() != null
+                        && answer.report().has(LEVEL)
+                        && answer.report().number(LEVEL) < version.number())
+                .toList();
     }
 
     /** Returns the version in the status of a node, as far as this release knows it. The first release reports none. */
@@ -35,7 +38,8 @@ public final class ClusterVersions {
     public static ClusterVersion lowest(ClusterReport report) {
         return below(report, ClusterVersion.NEWEST).stream()
                 .map(answer -> of(Objects.requireNonNull(answer.report())))
-                .min(Comparator.naturalOrder()).orElse(ClusterVersion.NEWEST);
+                .min(Comparator.naturalOrder())
+                .orElse(ClusterVersion.NEWEST);
     }
 
     /** @throws UserError if a node is still restricted to the formats of the first release */
@@ -61,8 +65,8 @@ public final class ClusterVersions {
         for (ClusterReport.Answer answer : report.answers()) {
             String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
-                throw new UserError(node + " is not responding and may not be upgraded yet: start it with this"
-                        + " release");
+                throw new UserError(
+                        node + " is not responding and may not be upgraded yet: start it with this" + " release");
             }
             if (!answer.report().has(LEVEL)) {
                 throw new UserError(node + " runs an older release, which does not support cluster versions: upgrade"
@@ -70,14 +74,15 @@ public final class ClusterVersions {
             }
             // The release that supports at most cluster version 2 does not report its maximum.
             if (level > Math.max(ClusterVersion.V2.number(), answer.report().number("level-max"))) {
-                throw new UserError(node + " runs a release that does not support cluster version " + level
-                        + ": upgrade it first");
+                throw new UserError(
+                        node + " runs a release that does not support cluster version " + level + ": upgrade it first");
             }
             // Existing scripts request version 2 on clusters that start at a higher version, so that is not an error.
             if (answer.report().number(LEVEL) > level && version == ClusterVersion.V1) {
-                throw new UserError(node + " is at cluster version " + answer.report().number(LEVEL)
-                        + ", which cannot be lowered. To downgrade, run SAVE and load the dump with 'balsa import'"
-                        + " into a cluster of the previous release");
+                throw new UserError(
+                        node + " is at cluster version " + answer.report().number(LEVEL)
+                                + ", which cannot be lowered. To downgrade, run SAVE and load the dump with 'balsa import'"
+                                + " into a cluster of the previous release");
             }
         }
         return version;
@@ -103,7 +108,8 @@ public final class ClusterVersions {
         }
         try (RespClient client = RespClient.open(ClusterReport.addressOf(node), access, 3 * TIMEOUT_MILLIS)) {
             if (!(client.ask("CONFIG", "GET", CLUSTER_ENABLED) instanceof RespReply.Array(List<RespReply> pair))
-                    || !(pair.getLast() instanceof RespReply.Bulk value) || !value.text().equals("auto")) {
+                    || !(pair.getLast() instanceof RespReply.Bulk value)
+                    || !value.text().equals("auto")) {
                 return false;
             }
             client.ask(InternalCommand.CONFIG.array("SET", CLUSTER_ENABLED, "yes"));

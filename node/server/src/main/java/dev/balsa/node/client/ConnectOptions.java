@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls null for plaintext
  * @param verifiesHost whether the server's certificate must name the host
  */
-public record ConnectOptions(String user, String password, @Nullable SSLContext tls, boolean verifiesHost) {
+public record ConnectOptions(
+        String user, String password, @Nullable SSLContext tls, boolean verifiesHost) {
     public ConnectOptions(String user, String password, @Nullable SSLContext tls) {
         this(user, password, tls, false);
     }
@@ -41,8 +42,8 @@ public record ConnectOptions(String user, String password, @Nullable SSLContext 
     /** Returns the options for connecting to a node's cluster port as a member of its cluster. */
     public static ConnectOptions link(NodeConfig config) throws IOException {
         String proof = new String(LinkSecret.proof(config.clusterSecret()), StandardCharsets.US_ASCII);
-        return new ConnectOptions(LinkSecret.USER, proof,
-                config.tlsCluster() ? Tls.forTools(TlsConfig.of(config::value), false) : null);
+        return new ConnectOptions(
+                LinkSecret.USER, proof, config.tlsCluster() ? Tls.forTools(TlsConfig.of(config::value), false) : null);
     }
 
     /** Omits the password, because records end up in logs. */

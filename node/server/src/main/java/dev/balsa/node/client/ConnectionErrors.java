@@ -16,12 +16,14 @@ final class ConnectionErrors {
     static String explain(String address, ConnectOptions access, IOException e) {
         String reason = IoErrors.reason(e);
         if (e instanceof RespClient.Unreachable) {
-            return reason + ". " + switch (e.getCause()) {
-                case UnknownHostException _ -> "Check the spelling of the address";
-                case ConnectException _ -> "No server listens on that port: start it, or correct the address"
-                        + (address.equals(LOCAL) ? ". 'balsa up' starts a local cluster" : "");
-                case null, default -> "The host is down, or a firewall blocks the port";
-            };
+            return reason + ". "
+                    + switch (e.getCause()) {
+                        case UnknownHostException _ -> "Check the spelling of the address";
+                        case ConnectException _ ->
+                            "No server listens on that port: start it, or correct the address"
+                                    + (address.equals(LOCAL) ? ". 'balsa up' starts a local cluster" : "");
+                        case null, default -> "The host is down, or a firewall blocks the port";
+                    };
         }
         return "cannot use " + address + ": " + reason + ". " + remedy(access, e);
     }
@@ -31,23 +33,27 @@ final class ConnectionErrors {
             return "This is the http-port: use the port or cluster-port of a node, or the port of a proxy";
         }
         if (access.tls() == null) {
-            return e instanceof SocketTimeoutException ? "The server is stalled, or this is not a client port"
+            return e instanceof SocketTimeoutException
+                    ? "The server is stalled, or this is not a client port"
                     : "The port may require TLS (use --tls or rediss://), or it is not a client port";
         }
         if (e.getCause() instanceof CertificateException) {
             return "The server's certificate is not trusted: give its CA with --cacert, and use a host name that the"
                     + " certificate lists";
         }
-        return e instanceof RespClient.NoTls ? "The port probably does not use TLS: omit --tls, or use the tls-port"
+        return e instanceof RespClient.NoTls
+                ? "The port probably does not use TLS: omit --tls, or use the tls-port"
                 : "The server may require a client certificate from its CA: use --cert and --key";
     }
 
     /** Returns a refusal to authenticate with its remedy, or any other error unchanged. */
     static UserError explain(String address, UserError refusal) {
         String line = String.valueOf(refusal.getMessage());
-        String remedy = line.startsWith("NOAUTH") ? "Give the password with -a or in REDISCLI_AUTH"
-                : line.startsWith("WRONGPASS") ? "Check --user, and the password in -a or REDISCLI_AUTH"
-                : line.contains("without any password configured") ? "Omit -a, and unset REDISCLI_AUTH" : "";
+        String remedy = line.startsWith("NOAUTH")
+                ? "Give the password with -a or in REDISCLI_AUTH"
+                : line.startsWith("WRONGPASS")
+                        ? "Check --user, and the password in -a or REDISCLI_AUTH"
+                        : line.contains("without any password configured") ? "Omit -a, and unset REDISCLI_AUTH" : "";
         return remedy.isEmpty() ? refusal : new UserError(address + ": " + line + " " + remedy);
     }
 }

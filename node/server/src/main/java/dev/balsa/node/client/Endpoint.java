@@ -34,8 +34,11 @@ public record Endpoint(String address, ConnectOptions access) {
      */
     public Endpoint forAnyKey() throws IOException {
         ClusterMap map = map();
-        return firstOf(map, map.nodes().stream().filter(node -> node.clusterPort() == port() && node.port() != 0)
-                .map(node -> host() + ":" + node.port()));
+        return firstOf(
+                map,
+                map.nodes().stream()
+                        .filter(node -> node.clusterPort() == port() && node.port() != 0)
+                        .map(node -> host() + ":" + node.port()));
     }
 
     /**
@@ -49,15 +52,23 @@ public record Endpoint(String address, ConnectOptions access) {
                 || map.hasAllGroups(NodeReport.of(ask(InternalCommand.STATUS)).text("id"))) {
             return this;
         }
-        return firstOf(map, map.nodes().stream().filter(node -> map.hasAllGroups(node.id()))
-                .flatMap(node -> IntStream.of(node.port(), node.clusterPort()).filter(port -> port != 0)
-                        .mapToObj(port -> node.host() + ":" + port)));
+        return firstOf(
+                map,
+                map.nodes().stream()
+                        .filter(node -> map.hasAllGroups(node.id()))
+                        .flatMap(node -> IntStream.of(node.port(), node.clusterPort())
+                                .filter(port -> port != 0)
+                                .mapToObj(port -> node.host() + ":" + port)));
     }
 
     /** Returns the first candidate that responds and belongs to the same cluster, or this. */
     private Endpoint firstOf(ClusterMap map, Stream<String> candidates) {
-        return candidates.distinct().map(other -> new Endpoint(other, access))
-                .filter(other -> other.isOf(map)).findFirst().orElse(this);
+        return candidates
+                .distinct()
+                .map(other -> new Endpoint(other, access))
+                .filter(other -> other.isOf(map))
+                .findFirst()
+                .orElse(this);
     }
 
     private boolean isOf(ClusterMap map) {
@@ -69,7 +80,8 @@ public record Endpoint(String address, ConnectOptions access) {
     }
 
     private ClusterMap map() throws IOException {
-        return ask(InternalCommand.MAP) instanceof RespReply.Bulk(byte[] bytes) ? ClusterMapCodec.decode(bytes)
+        return ask(InternalCommand.MAP) instanceof RespReply.Bulk(byte[] bytes)
+                ? ClusterMapCodec.decode(bytes)
                 : ClusterMap.EMPTY;
     }
 

@@ -44,8 +44,10 @@ public final class GroupLeader {
         String last = "group " + group + " has no leader";
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             ClusterMap.Node leader = reports.get().leads().stream()
-                    .filter(lead -> lead.group().id() == group).findFirst()
-                    .orElseThrow(() -> new NoAnswer("group " + group + " has been removed")).leader();
+                    .filter(lead -> lead.group().id() == group)
+                    .findFirst()
+                    .orElseThrow(() -> new NoAnswer("group " + group + " has been removed"))
+                    .leader();
             if (leader != null && leader.clusterPort() == 0) {
                 throw new UserError("the server at " + ClusterReport.addressOf(leader) + " has no cluster-port, which"
                         + " this command requires: set it and restart the server");

@@ -40,15 +40,20 @@ public final class Json {
 
     static String indented(Object value) {
         DefaultIndenter lines = new DefaultIndenter("  ", "\n");
-        Separators separators = Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)
-                .withObjectEmptySeparator("").withArrayEmptySeparator("");
-        return write(value, new DefaultPrettyPrinter(separators).withObjectIndenter(lines).withArrayIndenter(lines),
+        Separators separators = Separators.createDefaultInstance()
+                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectEmptySeparator("")
+                .withArrayEmptySeparator("");
+        return write(
+                value,
+                new DefaultPrettyPrinter(separators).withObjectIndenter(lines).withArrayIndenter(lines),
                 null);
     }
 
     private static String write(Object value, @Nullable PrettyPrinter layout, @Nullable CharacterEscapes escapes) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text).setPrettyPrinter(layout).setCharacterEscapes(escapes)) {
+        try (JsonGenerator json =
+                FACTORY.createGenerator(text).setPrettyPrinter(layout).setCharacterEscapes(escapes)) {
             writeValue(json, value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -60,7 +60,10 @@ public final class MetadataClient {
 
     /** Applies a change that was validated against {@code seen}. Returns false if the map has changed since. */
     public boolean tryApply(ClusterMap seen, MapChange change) throws IOException, InterruptedException {
-        return compareAndSet(InternalCommand.SET_MAP, ClusterMapCodec.encode(change.applyTo(seen).next())).done;
+        return compareAndSet(
+                        InternalCommand.SET_MAP,
+                        ClusterMapCodec.encode(change.applyTo(seen).next()))
+                .done;
     }
 
     /** @throws UserError if some node cannot apply a change of the map */
@@ -90,7 +93,8 @@ public final class MetadataClient {
 
     private Attempt compareAndSet(InternalCommand command, byte[] next) throws IOException, InterruptedException {
         RespReply reply = leader.ask(command.array(next));
-        if (reply instanceof RespReply.Array(List<RespReply> items) && items.size() == 2
+        if (reply instanceof RespReply.Array(List<RespReply> items)
+                && items.size() == 2
                 && items.get(0) instanceof RespReply.Int(long done)
                 && items.get(1) instanceof RespReply.Bulk(byte[] current)) {
             return new Attempt(done == 1, current);

@@ -26,7 +26,8 @@ public final class ReplicaHealth {
             if (lead.leader() == null) {
                 return group + " has no leader";
             }
-            List<String> others = members.stream().filter(member -> !member.equals(node.id())).toList();
+            List<String> others =
+                    members.stream().filter(member -> !member.equals(node.id())).toList();
             List<String> faults = new ArrayList<>();
             for (String member : others) {
                 String fault = fault(report, lead, member);
@@ -56,16 +57,19 @@ public final class ReplicaHealth {
         if (lead.leader().id().equals(member)) {
             return null;
         }
-        if (report.answers().stream().anyMatch(answer -> answer.node().id().equals(member) && answer.report() != null
-                && answer.report().number("behind") != 0)) {
+        if (report.answers().stream()
+                .anyMatch(answer -> answer.node().id().equals(member)
+                        && answer.report() != null
+                        && answer.report().number("behind") != 0)) {
             return report.map().name(member) + " is still applying its log";
         }
         for (NodeReport follower : lead.report().list("followers")) {
             if (follower.text("id").equals(member) && follower.number("alive") != 0) {
                 long lag = follower.number("lag");
-                return lag <= Follower.LAG_MAX ? null
+                return lag <= Follower.LAG_MAX
+                        ? null
                         : report.map().name(member) + " is " + String.format(Locale.ROOT, "%,d", lag)
-                        + " entries behind";
+                                + " entries behind";
             }
         }
         return report.map().name(member) + " is down";

@@ -79,7 +79,8 @@ public final class RespClient implements AutoCloseable {
             socket = access.secure(socket, host);
         } catch (IOException e) {
             // A plaintext server waits for the end of a line, replies with an error, or closes the connection.
-            boolean spokeTls = e instanceof SSLHandshakeException && !(e.getCause() instanceof EOFException)
+            boolean spokeTls = e instanceof SSLHandshakeException
+                    && !(e.getCause() instanceof EOFException)
                     && !String.valueOf(e.getMessage()).contains("terminated the handshake");
             throw spokeTls ? e : new NoTls(e);
         }
@@ -169,7 +170,8 @@ public final class RespClient implements AutoCloseable {
             int length = decoder.decode(input, from, to);
             if (length == RespReplyDecoder.ERROR) {
                 throw new String(input, from, Math.min(to - from, HTTP.length()), StandardCharsets.ISO_8859_1)
-                        .equals(HTTP) ? new HttpReply()
+                                .equals(HTTP)
+                        ? new HttpReply()
                         : new IOException("the reply is not valid RESP: " + decoder.error());
             }
             if (length > 0) {

@@ -32,7 +32,8 @@ public final class Units {
         if (seconds < 3600) {
             return seconds / 60 + "m" + seconds % 60 + "s";
         }
-        return seconds < 86_400 ? seconds / 3600 + "h" + seconds / 60 % 60 + "m"
+        return seconds < 86_400
+                ? seconds / 3600 + "h" + seconds / 60 % 60 + "m"
                 : seconds / 86_400 + "d" + seconds / 3600 % 24 + "h";
     }
 }

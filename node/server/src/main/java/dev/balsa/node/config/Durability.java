@@ -23,10 +23,13 @@ public final class Durability {
     /** Returns the warning for the current value of {@code appendfsync}, or an empty string if writes are durable. */
     public static String warning(NodeConfig config, String appendFsync) {
         // RocksDB reads the setting only when it opens a log.
-        boolean fixed = config.raftLog().equals("rocksdb") && !config.appendFsync().equals("always");
+        boolean fixed =
+                config.raftLog().equals("rocksdb") && !config.appendFsync().equals("always");
         String effective = fixed ? config.appendFsync() : appendFsync;
-        return effective.equals("always") ? "" : "appendfsync is " + effective
-                + ": a power failure or kernel crash can lose acknowledged writes; set appendfsync always"
-                + (fixed ? " and restart" : "");
+        return effective.equals("always")
+                ? ""
+                : "appendfsync is " + effective
+                        + ": a power failure or kernel crash can lose acknowledged writes; set appendfsync always"
+                        + (fixed ? " and restart" : "");
     }
 }

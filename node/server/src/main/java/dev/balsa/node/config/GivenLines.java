@@ -22,13 +22,16 @@ final class GivenLines {
     final Map<String, String> values = new LinkedHashMap<>();
     /** The names of the given directives, in line order. */
     final List<String> names = new ArrayList<>();
+
     final List<ClusterMap.Node> members = new ArrayList<>();
     final List<ConfigFile.Directive> users = new ArrayList<>();
     /** One log message about the directives without effect; empty if there are none. */
     final List<String> warnings;
+
     private final List<String> problems = new ArrayList<>();
     /** Errors for unsupported values, by directive name. A later line with a supported value clears the error. */
     private final Map<String, String> refused = new LinkedHashMap<>();
+
     private final List<ConfigFile.Directive> renamed = new ArrayList<>();
 
     /** @throws ConfigException with all errors, each with its location and the allowed values */
@@ -37,15 +40,19 @@ final class GivenLines {
         for (ConfigFile.Directive line : lines) {
             Directive directive = Directives.find(line.name());
             if (directive == null) {
-                problems.add(line.error("unknown directive '" + line.shownName() + "'"
-                        + Spelling.suggestion(line.name())).getMessage());
-            } else if (directive.name().equals("rename-command") && line.values().size() == 2) {
+                problems.add(
+                        line.error("unknown directive '" + line.shownName() + "'" + Spelling.suggestion(line.name()))
+                                .getMessage());
+            } else if (directive.name().equals("rename-command")
+                    && line.values().size() == 2) {
                 renamed.add(line);
             } else {
                 take(directive, line);
             }
         }
-        String ignored = Ignored.sentence(Directives.TABLE, lines.stream().map(ConfigFile.Directive::name).toList(),
+        String ignored = Ignored.sentence(
+                Directives.TABLE,
+                lines.stream().map(ConfigFile.Directive::name).toList(),
                 name -> values.getOrDefault(name, ""));
         warnings = ignored.isEmpty() ? List.of() : List.of(ignored);
         problems.addAll(refused.values());
@@ -76,8 +83,8 @@ final class GivenLines {
             case Kind.Member _ -> members.add(member(line.values()));
             case Kind.UserRules _ -> users.add(line);
             case Kind.OutputLimits _ -> values.merge(directive.name(), text, Kind.OutputLimits::merge);
-            case Kind.SavePoints _ when names.contains(directive.name()) ->
-                    values.merge(directive.name(), text, Kind.SavePoints::merge);
+            case Kind.SavePoints _
+            when names.contains(directive.name()) -> values.merge(directive.name(), text, Kind.SavePoints::merge);
             default -> values.put(directive.name(), text);
         }
         names.add(directive.name());

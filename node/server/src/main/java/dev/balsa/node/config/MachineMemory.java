@@ -20,7 +20,8 @@ public record MachineMemory(long totalBytes, long heapBytes) {
 
     public static MachineMemory ofThisProcess() {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        return new MachineMemory(system.getTotalMemorySize(), Runtime.getRuntime().maxMemory());
+        return new MachineMemory(
+                system.getTotalMemorySize(), Runtime.getRuntime().maxMemory());
     }
 
     /**

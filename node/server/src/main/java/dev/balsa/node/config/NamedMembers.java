@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 public final class NamedMembers {
     /** The default offset of the cluster port from the client port. */
     public static final int CLUSTER_DISTANCE = 100;
+
     private static final int RAFT_DISTANCE = 10_000;
     private static final int PORT_MAX = 65_535;
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
@@ -44,8 +45,8 @@ public final class NamedMembers {
                     .filter(other -> other.host().equals(member.host()) && other.raftPort() == member.raftPort())
                     .count();
             if (same > 1) {
-                throw new ConfigException("cluster-members names " + member.host()
-                        + " twice: each member needs a distinct host or port");
+                throw new ConfigException(
+                        "cluster-members names " + member.host() + " twice: each member needs a distinct host or port");
             }
         }
         return members;
@@ -58,7 +59,8 @@ public final class NamedMembers {
         int colon = word.indexOf(':');
         int client = colon < 0 ? ports.client() : Integer.parseInt(word.substring(colon + 1));
         int cluster = ports.cluster() != 0 ? ports.cluster() : client + CLUSTER_DISTANCE;
-        int raft = ports.raft() != 0 ? ports.raft()
+        int raft = ports.raft() != 0
+                ? ports.raft()
                 : client + RAFT_DISTANCE > PORT_MAX ? client - RAFT_DISTANCE : client + RAFT_DISTANCE;
         if (client < 1 || cluster > PORT_MAX) {
             throw new ConfigException(
@@ -88,9 +90,11 @@ public final class NamedMembers {
         if (found.size() == 1) {
             return found.getFirst();
         }
-        String all = members.stream().map(node -> node.host() + ":" + node.port()).collect(Collectors.joining(", "));
+        String all =
+                members.stream().map(node -> node.host() + ":" + node.port()).collect(Collectors.joining(", "));
         throw new ConfigException((nodeName.isEmpty() ? "the host name is " : "node-name is ") + name
-                + (found.isEmpty() ? ", which is not among the cluster-members "
+                + (found.isEmpty()
+                        ? ", which is not among the cluster-members "
                         : ", which matches several of the cluster-members ")
                 + all + ": set node-name to one of them");
     }

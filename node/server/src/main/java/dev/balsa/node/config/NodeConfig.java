@@ -30,8 +30,8 @@ public final class NodeConfig {
     private final List<ClusterMap.Node> members;
     private final @Nullable Path file;
 
-    private NodeConfig(Map<String, String> values, GivenLines lines, List<ClusterMap.Node> members,
-            @Nullable Path file) {
+    private NodeConfig(
+            Map<String, String> values, GivenLines lines, List<ClusterMap.Node> members, @Nullable Path file) {
         this.values = Map.copyOf(values);
         this.lines = lines;
         this.members = List.copyOf(members);
@@ -65,8 +65,8 @@ public final class NodeConfig {
         String where = file == null ? "command line: " : file + ": ";
         boolean listens = !bind().isEmpty() && (port() != 0 || tlsPort() != 0 || clusterPort() != 0);
         if (!listens && value("unixsocket").isEmpty()) {
-            throw new ConfigFile.ConfigException(where
-                    + "port, tls-port and cluster-port are all 0, or bind is empty, so no client could connect");
+            throw new ConfigFile.ConfigException(
+                    where + "port, tls-port and cluster-port are all 0, or bind is empty, so no client could connect");
         }
         if (!given().contains("protected-mode") && given().contains("bind")) {
             all.put("protected-mode", ConnectionDirectives.protectedMode(bind()));
@@ -77,19 +77,26 @@ public final class NodeConfig {
         if (members.isEmpty()) {
             if (raftPort() == 0) {
                 int base = clientPort() != 0 ? clientPort() : clusterPort() != 0 ? clusterPort() : portOfSocket();
-                all.put("raft-port", Integer.toString(base + RAFT_PORT_DISTANCE > 65_535 ? base - RAFT_PORT_DISTANCE
-                        : base + RAFT_PORT_DISTANCE));
+                all.put(
+                        "raft-port",
+                        Integer.toString(
+                                base + RAFT_PORT_DISTANCE > 65_535
+                                        ? base - RAFT_PORT_DISTANCE
+                                        : base + RAFT_PORT_DISTANCE));
             }
             return new NodeConfig(all, lines, members, file);
         }
         if (nodeId().isEmpty()) {
-            throw new ConfigFile.ConfigException(where
-                    + "cluster-node lines require node-id, which identifies the line of this node");
+            throw new ConfigFile.ConfigException(
+                    where + "cluster-node lines require node-id, which identifies the line of this node");
         }
-        ClusterMap.Node self = members.stream().filter(node -> node.id().equals(nodeId())).findFirst().orElse(null);
+        ClusterMap.Node self = members.stream()
+                .filter(node -> node.id().equals(nodeId()))
+                .findFirst()
+                .orElse(null);
         if (self == null) {
-            throw new ConfigFile.ConfigException(where + "node-id " + nodeId() + " does not appear in any cluster-node"
-                    + " line");
+            throw new ConfigFile.ConfigException(
+                    where + "node-id " + nodeId() + " does not appear in any cluster-node" + " line");
         }
         if (members.stream().map(ClusterMap.Node::id).distinct().count() != members.size()) {
             throw new ConfigFile.ConfigException(where + "two cluster-node lines have the same id");
@@ -110,7 +117,8 @@ public final class NodeConfig {
                         + " cluster-members, or cluster-node and node-id");
             }
             int client = clientPort() != 0 ? clientPort() : clusterPort();
-            List<ClusterMap.Node> named = NamedMembers.of(value("cluster-members"),
+            List<ClusterMap.Node> named = NamedMembers.of(
+                    value("cluster-members"),
                     new NamedMembers.Ports(client, given().contains("cluster-port") ? clusterPort() : 0, raftPort()));
             ClusterMap.Node self = NamedMembers.self(named, value("node-name"));
             all.put("node-id", self.id());
@@ -134,7 +142,8 @@ public final class NodeConfig {
      * @param id the id of this node, which is one of {@code all}
      */
     public NodeConfig asMember(String id, List<ClusterMap.Node> all) {
-        ClusterMap.Node self = all.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+        ClusterMap.Node self =
+                all.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
         Map<String, String> changed = new HashMap<>(values);
         changed.put("node-id", id);
         return completeAs(self, all, changed);
@@ -153,9 +162,9 @@ public final class NodeConfig {
             values.put("bind", Bind.LOOPBACK);
         }
         // A member's ports default to those in its own line, so the nodes' files need to differ only in node-id.
-        for (Map.Entry<String, Integer> port :
-                Map.of("port", self.port(), "cluster-port", self.clusterPort(), "raft-port", self.raftPort())
-                        .entrySet()) {
+        for (Map.Entry<String, Integer> port : Map.of(
+                        "port", self.port(), "cluster-port", self.clusterPort(), "raft-port", self.raftPort())
+                .entrySet()) {
             if (!given().contains(port.getKey())) {
                 values.put(port.getKey(), Integer.toString(port.getValue()));
             }
@@ -321,7 +330,8 @@ public final class NodeConfig {
     public String aclFile() {
         Path file = dir().resolve(value("aclfile"));
         return value("aclfile").isEmpty() || !Files.exists(file) && Files.exists(Path.of(value("aclfile")))
-                ? value("aclfile") : file.toString();
+                ? value("aclfile")
+                : file.toString();
     }
 
     /** The secret shared by the cluster's nodes and proxies; if empty, the cluster trusts its network. */

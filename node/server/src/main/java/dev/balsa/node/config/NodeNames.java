@@ -21,7 +21,8 @@ public final class NodeNames {
         if (!exact.isEmpty()) {
             return exact;
         }
-        List<ClusterMap.Node> hosts = members.stream().filter(node -> wanted.equals(host(node))).toList();
+        List<ClusterMap.Node> hosts =
+                members.stream().filter(node -> wanted.equals(host(node))).toList();
         if (!hosts.isEmpty()) {
             return hosts;
         }

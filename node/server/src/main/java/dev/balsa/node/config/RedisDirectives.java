@@ -86,17 +86,27 @@ final class RedisDirectives {
 
     /** Directives that support only one value, and for which ignoring another value would be unsafe. */
     static final List<Directive> ONE_MEANING = List.of(
-            none("tls-auth-clients-user", new Kind.Only("off", List.of(),
-                    "clients must authenticate with AUTH or HELLO"), "off",
+            none(
+                    "tls-auth-clients-user",
+                    new Kind.Only("off", List.of(), "clients must authenticate with AUTH or HELLO"),
+                    "off",
                     "client certificates are not mapped to ACL users"),
-            only("cluster-enabled", "no",
+            only(
+                    "cluster-enabled",
+                    "no",
                     "the nodes would run as independent servers; to form a cluster, set cluster-members"
                             + " HOST1,HOST2,HOST3 on all nodes"),
-            only("replicaof", new Only("", List.of("no one"),
-                    "the server would accept writes instead of replicating; to replicate with Raft, set"
-                            + " cluster-members HOST1,HOST2,HOST3 on all nodes")),
+            only(
+                    "replicaof",
+                    new Only(
+                            "",
+                            List.of("no one"),
+                            "the server would accept writes instead of replicating; to replicate with Raft, set"
+                                    + " cluster-members HOST1,HOST2,HOST3 on all nodes")),
             only("rename-command", "", "commands cannot be renamed; restrict them with an ACL rule instead"),
-            only("loadmodule", "",
+            only(
+                    "loadmodule",
+                    "",
                     "native modules cannot run in a Java process; JSON and the Bloom module are built in, so"
                             + " remove the line if no client uses another module"),
             only("bf-error-rate", "0.01", FILTER_DEFAULTS),
@@ -107,15 +117,24 @@ final class RedisDirectives {
             only("cf-initial-size", "1024", FILTER_DEFAULTS),
             only("cf-max-expansions", "32", FILTER_DEFAULTS),
             only("cf-max-iterations", "20", FILTER_DEFAULTS),
-            only("sentinel", "",
+            only(
+                    "sentinel",
+                    "",
                     "a cluster elects its own leaders and needs no Sentinel; start a server without this option"));
 
     /** Directives that always behave as one of their values, and for which ignoring another value is harmless. */
     static final List<Directive> ALWAYS = List.of(
-            always("appendonly", new Flag(), "yes",
+            always(
+                    "appendonly",
+                    new Flag(),
+                    "yes",
                     "the Raft log is always enabled; appendfsync controls when it is synced"),
-            always("daemonize", new Flag(), "no",
-                    "the server always runs in the foreground; use systemd, a container or the shell's &").fixed(),
+            always(
+                            "daemonize",
+                            new Flag(),
+                            "no",
+                            "the server always runs in the foreground; use systemd, a container or the shell's &")
+                    .fixed(),
             always("masterauth", new Text(), "", TRUST),
             always("masteruser", new Text(), "", TRUST));
 
@@ -125,44 +144,72 @@ final class RedisDirectives {
             none("appenddirname", new Text(), "appendonlydir", LOG).fixed(),
             none("no-appendfsync-on-rewrite", new Flag(), "no", "a snapshot never blocks an fsync of the Raft log"),
             none("auto-aof-rewrite-percentage", COUNT, "100", "use snapshot-log-bytes instead"),
-            none("auto-aof-rewrite-min-size", new Bytes(0, Long.MAX_VALUE), "67108864",
+            none(
+                    "auto-aof-rewrite-min-size",
+                    new Bytes(0, Long.MAX_VALUE),
+                    "67108864",
                     "use snapshot-log-bytes instead"),
-            none("aof-load-truncated", new Flag(), "yes",
+            none(
+                    "aof-load-truncated",
+                    new Flag(),
+                    "yes",
                     "a torn write at the end of the log was never acknowledged and is always truncated"),
             none("aof-use-rdb-preamble", new Flag(), "yes", LOG),
             none("aof-timestamp-enabled", new Flag(), "no", "every Raft log entry has a timestamp"),
             none("aof-rewrite-incremental-fsync", new Flag(), "yes", LOG),
             none("rdb-save-incremental-fsync", new Flag(), "yes", "snapshots are written in the background"),
-            none("stop-writes-on-bgsave-error", new Flag(), "yes",
+            none(
+                    "stop-writes-on-bgsave-error",
+                    new Flag(),
+                    "yes",
                     "the Raft log keeps writes durable even if a dump fails"),
-            none("rdbchecksum", new Flag(), "yes", "snapshots always carry a checksum").fixed(),
+            none("rdbchecksum", new Flag(), "yes", "snapshots always carry a checksum")
+                    .fixed(),
             none("rdb-del-sync-files", new Flag(), "no", RAFT),
-            none("sanitize-dump-payload", new Choice(List.of("no", "yes", "clients")), "no",
+            none(
+                    "sanitize-dump-payload",
+                    new Choice(List.of("no", "yes", "clients")),
+                    "no",
                     "RESTORE payloads are always validated"),
             none("always-show-logo", new Flag(), "no", "Balsa prints no logo").fixed(),
             none("set-proc-title", new Flag(), "yes", TITLE).fixed(),
             none("proc-title-template", new Text(), "{title} {listen-addr} {server-mode}", TITLE),
-            none("locale-collate", new Text(), "",
+            none(
+                    "locale-collate",
+                    new Text(),
+                    "",
                     "SORT ALPHA compares bytes, so that every replica computes the same order"),
             none("syslog-enabled", new Flag(), "no", OUTPUT).fixed(),
             none("syslog-ident", new Text(), "redis", OUTPUT).fixed(),
-            none("syslog-facility", new Choice(List.of("user", "local0", "local1", "local2", "local3", "local4",
-                    "local5", "local6", "local7")), "local0", OUTPUT).fixed(),
+            none(
+                            "syslog-facility",
+                            new Choice(List.of(
+                                    "user", "local0", "local1", "local2", "local3", "local4", "local5", "local6",
+                                    "local7")),
+                            "local0",
+                            OUTPUT)
+                    .fixed(),
             none("crash-log-enabled", new Flag(), "yes", JVM_FILES),
             none("crash-memcheck-enabled", new Flag(), "yes", JVM_FILES),
             none("ignore-warnings", new Text(), "", "no warning prevents startup"),
             none("shutdown-on-sigint", SIGNAL, "default", SAVED),
             none("shutdown-on-sigterm", SIGNAL, "default", SAVED),
-            none("enable-module-command", WHO, "no", "modules are not supported").fixed(),
-            none("enable-protected-configs", WHO, "no", "dir and dbfilename can be set only at startup").fixed(),
-            none("io-threads-do-reads", new Flag(), "no", "every event loop handles both reads and writes").fixed(),
+            none("enable-module-command", WHO, "no", "modules are not supported")
+                    .fixed(),
+            none("enable-protected-configs", WHO, "no", "dir and dbfilename can be set only at startup")
+                    .fixed(),
+            none("io-threads-do-reads", new Flag(), "no", "every event loop handles both reads and writes")
+                    .fixed(),
             none("server_cpulist", new Text(), "", SYSTEM).fixed(),
             none("bio_cpulist", new Text(), "", SYSTEM).fixed(),
             none("aof_rewrite_cpulist", new Text(), "", SYSTEM).fixed(),
             none("bgsave_cpulist", new Text(), "", SYSTEM).fixed(),
             none("hz", COUNT, "10", HOUSEKEEPING),
             none("dynamic-hz", new Flag(), "yes", HOUSEKEEPING),
-            none("active-expire-effort", new Whole(1, 10), "1",
+            none(
+                    "active-expire-effort",
+                    new Whole(1, 10),
+                    "1",
                     "expired keys are removed in order of expiry time, without sampling"),
             none("activerehashing", new Flag(), "yes", OWN_STRUCTURES),
             none("active-defrag-cycle-min", new Whole(1, 99), "1", FRAGMENTS),
@@ -172,7 +219,8 @@ final class RedisDirectives {
             none("active-defrag-ignore-bytes", new Bytes(1, Long.MAX_VALUE), "104857600", FRAGMENTS),
             none("active-defrag-max-scan-fields", new Whole(1, Long.MAX_VALUE), "1000", FRAGMENTS),
             none("jemalloc-bg-thread", new Flag(), "yes", "Balsa does not use jemalloc"),
-            none("disable-thp", new Flag(), "yes", "Balsa does not fork to save data").fixed(),
+            none("disable-thp", new Flag(), "yes", "Balsa does not fork to save data")
+                    .fixed(),
             none("oom-score-adj", new Choice(List.of("no", "yes", "relative", "absolute")), "no", SYSTEM),
             none("oom-score-adj-values", new Words(), "0 200 800", SYSTEM),
             none("lazyfree-lazy-eviction", new Flag(), "no", LAZY),
@@ -190,9 +238,15 @@ final class RedisDirectives {
             none("replica-announce-ip", new Text(), "", MEMBERS),
             none("replica-announce-port", PORT, "0", MEMBERS),
             none("replica-ignore-maxmemory", new Flag(), "yes", "all replicas evict the same keys"),
-            none("replica-ignore-disk-write-errors", new Flag(), "no",
+            none(
+                    "replica-ignore-disk-write-errors",
+                    new Flag(),
+                    "no",
                     "a node that cannot write to disk leaves the writes to the other members"),
-            none("propagation-error-behavior", new Choice(List.of("ignore", "panic", "panic-on-replicas")), "ignore",
+            none(
+                    "propagation-error-behavior",
+                    new Choice(List.of("ignore", "panic", "panic-on-replicas")),
+                    "ignore",
                     "every replica executes commands deterministically, with the same result"),
             none("repl-diskless-sync", new Flag(), "yes", RAFT),
             none("repl-diskless-sync-delay", COUNT, "5", RAFT),
@@ -202,7 +256,8 @@ final class RedisDirectives {
             none("min-replicas-to-write", COUNT, "0", "every write requires a quorum"),
             none("min-replicas-max-lag", COUNT, "10", "every write requires a quorum"),
             none("cluster-node-timeout", LARGE, "15000", "use election-timeout-millis instead"),
-            none("cluster-config-file", new Text(), "nodes.conf", "the cluster stores its own map").fixed(),
+            none("cluster-config-file", new Text(), "nodes.conf", "the cluster stores its own map")
+                    .fixed(),
             none("cluster-require-full-coverage", new Flag(), "yes", SHARDS),
             none("cluster-allow-reads-when-down", new Flag(), "no", SHARDS),
             none("cluster-allow-pubsubshard-when-down", new Flag(), "yes", SHARDS),
@@ -217,9 +272,15 @@ final class RedisDirectives {
             none("cluster-announce-bus-port", PORT, "0", MEMBERS),
             none("cluster-announce-hostname", new Text(), "", MEMBERS),
             none("cluster-announce-human-nodename", new Text(), "", MEMBERS),
-            none("cluster-preferred-endpoint-type", new Choice(List.of("ip", "hostname", "unknown-endpoint")), "ip",
+            none(
+                    "cluster-preferred-endpoint-type",
+                    new Choice(List.of("ip", "hostname", "unknown-endpoint")),
+                    "ip",
                     MEMBERS),
-            none("maxmemory-eviction-tenacity", new Whole(0, 100), "10",
+            none(
+                    "maxmemory-eviction-tenacity",
+                    new Whole(0, 100),
+                    "10",
                     "at most 64 keys are evicted before each write"),
             none("list-compress-depth", COUNT, "0", OWN_STRUCTURES));
 
@@ -256,7 +317,10 @@ final class RedisDirectives {
             none("slowlog-entry-max-string-len", new Text(), "128", SLOW),
             none("stream-idmp-duration", new Text(), "100", IDMP),
             none("stream-idmp-maxsize", new Text(), "100", IDMP),
-            none("vset-force-single-threaded-execution", new Text(), "no",
+            none(
+                    "vset-force-single-threaded-execution",
+                    new Text(),
+                    "no",
                     "vector commands always run on their group's thread"),
             none("active-defrag-cycle-us", new Text(), "500", FRAGMENTS),
             none("cluster-announce-client-port", new Text(), "0", MEMBERS),
@@ -277,14 +341,20 @@ final class RedisDirectives {
             none("log-timestamp-format", new Text(), "legacy", OUTPUT),
             none("mptcp", new Text(), "no", TRANSPORT),
             none("repl-mptcp", new Text(), "no", TRANSPORT),
-            none("rdb-version-check", new Text(), "strict",
+            none(
+                    "rdb-version-check",
+                    new Text(),
+                    "strict",
                     "RDB files are rejected for unsupported data types, not for their version"),
             none("rdma-bind", new Words(), "", TRANSPORT),
             none("rdma-completion-vector", new Text(), "-1", TRANSPORT),
             none("rdma-port", new Text(), "0", TRANSPORT),
             none("rdma-rx-size", new Text(), "1048576", TRANSPORT),
             none("slot-migration-max-failover-repl-bytes", new Text(), "0", SLOTS),
-            none("tls-auto-reload-interval", new Text(), "0",
+            none(
+                    "tls-auto-reload-interval",
+                    new Text(),
+                    "0",
                     "use tls-files-check-millis or CONFIG SET to reload certificates"));
 
     /** Directives for Redis developers, which CONFIG GET shows only when they are requested by name. */
@@ -292,7 +362,10 @@ final class RedisDirectives {
             none("aof-disable-auto-gc", new Flag(), "no", LOG),
             none("cluster-ping-interval", LARGE, "0", RAFT),
             none("key-load-delay", ANY_INTEGER, "0", "Balsa has no debugging delay for loading"),
-            none("loading-process-events-interval-bytes", COUNT, "2097152",
+            none(
+                    "loading-process-events-interval-bytes",
+                    COUNT,
+                    "2097152",
                     "loading does not block replies to clients"),
             none("rdb-key-save-delay", ANY_INTEGER, "0", "Balsa has no debugging delay for saving"),
             none("use-exit-on-panic", new Flag(), "no", JVM_FILES),

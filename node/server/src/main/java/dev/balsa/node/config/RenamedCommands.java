@@ -14,9 +14,8 @@ final class RenamedCommands {
 
     /** Returns one message for all lines. It omits the new names, which are secrets. */
     static String advice(List<ConfigFile.Directive> lines) {
-        String where = lines.stream()
-                .map(line -> line.source() + ":" + line.line())
-                .collect(Collectors.joining(", "));
+        String where =
+                lines.stream().map(line -> line.source() + ":" + line.line()).collect(Collectors.joining(", "));
         String rules = lines.stream()
                 .map(line -> line.values().getFirst().toLowerCase(Locale.ROOT))
                 .filter(command -> command.matches("[a-z]+"))

@@ -14,8 +14,12 @@ public final class Scope {
 
     public static boolean isClusterWide(Directive directive) {
         String name = directive.name();
-        return directive.settable() && directive.effect() != Directive.Effect.AT_START && !LOCAL.contains(name)
-                && !name.startsWith("tls-") && !name.startsWith("backup-") && !ConfigFile.isSecret(name)
+        return directive.settable()
+                && directive.effect() != Directive.Effect.AT_START
+                && !LOCAL.contains(name)
+                && !name.startsWith("tls-")
+                && !name.startsWith("backup-")
+                && !ConfigFile.isSecret(name)
                 && !ConnectionDirectives.ALL.contains(directive);
     }
 }

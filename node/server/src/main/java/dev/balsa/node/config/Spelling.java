@@ -12,7 +12,8 @@ public final class Spelling {
 
     /** Returns {@code  (did you mean 'x'?)}, or an empty string if no directive is similar. */
     static String suggestion(String name) {
-        String nearest = nearest(name, Directives.all().stream().map(Directive::name).toList(), CHANGES_MAX);
+        String nearest =
+                nearest(name, Directives.all().stream().map(Directive::name).toList(), CHANGES_MAX);
         return nearest.isEmpty() ? "" : " (did you mean '" + nearest + "'?)";
     }
 

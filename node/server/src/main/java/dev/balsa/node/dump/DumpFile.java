@@ -89,8 +89,8 @@ public final class DumpFile {
         long changes = appliedWrites() - last.writesAtLast();
         // Backs off after a failure, because each attempt starts with snapshots of all groups.
         long rest = last.lastOk() ? 0 : Math.max(AFTER_FAILURE_MILLIS, 20 * last.lastTookMillis());
-        boolean due = points.areReached(changes, (nowMillis - last.lastMillis()) / 1000)
-                && nowMillis - lookedMillis >= rest;
+        boolean due =
+                points.areReached(changes, (nowMillis - last.lastMillis()) / 1000) && nowMillis - lookedMillis >= rest;
         if (due && last.runningSinceMillis() == 0) {
             lookedMillis = nowMillis;
             LOG.info("{} changes since the last dump: writing {}", changes, file);
@@ -124,7 +124,8 @@ public final class DumpFile {
     private static CompletableFuture<Void> fresh(Replica group) {
         boolean taken = group.saved().isUnderWay();
         // Composed, so that a failure to start also fails the future.
-        CompletableFuture<Void> snapshot = CompletableFuture.<Void>completedFuture(null).thenCompose(_ -> group.save());
+        CompletableFuture<Void> snapshot =
+                CompletableFuture.<Void>completedFuture(null).thenCompose(_ -> group.save());
         return taken ? snapshot.handle((_, _) -> group).thenCompose(Replica::save) : snapshot;
     }
 
@@ -139,8 +140,8 @@ public final class DumpFile {
         if (failure == null) {
             done.complete(null);
         } else {
-            Throwable cause = failure instanceof CompletionException && failure.getCause() != null
-                    ? failure.getCause() : failure;
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             LOG.warn("failed to write {}: {}", file, cause.getMessage());
             done.completeExceptionally(cause);
         }
@@ -187,8 +188,8 @@ public final class DumpFile {
     /** Returns false if a snapshot was replaced by a newer one before it could be opened. */
     private boolean write(Path draft) throws IOException {
         TreeMap<Integer, FileChannel> snapshots = new TreeMap<>();
-        try (FileChannel into = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE)) {
+        try (FileChannel into = FileChannel.open(
+                draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             long bytes = 0;
             for (Replica group : groups) {
                 Path directory = file.resolveSibling(group.backend().name());
@@ -249,10 +250,16 @@ public final class DumpFile {
         }
         Files.move(file, beside(number));
         String client = "redis-cli -h " + address.replace(":", " -p ");
-        LOG.warn("{} was not written by this node and is NOT LOADED: a dump is loaded only at the first start of a"
-                + " standalone server. It was renamed to {}. To replace the current data with it:"
-                + " '{} SAVE', '{} FLUSHALL', 'balsa import {} --addr {}'",
-                file, beside(number), client, client, beside(number), address);
+        LOG.warn(
+                "{} was not written by this node and is NOT LOADED: a dump is loaded only at the first start of a"
+                        + " standalone server. It was renamed to {}. To replace the current data with it:"
+                        + " '{} SAVE', '{} FLUSHALL', 'balsa import {} --addr {}'",
+                file,
+                beside(number),
+                client,
+                client,
+                beside(number),
+                address);
     }
 
     private Path beside(int number) {

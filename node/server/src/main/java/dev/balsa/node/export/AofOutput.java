@@ -48,8 +48,11 @@ final class AofOutput extends EffectOutput implements Closeable {
     void preamble(ReplicaState state, long millis) throws IOException {
         byte[] slots = state.slots().toBytes();
         try (Snapshot snapshot = state.keyspace().snapshot()) {
-            RdbWriter.write(snapshot, channel, RdbSaveOptions.plain(millis / 1000, state.usedBytes())
-                    .withFields(sink -> sink.field(SlotStates.FIELD, slots)));
+            RdbWriter.write(
+                    snapshot,
+                    channel,
+                    RdbSaveOptions.plain(millis / 1000, state.usedBytes())
+                            .withFields(sink -> sink.field(SlotStates.FIELD, slots)));
         }
     }
 

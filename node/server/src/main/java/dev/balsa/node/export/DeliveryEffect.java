@@ -24,7 +24,7 @@ final class DeliveryEffect {
         List<RespReply> keysAndEntries = switch (reply) {
             case RespReply.Map(List<RespReply> all) -> all;
             case RespReply.Array(List<RespReply> pairs) ->
-                    pairs.stream().flatMap(pair -> items(pair).stream()).toList();
+                pairs.stream().flatMap(pair -> items(pair).stream()).toList();
             default -> List.of();
         };
         int groupAt = groupPosition(call.args());
@@ -65,9 +65,12 @@ final class DeliveryEffect {
         for (RespReply entry : entries) {
             String id = ((RespReply.Bulk) items(entry).getFirst()).text();
             int dash = id.indexOf('-');
-            long place = group.pending().find(Long.parseUnsignedLong(id, 0, dash, 10),
-                    Long.parseUnsignedLong(id, dash + 1, id.length(), 10));
-            if (items(entry).getLast() instanceof RespReply.Array && place != IdMap.NONE
+            long place = group.pending()
+                    .find(
+                            Long.parseUnsignedLong(id, 0, dash, 10),
+                            Long.parseUnsignedLong(id, dash + 1, id.length(), 10));
+            if (items(entry).getLast() instanceof RespReply.Array
+                    && place != IdMap.NONE
                     && group.deliveredAt(place) == call.nowMillis()
                     && Arrays.equals(group.ownerName(place), consumer)) {
                 ids.add(id);

@@ -48,6 +48,7 @@ public final class Effects implements ChangeRecorder {
     private boolean torn;
     /** Caches the last ordinary command and whether it is SET, because the next one is usually the same. */
     private @Nullable Command ordinary;
+
     private boolean isSet;
 
     public Effects(EffectOutput out) {
@@ -85,7 +86,8 @@ public final class Effects implements ChangeRecorder {
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
         try {
             // Sorted, because the order in which they are found differs between replicas.
-            FieldEffect.writeDeleted(out, database, key, fields.stream().sorted(Arrays::compare).toList());
+            FieldEffect.writeDeleted(
+                    out, database, key, fields.stream().sorted(Arrays::compare).toList());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -101,7 +103,8 @@ public final class Effects implements ChangeRecorder {
         try {
             if (isOrdinary(command)) {
                 runOne(command, call);
-            } else if (command.runsScript() || Transaction.isOne(command.spec())
+            } else if (command.runsScript()
+                    || Transaction.isOne(command.spec())
                     || CommitRequest.hasOnlyBranches(call.args())) {
                 runWhole(command, call);
             } else if (CommitRequest.isOne(command.spec().name())
@@ -124,7 +127,9 @@ public final class Effects implements ChangeRecorder {
     @SuppressWarnings("ReferenceEquality") // Commands are unique rows of one table.
     private boolean isOrdinary(Command command) {
         if (command != ordinary) {
-            if (command.runsScript() || InternalCommand.isInternal(command.spec().name()) || !out.accepts(command)) {
+            if (command.runsScript()
+                    || InternalCommand.isInternal(command.spec().name())
+                    || !out.accepts(command)) {
                 return false;
             }
             ordinary = command;
@@ -178,7 +183,8 @@ public final class Effects implements ChangeRecorder {
     private void runOne(Command command, Call call) throws IOException {
         int from = call.reply().length();
         // True if the command has the same effect on any server at any time.
-        boolean plain = command.export() == Export.AS_SENT || isSet && call.args().count() == 3;
+        boolean plain =
+                command.export() == Export.AS_SENT || isSet && call.args().count() == 3;
         boolean existed = !plain && command.export() == Export.TIMED && exists(call);
         long changes = call.keyspace().changeCount();
         boolean done = false;
@@ -209,7 +215,11 @@ public final class Effects implements ChangeRecorder {
             } else if (!reply.isInArray() || reply.length() > HeapLimits.STREAMED_FROM_BYTES) {
                 writeWithoutReply(command, call);
             } else {
-                write(command, call, Arrays.copyOfRange(reply.array(), from, reply.length()), existed,
+                write(
+                        command,
+                        call,
+                        Arrays.copyOfRange(reply.array(), from, reply.length()),
+                        existed,
                         call.keyspace().changeCount() != changes);
             }
         } catch (UncheckedIOException e) {
@@ -243,8 +253,7 @@ public final class Effects implements ChangeRecorder {
         });
     }
 
-    private void write(Command command, Call call, byte[] reply, boolean existed, boolean changed)
-            throws IOException {
+    private void write(Command command, Call call, byte[] reply, boolean existed, boolean changed) throws IOException {
         Args args = call.args();
         int database = call.databaseIndex();
         String word = command.word();
@@ -275,8 +284,8 @@ public final class Effects implements ChangeRecorder {
             // GETEX of a missing key changes nothing, and has not even parsed its time.
             long deadline = timed ? TimedCommand.expireAt(word, args, now) : TimedCommand.NONE;
             // PEXPIREAT always sets a time, even if that is the value of NONE.
-            boolean expires = deadline != TimedCommand.NONE
-                    || (word.equals("PEXPIREAT") && call.supports(Feature.EXACT_EFFECTS));
+            boolean expires =
+                    deadline != TimedCommand.NONE || (word.equals("PEXPIREAT") && call.supports(Feature.EXACT_EFFECTS));
             if (expires && deadline <= now) {
                 // The command deleted its key, or its condition did not hold.
                 if (existed && !exists(call)) {

@@ -45,7 +45,8 @@ final class FieldEffect {
         List<RespReply> results = onlyReads ? List.of() : ((RespReply.Array) reply).items();
         List<byte[]> changed = new ArrayList<>();
         for (int i = 0; i < results.size(); i++) {
-            if (results.get(i) instanceof RespReply.Int(long code) ? code > 0
+            if (results.get(i) instanceof RespReply.Int(long code)
+                    ? code > 0
                     : results.get(i) instanceof RespReply.Bulk) {
                 changed.add(args.copy(first + i));
             }
@@ -86,8 +87,9 @@ final class FieldEffect {
     }
 
     /** @param mayHavePersisted whether a field without a TTL may have had one before */
-    private static void writeState(EffectOutput out, int index, byte[] key, List<byte[]> fields,
-            boolean mayHavePersisted, Database database) throws IOException {
+    private static void writeState(
+            EffectOutput out, int index, byte[] key, List<byte[]> fields, boolean mayHavePersisted, Database database)
+            throws IOException {
         long ref = database.find(key, 0, key.length);
         Hashes hashes = database.hashes();
         List<byte[]> deleted = new ArrayList<>();
@@ -96,7 +98,8 @@ final class FieldEffect {
             if (ref == Keyspace.MISSING || !hashes.find(ref, field, 0, field.length)) {
                 deleted.add(field);
             } else if (hashes.expireAt() != PERSISTENT || mayHavePersisted) {
-                byExpiry.computeIfAbsent(hashes.expireAt(), _ -> new ArrayList<>()).add(field);
+                byExpiry.computeIfAbsent(hashes.expireAt(), _ -> new ArrayList<>())
+                        .add(field);
             }
         }
         for (Map.Entry<Long, List<byte[]>> group : byExpiry.entrySet()) {

@@ -113,8 +113,16 @@ public final class LogExport {
      * @param users those of the cluster, if this is the metadata group and an ACL command has changed them
      */
     public record Result(
-            long snapshotIndex, long lastIndex, long entries, long commands, long expired, int members, int databases,
-            long bytes, @Nullable String damagedSnapshot, SharedUsers users) {}
+            long snapshotIndex,
+            long lastIndex,
+            long entries,
+            long commands,
+            long expired,
+            int members,
+            int databases,
+            long bytes,
+            @Nullable String damagedSnapshot,
+            SharedUsers users) {}
 
     /**
      * Writes {@code file}, which is synced to disk on return and unusable after an exception.
@@ -132,8 +140,8 @@ public final class LogExport {
     public static SortedMap<Integer, Result> write(SortedMap<Integer, Source> sources, Path file) throws IOException {
         SortedMap<Integer, Result> results = new TreeMap<>();
         SortedMap<Integer, FileChannel> parts = new TreeMap<>();
-        try (FileChannel into = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE)) {
+        try (FileChannel into = FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             for (Map.Entry<Integer, Source> source : sources.entrySet()) {
                 Path part = file.resolveSibling(file.getFileName() + "." + source.getKey());
                 try {
@@ -246,8 +254,10 @@ public final class LogExport {
                 try {
                     commands(record.payload(), record.term());
                 } catch (EntryFormatException e) {
-                    throw new IOException("Damaged log: " + record.file() + " at offset " + record.offset()
-                            + ", entry " + record.index() + ": " + e.getMessage(), e);
+                    throw new IOException(
+                            "Damaged log: " + record.file() + " at offset " + record.offset() + ", entry "
+                                    + record.index() + ": " + e.getMessage(),
+                            e);
                 }
             }
             lastIndex = record.index();
@@ -373,7 +383,16 @@ public final class LogExport {
         for (int i = databases; i < keyspace.databases(); i++) {
             databases = keyspace.database(i).size() > 0 ? i + 1 : databases;
         }
-        return new Result(snapshotIndex, lastIndex, entries, out.commands(), expired, members, databases, bytes,
-                damaged == null ? null : damaged.getMessage(), state.cluster().users());
+        return new Result(
+                snapshotIndex,
+                lastIndex,
+                entries,
+                out.commands(),
+                expired,
+                members,
+                databases,
+                bytes,
+                damaged == null ? null : damaged.getMessage(),
+                state.cluster().users());
     }
 }

@@ -43,8 +43,8 @@ final class StreamDeletionEffect {
                 deleted.add(args.copy(first + i));
             }
         }
-        List<byte[]> groups = allGroups ? groups(Streams.at(database, ref))
-                : acknowledges ? List.of(args.copy(2)) : List.of();
+        List<byte[]> groups =
+                allGroups ? groups(Streams.at(database, ref)) : acknowledges ? List.of(args.copy(2)) : List.of();
         out.atomically(() -> {
             for (byte[] group : groups) {
                 write(out, index, "XACK", List.of(args.copy(1), group), acknowledged);

@@ -122,8 +122,7 @@ final class TimedCommand {
             text.bulk(from.integer(ref));
         } else {
             byte[] value = new byte[from.valueLength(ref)];
-            MemorySegment.copy(
-                    from.segment(), ValueLayout.JAVA_BYTE, from.valueOffset(ref), value, 0, value.length);
+            MemorySegment.copy(from.segment(), ValueLayout.JAVA_BYTE, from.valueOffset(ref), value, 0, value.length);
             text.bulk(value);
         }
         if (deadline != NONE) {

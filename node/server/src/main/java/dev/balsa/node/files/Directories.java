@@ -17,7 +17,8 @@ public final class Directories {
     public static List<Path> groups(Path node) throws IOException {
         try (Stream<Path> files = Files.list(node)) {
             return files.filter(Files::isDirectory)
-                    .filter(file -> file.getFileName().toString().matches(GROUP)).toList();
+                    .filter(file -> file.getFileName().toString().matches(GROUP))
+                    .toList();
         }
     }
 

@@ -40,9 +40,11 @@ public final class DumpNote {
         }
         Path note = file.resolveSibling(NAME);
         try {
-            return !Files.isRegularFile(file) || (Files.exists(note)
-                    ? Files.readAllLines(note, StandardCharsets.ISO_8859_1).contains(mark(file))
-                    : isOlderThanData(file));
+            return !Files.isRegularFile(file)
+                    || (Files.exists(note)
+                            ? Files.readAllLines(note, StandardCharsets.ISO_8859_1)
+                                    .contains(mark(file))
+                            : isOlderThanData(file));
         } catch (NoSuchFileException e) {
             return true;
         }

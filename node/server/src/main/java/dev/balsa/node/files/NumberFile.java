@@ -17,8 +17,10 @@ public record NumberFile(Path path, String meaning) {
         if (!Files.exists(path)) {
             return 0;
         }
-        List<String> lines = Files.readAllLines(path, StandardCharsets.ISO_8859_1).stream().map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+        List<String> lines = Files.readAllLines(path, StandardCharsets.ISO_8859_1).stream()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
         if (lines.size() != 1 || !lines.getFirst().matches("[0-9]{1,9}")) {
             throw new IOException(path + " does not hold a number: copy it from another node, or remove it");
         }

@@ -4,50 +4,86 @@ import java.util.Locale;
 
 /** A kind of problem, with its severity, its alert and the operator's next step. The most urgent come first. */
 public enum Check {
-    NO_LEADER(Severity.CRITICAL, "BalsaGroupWithoutLeader",
+    NO_LEADER(
+            Severity.CRITICAL,
+            "BalsaGroupWithoutLeader",
             "Start the members that are down, and check the network between them. If a majority is lost permanently,"
                     + " run 'balsa cluster recover'."),
-    WRITES_REFUSED(Severity.CRITICAL, "BalsaWritesRefused",
+    WRITES_REFUSED(
+            Severity.CRITICAL,
+            "BalsaWritesRefused",
             "Free disk space or repair the disks of these nodes. Writes resume without a restart."),
-    OUT_OF_MEMORY(Severity.CRITICAL, "BalsaOutOfMemory",
+    OUT_OF_MEMORY(
+            Severity.CRITICAL,
+            "BalsaOutOfMemory",
             "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."),
-    HEAP_FULL(Severity.CRITICAL, "BalsaHeapFull",
+    HEAP_FULL(
+            Severity.CRITICAL,
+            "BalsaHeapFull",
             "Delete keys, or raise -Xmx in BALSA_JAVA_OPTS and restart one node at a time."),
     SCRIPT_BUSY(Severity.CRITICAL, "BalsaScriptBusy", "Stop the script with SCRIPT KILL or FUNCTION KILL."),
     WRITES_PAUSED(Severity.WARNING, "BalsaWritesPaused", "Run CLIENT UNPAUSE, or wait until the pause ends."),
-    MIGRATION_UNFINISHED(Severity.WARNING, "BalsaMigrationUnfinished",
+    MIGRATION_UNFINISHED(
+            Severity.WARNING,
+            "BalsaMigrationUnfinished",
             "Keep 'balsa migrate' running until 'balsa migrate finish', or run 'balsa migrate abort'."),
-    NODE_DOWN(Severity.WARNING, "BalsaMemberMissing",
+    NODE_DOWN(
+            Severity.WARNING,
+            "BalsaMemberMissing",
             "Start the node. If its machine is gone, run 'balsa cluster replace' or 'balsa cluster remove'."),
     REPLICA_FAILED(Severity.WARNING, "BalsaReplicaIll", "Check the disk and the log of this node."),
-    REPLICA_BEHIND(Severity.WARNING, "BalsaFollowerBehind",
+    REPLICA_BEHIND(
+            Severity.WARNING,
+            "BalsaFollowerBehind",
             "Wait until the node has caught up. If it makes no progress, check its log, its disk and its Raft port."),
-    NO_TOLERANCE(Severity.WARNING, "BalsaOneFailureFromStop",
+    NO_TOLERANCE(
+            Severity.WARNING,
+            "BalsaOneFailureFromStop",
             "Restore the other members first, and stop no node meanwhile."),
     DISK_LOW(Severity.WARNING, "BalsaDiskFull", "Free disk space, or enlarge the volume."),
-    MEMORY_LOW(Severity.WARNING, "BalsaMemoryFull",
+    MEMORY_LOW(
+            Severity.WARNING,
+            "BalsaMemoryFull",
             "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."),
-    BACKUP_FAILING(Severity.WARNING, "BalsaBackupFails",
+    BACKUP_FAILING(
+            Severity.WARNING,
+            "BalsaBackupFails",
             "Check backup-to and its credentials. Changes are buffered on the node's disk meanwhile."),
-    BACKUP_OLD(Severity.WARNING, "BalsaBackupOld",
+    BACKUP_OLD(
+            Severity.WARNING,
+            "BalsaBackupOld",
             "Check the log of the node that writes the backups, and start one there with BALSA BACKUP."),
-    BACKUP_MISSING(Severity.WARNING, "BalsaBackupMissing",
+    BACKUP_MISSING(
+            Severity.WARNING,
+            "BalsaBackupMissing",
             "Check backup-to, and that one node has all groups ('balsa cluster replicas N --full-replica NODE')."),
-    SNAPSHOT_FAILING(Severity.WARNING, "BalsaSnapshotFails",
+    SNAPSHOT_FAILING(
+            Severity.WARNING,
+            "BalsaSnapshotFails",
             "Check the node's log and disk, then run BGREWRITEAOF or BGSAVE there."),
-    OPERATION_STUCK(Severity.WARNING, "BalsaOperationStuck",
+    OPERATION_STUCK(
+            Severity.WARNING,
+            "BalsaOperationStuck",
             "Remove the cause, or stop a slot migration with 'balsa cluster cancel'."),
-    BACKGROUND_FAILURE(Severity.WARNING, "BalsaBackgroundFailure",
+    BACKGROUND_FAILURE(
+            Severity.WARNING,
+            "BalsaBackgroundFailure",
             "Read the stack trace in the node's log, and report it if it is a bug."),
-    CERTIFICATE_EXPIRING(Severity.WARNING, "BalsaCertificateEnds",
+    CERTIFICATE_EXPIRING(
+            Severity.WARNING,
+            "BalsaCertificateEnds",
             "Replace the certificate files. They are reloaded without a restart."),
     VERSIONS_DIFFER(Severity.WARNING, "BalsaVersionsDiffer", "Finish the rolling upgrade, or roll it back."),
-    SETTINGS_DIFFER(Severity.WARNING, "BalsaSettingsDiffer",
+    SETTINGS_DIFFER(
+            Severity.WARNING,
+            "BalsaSettingsDiffer",
             "Set one value for all nodes with CONFIG SET, or correct the configuration files.");
 
     /** A critical problem makes commands fail now. A warning is a risk, or a state that must not last. */
     public enum Severity {
-        OK, WARNING, CRITICAL;
+        OK,
+        WARNING,
+        CRITICAL;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT);

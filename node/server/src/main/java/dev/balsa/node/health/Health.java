@@ -42,8 +42,12 @@ public final class Health {
     /** A node that responds. */
     private record Up(String id, String name, NodeReport status, NodeFacts facts) {
 
-        @Nullable NodeReport replica(int group) {
-            return status.groups().stream().filter(replica -> replica.number("id") == group).findAny().orElse(null);
+        @Nullable
+        NodeReport replica(int group) {
+            return status.groups().stream()
+                    .filter(replica -> replica.number("id") == group)
+                    .findAny()
+                    .orElse(null);
         }
     }
 
@@ -64,7 +68,8 @@ public final class Health {
 
     public static Verdict of(ClusterReport report) {
         Health health = new Health(report);
-        int tolerance = report.leads().stream().mapToInt(health::checkGroup).min().orElse(0);
+        int tolerance =
+                report.leads().stream().mapToInt(health::checkGroup).min().orElse(0);
         health.up.forEach(health::checkNode);
         health.checkBackups();
         health.checkAgreement();
@@ -82,11 +87,15 @@ public final class Health {
         int id = lead.group().id();
         String group = "group " + id;
         List<String> members = lead.group().members();
-        List<Up> responding = up.stream().filter(node -> members.contains(node.id)).toList();
+        List<Up> responding =
+                up.stream().filter(node -> members.contains(node.id)).toList();
         NodeReport leader = lead.report();
         if (leader == null) {
-            add(Check.NO_LEADER, group, group + " has no leader, so its keys are unavailable: " + responding.size()
-                    + " of " + members.size() + " members respond");
+            add(
+                    Check.NO_LEADER,
+                    group,
+                    group + " has no leader, so its keys are unavailable: " + responding.size() + " of "
+                            + members.size() + " members respond");
         } else if (!leader.text("problem").isEmpty()) {
             add(Check.WRITES_REFUSED, group, group + " refuses writes: " + leader.text("problem"));
         }
@@ -100,15 +109,22 @@ public final class Health {
             return 0;
         }
         // A new member counts only once it votes.
-        List<String> voters = leader.text("members").isEmpty() ? members
+        List<String> voters = leader.text("members").isEmpty()
+                ? members
                 : List.of(leader.text("members").split(",", -1));
-        sound.addAll(leader.list("followers").stream().filter(follower -> follower.number("alive") != 0)
-                .map(follower -> follower.text("id")).filter(leaving -> !members.contains(leaving)).toList());
+        sound.addAll(leader.list("followers").stream()
+                .filter(follower -> follower.number("alive") != 0)
+                .map(follower -> follower.text("id"))
+                .filter(leaving -> !members.contains(leaving))
+                .toList());
         sound.retainAll(voters);
         int tolerance = sound.size() - (voters.size() / 2 + 1);
         if (tolerance <= 0 && sound.size() < voters.size()) {
-            add(Check.NO_TOLERANCE, group, group + " has only " + sound.size() + " of " + voters.size()
-                    + " members in service: one more failure stops it");
+            add(
+                    Check.NO_TOLERANCE,
+                    group,
+                    group + " has only " + sound.size() + " of " + voters.size()
+                            + " members in service: one more failure stops it");
         }
         return Math.max(0, tolerance);
     }
@@ -124,13 +140,19 @@ public final class Health {
         if (leader == null) {
             return false;
         }
-        NodeReport progress = leader.list("followers").stream().filter(follower -> follower.text("id").equals(node.id))
-                .findAny().orElse(null);
-        String reason = receiving ? problem
-                : replica == null || replica.text("role").equals("waiting") || progress == null ? "it cannot vote yet"
-                : progress.number("alive") == 0 ? "the leader cannot reach it"
-                : progress.number("lag") > LAG_MAX ? "it lacks " + progress.number("lag") + " entries"
-                : node.status.number("behind") != 0 ? "it is still applying its log" : "";
+        NodeReport progress = leader.list("followers").stream()
+                .filter(follower -> follower.text("id").equals(node.id))
+                .findAny()
+                .orElse(null);
+        String reason = receiving
+                ? problem
+                : replica == null || replica.text("role").equals("waiting") || progress == null
+                        ? "it cannot vote yet"
+                        : progress.number("alive") == 0
+                                ? "the leader cannot reach it"
+                                : progress.number("lag") > LAG_MAX
+                                        ? "it lacks " + progress.number("lag") + " entries"
+                                        : node.status.number("behind") != 0 ? "it is still applying its log" : "";
         if (!reason.isEmpty()) {
             add(Check.REPLICA_BEHIND, node.name, node.name + " is behind in group " + group + ": " + reason);
         }
@@ -147,8 +169,11 @@ public final class Health {
             add(Check.SCRIPT_BUSY, name, "a script on " + name + " has passed busy-reply-threshold: clients get BUSY");
         }
         if (facts.pausedMillis() > 0) {
-            add(Check.WRITES_PAUSED, name, "CLIENT PAUSE holds the writes on " + name + " for another "
-                    + Units.duration(facts.pausedMillis()));
+            add(
+                    Check.WRITES_PAUSED,
+                    name,
+                    "CLIENT PAUSE holds the writes on " + name + " for another "
+                            + Units.duration(facts.pausedMillis()));
         }
         if (facts.followsSource()) {
             add(Check.MIGRATION_UNFINISHED, "cluster", "a migration from Redis is not finished: writes get READONLY");
@@ -158,8 +183,13 @@ public final class Health {
         }
         facts.stuck().lines().forEach(line -> add(Check.OPERATION_STUCK, name, line + " (on " + name + ")"));
         if (facts.certificateMillis() != 0 && facts.certificateMillis() < CERTIFICATE_MILLIS) {
-            add(Check.CERTIFICATE_EXPIRING, name, "the certificate of " + name + (facts.certificateMillis() < 0
-                    ? " has expired" : " expires in " + Units.duration(facts.certificateMillis())));
+            add(
+                    Check.CERTIFICATE_EXPIRING,
+                    name,
+                    "the certificate of " + name
+                            + (facts.certificateMillis() < 0
+                                    ? " has expired"
+                                    : " expires in " + Units.duration(facts.certificateMillis())));
         }
         String failure = node.status.text("background-failure");
         if (!failure.isEmpty() && facts.failureAgeMillis() < FAILURE_MILLIS) {
@@ -180,8 +210,11 @@ public final class Health {
         String name = node.name;
         NodeFacts facts = node.facts;
         if (facts.diskFreeBytes() < 2 * facts.diskReserveBytes()) {
-            add(Check.DISK_LOW, name, name + " has only " + Units.size(facts.diskFreeBytes())
-                    + " of free disk space; writes need " + Units.size(facts.diskReserveBytes()));
+            add(
+                    Check.DISK_LOW,
+                    name,
+                    name + " has only " + Units.size(facts.diskFreeBytes()) + " of free disk space; writes need "
+                            + Units.size(facts.diskReserveBytes()));
         }
         long used = node.status.number("used-bytes");
         long limit = facts.memoryLimitBytes();
@@ -200,21 +233,30 @@ public final class Health {
         for (Up node : up) {
             NodeFacts facts = node.facts;
             if (!node.status.text("backup-trouble").isEmpty()) {
-                add(Check.BACKUP_FAILING, node.name, "backups fail on " + node.name + ": "
-                        + node.status.text("backup-trouble"));
+                add(
+                        Check.BACKUP_FAILING,
+                        node.name,
+                        "backups fail on " + node.name + ": " + node.status.text("backup-trouble"));
             }
             if (facts.backupAgeMillis() > 2 * facts.backupEveryMillis()) {
-                add(Check.BACKUP_OLD, "full backup", "the newest full backup is "
-                        + Units.duration(facts.backupAgeMillis()) + " old, but backup-every is "
-                        + Units.duration(facts.backupEveryMillis()));
+                add(
+                        Check.BACKUP_OLD,
+                        "full backup",
+                        "the newest full backup is "
+                                + Units.duration(facts.backupAgeMillis()) + " old, but backup-every is "
+                                + Units.duration(facts.backupEveryMillis()));
             }
             if (facts.backupLogAgeMillis() > BACKUP_LOG_MILLIS) {
-                add(Check.BACKUP_OLD, "change log", "no change has been archived for "
-                        + Units.duration(facts.backupLogAgeMillis()));
+                add(
+                        Check.BACKUP_OLD,
+                        "change log",
+                        "no change has been archived for " + Units.duration(facts.backupLogAgeMillis()));
             }
         }
-        if (up.stream().allMatch(node -> node.facts.backupAgeMillis() == 0) && up.stream().anyMatch(node ->
-                node.facts.backupEveryMillis() > 0 && node.status.number("uptime-millis") > FIRST_BACKUP_MILLIS)) {
+        if (up.stream().allMatch(node -> node.facts.backupAgeMillis() == 0)
+                && up.stream()
+                        .anyMatch(node -> node.facts.backupEveryMillis() > 0
+                                && node.status.number("uptime-millis") > FIRST_BACKUP_MILLIS)) {
             add(Check.BACKUP_MISSING, "cluster", "backup-to is set, but no node knows of a full backup");
         }
     }
@@ -232,12 +274,17 @@ public final class Health {
         if (!ClusterVersions.below(report, ClusterVersion.NEWEST).isEmpty()) {
             notes.add("upgrade: " + ClusterVersions.lowest(report).unfinalizedReason());
         }
-        List<Up> reporting = up.stream().filter(node -> node.status.has("settings")).toList();
-        for (String name : reporting.stream().flatMap(node -> settings(node).keySet().stream()).distinct().sorted()
+        List<Up> reporting =
+                up.stream().filter(node -> node.status.has("settings")).toList();
+        for (String name : reporting.stream()
+                .flatMap(node -> settings(node).keySet().stream())
+                .distinct()
+                .sorted()
                 .toList()) {
             String values = differences(reporting, node -> settings(node).getOrDefault(name, "the default"));
             boolean configured = reporting.stream()
-                    .noneMatch(node -> List.of(node.facts.changedSettings().split(" ", -1)).contains(name));
+                    .noneMatch(node ->
+                            List.of(node.facts.changedSettings().split(" ", -1)).contains(name));
             if (!values.isEmpty() && rollout && configured) {
                 notes.add("settings: " + name + " differs: " + values);
             } else if (!values.isEmpty()) {
@@ -248,13 +295,20 @@ public final class Health {
 
     /** Returns the settings of the cluster that do not have their default on a node. */
     private static Map<String, String> settings(Up node) {
-        return node.status.text("settings").lines().map(line -> line.split(" ", 2)).filter(words -> words.length == 2)
+        return node.status
+                .text("settings")
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .filter(words -> words.length == 2)
                 .collect(Collectors.toMap(words -> words[0], words -> "'" + words[1] + "'", (first, _) -> first));
     }
 
     /** Lists the value of each node, or returns an empty string if all agree. */
     private static String differences(List<Up> nodes, Function<Up, String> value) {
-        return nodes.stream().map(value).distinct().count() < 2 ? ""
-                : nodes.stream().map(node -> value.apply(node) + " on " + node.name).collect(Collectors.joining(", "));
+        return nodes.stream().map(value).distinct().count() < 2
+                ? ""
+                : nodes.stream()
+                        .map(node -> value.apply(node) + " on " + node.name)
+                        .collect(Collectors.joining(", "));
     }
 }

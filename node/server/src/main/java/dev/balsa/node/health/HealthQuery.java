@@ -41,32 +41,40 @@ public final class HealthQuery {
         if (latest == null || latest.isDone() && System.nanoTime() - startedNanos > SHARED_NANOS) {
             startedNanos = System.nanoTime();
             ClusterMap now = map.get();
-            List<CompletableFuture<ClusterReport.Answer>> answers = now.nodes().stream().map(this::ask).toList();
-            latest = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).thenApply(_ -> {
-                Verdict verdict =
-                        Health.of(new ClusterReport(now, answers.stream().map(CompletableFuture::join).toList()));
-                finished = new Finished(verdict, System.nanoTime());
-                return verdict;
-            });
+            List<CompletableFuture<ClusterReport.Answer>> answers =
+                    now.nodes().stream().map(this::ask).toList();
+            latest = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                    .thenApply(_ -> {
+                        Verdict verdict = Health.of(new ClusterReport(
+                                now,
+                                answers.stream().map(CompletableFuture::join).toList()));
+                        finished = new Finished(verdict, System.nanoTime());
+                        return verdict;
+                    });
         }
         return latest;
     }
 
     /** Waits briefly for a current verdict, and otherwise returns that of the previous scrape, or null. */
     public @Nullable Verdict recent() {
-        var _ = verdict().copy().completeOnTimeout(null, SCRAPE_MILLIS, TimeUnit.MILLISECONDS).join();
+        var _ = verdict()
+                .copy()
+                .completeOnTimeout(null, SCRAPE_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
         Finished last = finished;
         return last == null || System.nanoTime() - last.nanos > STALE_NANOS ? null : last.verdict;
     }
 
     private CompletableFuture<ClusterReport.Answer> ask(ClusterMap.Node node) {
-        return status.apply(node).orTimeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS).handle((reply, failure) -> {
-            if (failure != null) {
-                return new ClusterReport.Answer(node, null, "it does not respond at " + node.clusterAddress());
-            }
-            return RespReply.parse(reply) instanceof RespReply.Error error
-                    ? new ClusterReport.Answer(node, null, error.line())
-                    : new ClusterReport.Answer(node, NodeReport.of(reply), "");
-        });
+        return status.apply(node)
+                .orTimeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                .handle((reply, failure) -> {
+                    if (failure != null) {
+                        return new ClusterReport.Answer(node, null, "it does not respond at " + node.clusterAddress());
+                    }
+                    return RespReply.parse(reply) instanceof RespReply.Error error
+                            ? new ClusterReport.Answer(node, null, error.line())
+                            : new ClusterReport.Answer(node, NodeReport.of(reply), "");
+                });
     }
 }

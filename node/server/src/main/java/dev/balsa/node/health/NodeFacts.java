@@ -18,21 +18,43 @@ import java.util.List;
  * @param certificateMillis the remaining validity of the TLS certificate; 0 if there is none
  * @param changedSettings the directives that differ from this node's configuration, separated by spaces
  */
-public record NodeFacts(long diskFreeBytes, long diskReserveBytes, long memoryLimitBytes, boolean heapFull,
-        boolean scriptBusy, long pausedMillis, boolean followsSource, boolean snapshotFailed, long backupEveryMillis,
-        long backupAgeMillis, long backupLogAgeMillis, String stuck, long failureAgeMillis, long certificateMillis,
+public record NodeFacts(
+        long diskFreeBytes,
+        long diskReserveBytes,
+        long memoryLimitBytes,
+        boolean heapFull,
+        boolean scriptBusy,
+        long pausedMillis,
+        boolean followsSource,
+        boolean snapshotFailed,
+        long backupEveryMillis,
+        long backupAgeMillis,
+        long backupLogAgeMillis,
+        String stuck,
+        long failureAgeMillis,
+        long certificateMillis,
         String changedSettings) {
 
     public static final String FIELD = "health";
 
     public static NodeFacts of(NodeReport status) {
         NodeReport facts = new NodeReport(NodeReport.map(status.fields().getOrDefault(FIELD, List.of())));
-        return new NodeFacts(facts.number("disk-free-bytes"), facts.number("disk-reserve-bytes"),
-                facts.number("memory-limit-bytes"), facts.number("heap-full") != 0, facts.number("script-busy") != 0,
-                facts.number("paused-millis"), facts.number("follows-source") != 0,
-                facts.number("snapshot-failed") != 0, facts.number("backup-every-millis"),
-                facts.number("backup-age-millis"), facts.number("backup-log-age-millis"), facts.text("stuck"),
-                facts.number("failure-age-millis"), facts.number("certificate-millis"), facts.text("changed-settings"));
+        return new NodeFacts(
+                facts.number("disk-free-bytes"),
+                facts.number("disk-reserve-bytes"),
+                facts.number("memory-limit-bytes"),
+                facts.number("heap-full") != 0,
+                facts.number("script-busy") != 0,
+                facts.number("paused-millis"),
+                facts.number("follows-source") != 0,
+                facts.number("snapshot-failed") != 0,
+                facts.number("backup-every-millis"),
+                facts.number("backup-age-millis"),
+                facts.number("backup-log-age-millis"),
+                facts.text("stuck"),
+                facts.number("failure-age-millis"),
+                facts.number("certificate-millis"),
+                facts.text("changed-settings"));
     }
 
     public void write(RespWriter reply) {

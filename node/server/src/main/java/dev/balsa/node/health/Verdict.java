@@ -18,30 +18,60 @@ public record Verdict(List<Problem> problems, List<String> notes, int tolerance)
     public record Problem(Check check, String subject, String message) {}
 
     public Verdict {
-        problems = problems.stream().distinct().sorted(Comparator.comparing(Problem::check)).toList();
+        problems = problems.stream()
+                .distinct()
+                .sorted(Comparator.comparing(Problem::check))
+                .toList();
         notes = List.copyOf(notes);
     }
 
     public Check.Severity severity() {
-        return problems.isEmpty() ? Check.Severity.OK : problems.getFirst().check().severity();
+        return problems.isEmpty()
+                ? Check.Severity.OK
+                : problems.getFirst().check().severity();
     }
 
     public String summary() {
         if (!problems.isEmpty()) {
-            return problems.getFirst().message() + (problems.size() == 1 ? "" : problems.size() == 2
-                    ? " (and 1 more problem)" : " (and " + (problems.size() - 1) + " more problems)");
+            return problems.getFirst().message()
+                    + (problems.size() == 1
+                            ? ""
+                            : problems.size() == 2
+                                    ? " (and 1 more problem)"
+                                    : " (and " + (problems.size() - 1) + " more problems)");
         }
-        return "all groups accept writes; " + (tolerance == 0 ? "no node may fail"
-                : tolerance == 1 ? "1 node may fail" : tolerance + " nodes may fail");
+        return "all groups accept writes; "
+                + (tolerance == 0
+                        ? "no node may fail"
+                        : tolerance == 1 ? "1 node may fail" : tolerance + " nodes may fail");
     }
 
     /** Returns the fields of BALSA HEALTH and of the JSON status. */
     public Map<String, Object> fields() {
-        return Json.object("verdict", severity().label(), "summary", summary(), "tolerance", tolerance,
-                "problems", problems.stream().map(problem -> Json.object("check", problem.check().label(),
-                        "severity", problem.check().severity().label(), "subject", problem.subject(),
-                        "message", problem.message(), "remedy", problem.check().remedy(),
-                        "alert", problem.check().alert())).toList(),
-                "notes", notes);
+        return Json.object(
+                "verdict",
+                severity().label(),
+                "summary",
+                summary(),
+                "tolerance",
+                tolerance,
+                "problems",
+                problems.stream()
+                        .map(problem -> Json.object(
+                                "check",
+                                problem.check().label(),
+                                "severity",
+                                problem.check().severity().label(),
+                                "subject",
+                                problem.subject(),
+                                "message",
+                                problem.message(),
+                                "remedy",
+                                problem.check().remedy(),
+                                "alert",
+                                problem.check().alert()))
+                        .toList(),
+                "notes",
+                notes);
     }
 }

@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
  * @param desiredGroups 0 unless a change of the number of groups is pending
  * @param settings the values of the cluster-wide directives, which include no secrets
  */
-record ClusterConfiguration(ClusterMap map, PlacementPolicy policy, int desiredGroups, long version,
-        SortedMap<String, String> settings) {
+record ClusterConfiguration(
+        ClusterMap map, PlacementPolicy policy, int desiredGroups, long version, SortedMap<String, String> settings) {
     static ClusterConfiguration of(NodeSample now) {
         NodeState node = now.node();
-        return new ClusterConfiguration(node.map(), node.policy(), node.desiredGroups(), node.level().number(),
-                now.clusterSettings());
+        return new ClusterConfiguration(
+                node.map(), node.policy(), node.desiredGroups(), node.level().number(), now.clusterSettings());
     }
 
     /** Returns a sentence for each change. Every node words the same change in the same way. */
@@ -58,13 +58,17 @@ record ClusterConfiguration(ClusterMap map, PlacementPolicy policy, int desiredG
         for (ClusterMap.Group group : map.groups()) {
             String leader = policy.leaders().get(group.id());
             if (!Objects.equals(leader, before.leaders().get(group.id()))) {
-                changes.add(leader == null ? "group " + group.id() + " no longer has a preferred leader"
-                        : map.name(leader) + " became the preferred leader of group " + group.id());
+                changes.add(
+                        leader == null
+                                ? "group " + group.id() + " no longer has a preferred leader"
+                                : map.name(leader) + " became the preferred leader of group " + group.id());
             }
         }
         if (policy.spread().replicas() != before.spread().replicas()) {
             changes.add("the number of replicas was set to "
-                    + (policy.spread().isAll() ? "all nodes" : Integer.toString(policy.spread().replicas())));
+                    + (policy.spread().isAll()
+                            ? "all nodes"
+                            : Integer.toString(policy.spread().replicas())));
         }
         boolean off = policy.balance() == PlacementPolicy.Balance.OFF;
         if (off != (before.balance() == PlacementPolicy.Balance.OFF)) {
@@ -73,9 +77,11 @@ record ClusterConfiguration(ClusterMap map, PlacementPolicy policy, int desiredG
     }
 
     private void nodeChanges(ClusterMap before, List<String> changes) {
-        map.nodes().stream().filter(node -> before.node(node.id()) == null)
+        map.nodes().stream()
+                .filter(node -> before.node(node.id()) == null)
                 .forEach(node -> changes.add(map.name(node.id()) + " joined the cluster"));
-        before.nodes().stream().filter(node -> map.node(node.id()) == null)
+        before.nodes().stream()
+                .filter(node -> map.node(node.id()) == null)
                 .forEach(node -> changes.add(before.name(node.id()) + " was removed from the cluster"));
     }
 
@@ -97,12 +103,15 @@ record ClusterConfiguration(ClusterMap map, PlacementPolicy policy, int desiredG
                 }
             }
         }
-        before.groups().stream().filter(group -> map.group(group.id()) == null)
+        before.groups().stream()
+                .filter(group -> map.group(group.id()) == null)
                 .forEach(group -> changes.add("group " + group.id() + " was removed"));
     }
 
     /** Omits the members that joined or left the cluster, because they have an event of their own. */
     private static Set<String> membersIn(ClusterMap map, ClusterMap.Group group) {
-        return group.members().stream().filter(member -> map.node(member) != null).collect(Collectors.toSet());
+        return group.members().stream()
+                .filter(member -> map.node(member) != null)
+                .collect(Collectors.toSet());
     }
 }

@@ -36,6 +36,7 @@ public final class CommandStats {
     private final Map<String, Cell> cells = new ConcurrentHashMap<>();
     /** A direct-mapped cache, indexed by the name's hash. A race or a collision costs a lookup in {@link #cells}. */
     private volatile @Nullable Cached[] near = new @Nullable Cached[NEAR];
+
     private final LongAdder total = new LongAdder();
     private volatile boolean tracking = true;
     private volatile List<String> percentiles = List.of();

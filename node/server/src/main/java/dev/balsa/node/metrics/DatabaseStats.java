@@ -13,7 +13,8 @@ public record DatabaseStats(String name, GroupStats.Keys keys, long meanTtlMilli
     /** Returns the non-empty databases. */
     public static List<DatabaseStats> of(List<GroupStats> groups, long nowMillis) {
         List<DatabaseStats> found = new ArrayList<>();
-        int databases = groups.stream().mapToInt(group -> group.keys().size()).max().orElse(0);
+        int databases =
+                groups.stream().mapToInt(group -> group.keys().size()).max().orElse(0);
         for (int i = 0; i < databases; i++) {
             GroupStats.Keys keys = GroupStats.Keys.NONE;
             for (GroupStats group : groups) {

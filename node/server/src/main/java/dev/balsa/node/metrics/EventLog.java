@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class EventLog {
     /** The kind of the events that all nodes report. */
     public static final String CLUSTER = "cluster";
+
     private static final String SNAPSHOT = "snapshot";
     private static final int KEPT_MAX = 256;
     /** Snapshots are frequent under load, and must not displace the other events. */
@@ -29,8 +30,8 @@ public final class EventLog {
     public record Event(long millis, String kind, String text) {}
 
     /** The state of a group in the previous sample. */
-    private record Seen(boolean leads, long term, @Nullable String problem, long snapshots,
-            Map<String, Boolean> followers) {
+    private record Seen(
+            boolean leads, long term, @Nullable String problem, long snapshots, Map<String, Boolean> followers) {
         static Seen of(GroupState group, NodeState node) {
             Map<String, Boolean> followers = new HashMap<>();
             ClusterMap.Group assigned = node.map().group(group.id());
@@ -41,7 +42,11 @@ public final class EventLog {
                     followers.put(node.map().name(member), follower.alive());
                 }
             }
-            return new Seen(group.leads(), group.raft().term(), group.raft().problem(), group.saved().count(),
+            return new Seen(
+                    group.leads(),
+                    group.raft().term(),
+                    group.raft().problem(),
+                    group.saved().count(),
                     followers);
         }
 
@@ -95,15 +100,17 @@ public final class EventLog {
     /** Returns false until the metadata group has applied its whole log, or an entry written since the start. */
     private static boolean hasCaughtUp(NodeSample now, GroupState group) {
         GroupStatus raft = group.raft();
-        return group.id() != 0 || group.data().logMillis() >= now.node().startMillis()
+        return group.id() != 0
+                || group.data().logMillis() >= now.node().startMillis()
                 || group.leader() != null && raft.appliedIndex() >= Math.max(1, raft.lastIndex());
     }
 
     private void detectMigrations(NodeSample now) {
         // Each sentence begins with "group N:".
-        Set<String> sources = now.node().moves().stream().map(move -> move.split(":", 2)[0])
-                .collect(Collectors.toSet());
-        sources.stream().filter(group -> !migrating.contains(group))
+        Set<String> sources =
+                now.node().moves().stream().map(move -> move.split(":", 2)[0]).collect(Collectors.toSet());
+        sources.stream()
+                .filter(group -> !migrating.contains(group))
                 .forEach(group -> add(now.millis(), "migration", group + " began to migrate slots"));
         migrating = sources;
     }
@@ -120,21 +127,25 @@ public final class EventLog {
         }
         seen.followers.forEach((member, alive) -> {
             if (!alive.equals(before.followers.getOrDefault(member, true))) {
-                add(now.millis(), "member", member + (alive ? " is reachable again in " : " is unreachable in ")
-                        + name);
+                add(
+                        now.millis(),
+                        "member",
+                        member + (alive ? " is reachable again in " : " is unreachable in ") + name);
             }
         });
     }
 
     /** Ignores numbers, which change with the progress of a snapshot transfer. */
     static boolean isSameProblem(@Nullable String one, @Nullable String other) {
-        return one == null || other == null ? Objects.equals(one, other)
+        return one == null || other == null
+                ? Objects.equals(one, other)
                 : one.replaceAll("\\d", "").equals(other.replaceAll("\\d", ""));
     }
 
     synchronized void add(long millis, String kind, String text) {
         events.addFirst(new Event(millis, kind, text));
-        List<Event> snapshots = events.stream().filter(event -> event.kind.equals(SNAPSHOT)).toList();
+        List<Event> snapshots =
+                events.stream().filter(event -> event.kind.equals(SNAPSHOT)).toList();
         if (snapshots.size() > SNAPSHOTS_MAX) {
             events.removeLastOccurrence(snapshots.getLast());
         }

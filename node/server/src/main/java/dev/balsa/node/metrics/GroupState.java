@@ -16,8 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param saved the state of its snapshots
  * @param times the durations of the steps of writes and reads
  */
-public record GroupState(ClusterMap.Group spec, ClusterMap.@Nullable Node leader, long leaderChanges, GroupStatus raft,
-        GroupStats data, SavedState.View saved, GroupTimes times) {
+public record GroupState(
+        ClusterMap.Group spec,
+        ClusterMap.@Nullable Node leader,
+        long leaderChanges,
+        GroupStatus raft,
+        GroupStats data,
+        SavedState.View saved,
+        GroupTimes times) {
     public int id() {
         return spec.id();
     }

@@ -17,54 +17,79 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupTable {
     public static final List<Metric<GroupState>> ALL = List.of(
-            gauge("balsa_group_has_leader",
-                    "1 if this node knows a leader of the group.", group -> group.leader() != null),
+            gauge(
+                    "balsa_group_has_leader",
+                    "1 if this node knows a leader of the group.",
+                    group -> group.leader() != null),
             gauge("balsa_group_is_leader", "1 if this node is the leader of the group.", GroupState::leads),
             gauge("balsa_group_leads", "Alias of balsa_group_is_leader.", GroupState::leads),
             gauge("balsa_group_healthy", "1 if the local replica can append log entries.", GroupState::isWell),
             gauge("balsa_group_well", "Alias of balsa_group_healthy.", GroupState::isWell),
             info("slots", "slots").text(GroupTable::slots),
             info("role", "role").text(group -> group.raft().role()),
-            info("term", "term").number(group -> group.raft().term()).gauge("balsa_group_term",
-                    "Current Raft term of the group."),
-            info("leader", "leader").text(group -> group.leader() == null ? "" : group.leader().id()),
-            counter("balsa_group_leader_changes_total",
+            info("term", "term")
+                    .number(group -> group.raft().term())
+                    .gauge("balsa_group_term", "Current Raft term of the group."),
+            info("leader", "leader")
+                    .text(group -> group.leader() == null ? "" : group.leader().id()),
+            counter(
+                    "balsa_group_leader_changes_total",
                     "Number of leader changes of the group that this node has observed.",
                     GroupState::leaderChanges),
             info("first", "first-index").number(group -> group.raft().firstIndex()),
-            info("last", "last-index").number(group -> group.raft().lastIndex())
+            info("last", "last-index")
+                    .number(group -> group.raft().lastIndex())
                     .gauge("balsa_group_last_index", "Index of the last entry in this node's Raft log."),
-            info("committed", "committed-index").number(group -> group.raft().committedIndex())
+            info("committed", "committed-index")
+                    .number(group -> group.raft().committedIndex())
                     .gauge("balsa_group_committed_index", "Index of the last committed Raft log entry."),
-            info("applied", "applied-index").number(group -> group.raft().appliedIndex())
+            info("applied", "applied-index")
+                    .number(group -> group.raft().appliedIndex())
                     .gauge("balsa_group_applied_index", "Index of the last Raft log entry applied on this node."),
-            info("snapshot", "snapshot-index").number(group -> group.raft().snapshotIndex())
+            info("snapshot", "snapshot-index")
+                    .number(group -> group.raft().snapshotIndex())
                     .gauge("balsa_group_snapshot_index", "Index of the last Raft log entry in the newest snapshot."),
             info("lag", "").number(GroupTable::lag),
-            info("log_bytes", "log-bytes").number(group -> group.raft().logBytes())
+            info("log_bytes", "log-bytes")
+                    .number(group -> group.raft().logBytes())
                     .gauge("balsa_group_log_bytes", "Size of the group's Raft log on disk, in bytes."),
-            info("keys", "keys").number(group -> group.data().keyCount())
+            info("keys", "keys")
+                    .number(group -> group.data().keyCount())
                     .gauge("balsa_group_keys", "Number of keys in the group, over all databases."),
-            info("bytes", "used-bytes").number(group -> group.data().usedBytes())
+            info("bytes", "used-bytes")
+                    .number(group -> group.data().usedBytes())
                     .gauge("balsa_group_used_bytes", "Memory used by the group's keys, values and tables, in bytes."),
             info("log_time", "log-millis").number(group -> group.data().logMillis()),
-            info("leased_reads", "").number(group -> group.times().reads().leased()).counter(
-                    "balsa_group_leased_reads_total", "Number of reads that this node has served under a lease."),
-            info("witnessed_reads", "").number(group -> group.times().reads().witnessed()).counter(
-                    "balsa_group_witnessed_reads_total",
-                    "Number of reads that needed no ReadIndex round because a follower had forwarded them."),
+            info("leased_reads", "")
+                    .number(group -> group.times().reads().leased())
+                    .counter(
+                            "balsa_group_leased_reads_total",
+                            "Number of reads that this node has served under a lease."),
+            info("witnessed_reads", "")
+                    .number(group -> group.times().reads().witnessed())
+                    .counter(
+                            "balsa_group_witnessed_reads_total",
+                            "Number of reads that needed no ReadIndex round because a follower had forwarded them."),
             info("problem", "").text(GroupTable::problem),
-            gauge("balsa_snapshot_age_seconds",
+            gauge(
+                    "balsa_snapshot_age_seconds",
                     "Time since the group's newest snapshot, or since startup if there is none, in seconds.",
-                    group -> Math.max(0, System.currentTimeMillis() - group.saved().lastMillis()) / 1e3));
+                    group -> Math.max(
+                                    0,
+                                    System.currentTimeMillis() - group.saved().lastMillis())
+                            / 1e3));
 
     static final List<Metric<GroupState>> TIMES = List.of(
-            histogram("balsa_fsync_seconds", "Time to write and sync new Raft log entries, in seconds.",
+            histogram(
+                    "balsa_fsync_seconds",
+                    "Time to write and sync new Raft log entries, in seconds.",
                     group -> group.times().syncs()),
-            histogram("balsa_commit_seconds",
+            histogram(
+                    "balsa_commit_seconds",
                     "Time from proposing a Raft log entry to its commit by a quorum, in seconds.",
                     group -> group.times().commits()),
-            histogram("balsa_read_round_seconds",
+            histogram(
+                    "balsa_read_round_seconds",
                     "Time for a quorum to confirm a linearizable read (ReadIndex round), in seconds.",
                     group -> group.times().readRounds()));
 
@@ -76,21 +101,28 @@ public final class GroupTable {
 
     private static long lag(GroupState group) {
         GroupStatus raft = group.raft();
-        return raft.followers().stream().mapToLong(GroupStatus.Follower::lag).max()
+        return raft.followers().stream()
+                .mapToLong(GroupStatus.Follower::lag)
+                .max()
                 .orElse(raft.committedIndex() - raft.appliedIndex());
     }
 
     /** Returns why the replica is unhealthy, or null if it is healthy. */
     private static @Nullable String problem(GroupState group) {
         String problem = group.raft().problem();
-        return problem == null ? null : problem.replace(',', ';').replace('\r', ' ').replace('\n', ' ');
+        return problem == null
+                ? null
+                : problem.replace(',', ';').replace('\r', ' ').replace('\n', ' ');
     }
 
     /** {@code 0-5460}, several joined by {@code +} because commas separate fields. */
     private static String slots(GroupState group) {
         StringBuilder text = new StringBuilder();
         for (SlotRange range : group.spec().slots()) {
-            text.append(text.isEmpty() ? "" : "+").append(range.first()).append('-').append(range.last());
+            text.append(text.isEmpty() ? "" : "+")
+                    .append(range.first())
+                    .append('-')
+                    .append(range.last());
         }
         return text.toString();
     }

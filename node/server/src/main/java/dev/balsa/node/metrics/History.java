@@ -36,6 +36,7 @@ final class History {
         private final long[][] points;
         /** The numbers of the newest point and of the first one ever recorded, in intervals since the Unix epoch. */
         private long last = -1;
+
         private long first = -1;
 
         Series(int stepSeconds, int columns) {
@@ -69,6 +70,7 @@ final class History {
     private final long[] before;
     /** The sum, or the maximum, of each column in the current long interval. */
     private final long[] farTotals;
+
     private int farCount;
     private long beforeMillis;
 

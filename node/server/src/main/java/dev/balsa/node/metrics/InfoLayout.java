@@ -238,35 +238,62 @@ public final class InfoLayout {
             # Keyspace
             # Balsa_groups
             """.replace("<modules>", BuiltInModule.info());
-    private static final List<String> GROUP = List.of("slots:", "role:", "term:", "leader:", "first:", "last:",
-            "committed:", "applied:", "snapshot:", "lag:", "keys:", "bytes:", "log_bytes:", "log_time:");
+    private static final List<String> GROUP = List.of(
+            "slots:",
+            "role:",
+            "term:",
+            "leader:",
+            "first:",
+            "last:",
+            "committed:",
+            "applied:",
+            "snapshot:",
+            "lag:",
+            "keys:",
+            "bytes:",
+            "log_bytes:",
+            "log_time:");
 
     private InfoLayout() {}
 
     /** The lines of each section, by its title. */
     public static <S> Map<String, List<Metric<S>>> sections(List<Metric<S>> table) {
         Map<String, List<Metric<S>>> sections = new LinkedHashMap<>();
-        LINES.lines().filter(line -> line.startsWith(TITLE)).map(line -> line.substring(TITLE.length()))
+        LINES.lines()
+                .filter(line -> line.startsWith(TITLE))
+                .map(line -> line.substring(TITLE.length()))
                 .forEach(title -> sections.put(title, section(title, table)));
         return sections;
     }
 
     static <S> List<Metric<S>> section(String title, List<Metric<S>> table) {
-        List<String> places = LINES.lines().dropWhile(line -> !line.equals(TITLE + title)).skip(1)
-                .takeWhile(line -> !line.startsWith(TITLE)).toList();
-        return ordered(places, table.stream().filter(figure -> figure.name().section().equals(title)).toList());
+        List<String> places = LINES.lines()
+                .dropWhile(line -> !line.equals(TITLE + title))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith(TITLE))
+                .toList();
+        return ordered(
+                places,
+                table.stream()
+                        .filter(figure -> figure.name().section().equals(title))
+                        .toList());
     }
 
     /** Returns the fields of a group's line, in order. */
     public static <S> List<Metric<S>> group(List<Metric<S>> table) {
-        return ordered(GROUP, table.stream().filter(figure -> !figure.name().field().isEmpty()).toList());
+        return ordered(
+                GROUP,
+                table.stream()
+                        .filter(figure -> !figure.name().field().isEmpty())
+                        .toList());
     }
 
     private static <S> List<Metric<S>> ordered(List<String> places, List<Metric<S>> figures) {
         Map<String, Metric<S>> rest = new LinkedHashMap<>();
         for (Metric<S> figure : figures) {
             if (rest.put(figure.name().field(), figure) != null) {
-                throw new IllegalArgumentException("duplicate metric name: " + figure.name().field());
+                throw new IllegalArgumentException(
+                        "duplicate metric name: " + figure.name().field());
             }
         }
         List<Metric<S>> lines = new ArrayList<>();
@@ -274,9 +301,10 @@ public final class InfoLayout {
             int colon = place.indexOf(':');
             String name = place.substring(0, colon);
             String always = place.substring(colon + 1);
-            lines.add(always.isEmpty()
-                    ? Objects.requireNonNull(rest.remove(name), () -> "no metric is named " + name)
-                    : new InfoName<S>("", name).text(_ -> always));
+            lines.add(
+                    always.isEmpty()
+                            ? Objects.requireNonNull(rest.remove(name), () -> "no metric is named " + name)
+                            : new InfoName<S>("", name).text(_ -> always));
         }
         lines.addAll(rest.values());
         return lines;

@@ -66,7 +66,8 @@ public final class LatencyEvents implements AutoCloseable {
         this.wallMillis = wallMillis;
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             // The cycles of a concurrent collector do not pause the application; another bean reports its pauses.
-            if (collector instanceof NotificationEmitter emitter && !collector.getName().endsWith("Cycles")) {
+            if (collector instanceof NotificationEmitter emitter
+                    && !collector.getName().endsWith("Cycles")) {
                 emitter.addNotificationListener(pauses, null, null);
                 collectors.add(emitter);
             }

@@ -26,7 +26,9 @@ public final class NodeHistory {
         }
 
         long errors(boolean withLinks) {
-            return stats().errorStats(withLinks).values().stream().mapToLong(Long::longValue).sum();
+            return stats().errorStats(withLinks).values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
         }
     }
 
@@ -34,8 +36,13 @@ public final class NodeHistory {
 
     private final List<Row> rows = List.of(
             new Row("requests", Kind.RATE, now -> now.stats().commandsProcessed()),
-            new Row("request-micros", Kind.RATE, now -> now.stats().commandStats().stream()
-                    .mapToLong(FrontendStats.CommandStat::nanos).sum() / 1_000),
+            new Row(
+                    "request-micros",
+                    Kind.RATE,
+                    now -> now.stats().commandStats().stream()
+                                    .mapToLong(FrontendStats.CommandStat::nanos)
+                                    .sum()
+                            / 1_000),
             new Row("input-bytes", Kind.RATE, now -> now.stats().netInputBytes()),
             new Row("output-bytes", Kind.RATE, now -> now.stats().netOutputBytes()),
             new Row("clients", Kind.GAUGE, now -> now.node.frontend().clients().count()),
@@ -43,12 +50,15 @@ public final class NodeHistory {
             new Row("used-bytes", Kind.GAUGE, now -> now.node.usedBytes()),
             new Row("resident-bytes", Kind.GAUGE, now -> now.node.residentBytes()),
             new Row("heap-bytes", Kind.GAUGE, _ -> Jvm.now().heapUsedBytes()),
-            new Row("cpu-millis", Kind.RATE, now -> (long) (1_000 * (now.node.process().userSeconds()
-                    + now.node.process().systemSeconds()))),
+            new Row("cpu-millis", Kind.RATE, now -> (long) (1_000
+                    * (now.node.process().userSeconds() + now.node.process().systemSeconds()))),
             new Row("commands", Kind.RATE, now -> now.node.stats().total()),
             new Row("p50-micros", Kind.GAUGE, now -> now.latencies.percentile(0.5) / 1_000),
             new Row("p99-micros", Kind.PEAK, now -> now.latencies.percentile(0.99) / 1_000),
-            new Row("application-clients", Kind.GAUGE, now -> now.node.frontend().clients().applications().size()),
+            new Row(
+                    "application-clients",
+                    Kind.GAUGE,
+                    now -> now.node.frontend().clients().applications().size()),
             new Row("errors", Kind.COUNT, now -> now.errors(false)),
             new Row("link-errors", Kind.COUNT, now -> now.errors(true) - now.errors(false)),
             new Row("hits", Kind.COUNT, ofGroups(GroupStats::hits, _ -> true)),
@@ -59,9 +69,12 @@ public final class NodeHistory {
             new Row("maxmemory-bytes", Kind.PEAK, now -> now.node.maxMemoryBytes()),
             new Row("disk-free-bytes", Kind.GAUGE, Sources::diskFreeBytes),
             new Row("disk-bytes", Kind.GAUGE, Sources::diskBytes),
-            new Row("disk-reserve-bytes", Kind.GAUGE, now -> now.node.node().config().diskReserveBytes()));
-    private final History history =
-            new History(rows.stream().map(row -> new History.Column(row.name, row.kind)).toList());
+            new Row(
+                    "disk-reserve-bytes",
+                    Kind.GAUGE,
+                    now -> now.node.node().config().diskReserveBytes()));
+    private final History history = new History(
+            rows.stream().map(row -> new History.Column(row.name, row.kind)).toList());
     private LatencyBuckets latencies = new LatencyBuckets();
 
     /** Records a point if one is due. Call it about once per second. */
@@ -74,7 +87,9 @@ public final class NodeHistory {
         Sources sources =
                 new Sources(now, total.since(latencies), directory.getUsableSpace(), directory.getTotalSpace());
         latencies = total;
-        history.take(now.millis(), rows.stream().mapToLong(row -> row.source.applyAsLong(sources)).toArray());
+        history.take(
+                now.millis(),
+                rows.stream().mapToLong(row -> row.source.applyAsLong(sources)).toArray());
     }
 
     /** Writes the reply to BALSA HISTORY. */

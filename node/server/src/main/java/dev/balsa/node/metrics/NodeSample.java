@@ -26,8 +26,14 @@ public final class NodeSample {
      *
      * @param stats the statistics of the commands that the groups execute
      */
-    public record Sources(NodeState node, Settings settings, CommandStats stats, SlowLog slowLog, LatencyEvents events,
-            Sampler sampler, HealthQuery health) {}
+    public record Sources(
+            NodeState node,
+            Settings settings,
+            CommandStats stats,
+            SlowLog slowLog,
+            LatencyEvents events,
+            Sampler sampler,
+            HealthQuery health) {}
 
     /** A lazily computed value. */
     private static final class Once<T> {
@@ -63,7 +69,8 @@ public final class NodeSample {
         this.cluster = new Once<>(() -> ClusterStats.of(sources.node));
         this.health = new Once<>(() -> Optional.ofNullable(
                 groups().stream().anyMatch(group -> group.id() == 0 && group.leads())
-                        ? sources.health.recent() : null));
+                        ? sources.health.recent()
+                        : null));
     }
 
     /** Returns the time of the sample, in milliseconds since the Unix epoch. */
@@ -79,7 +86,8 @@ public final class NodeSample {
      * Returns the verdict on the leader of the metadata group, and null elsewhere: a node that is cut off would report
      * an outage that the others do not have. Blocks briefly.
      */
-    @Nullable Verdict health() {
+    @Nullable
+    Verdict health() {
         return health.get().orElse(null);
     }
 
@@ -91,7 +99,8 @@ public final class NodeSample {
     /** Returns the values of the directives that CONFIG SET changes on all nodes. */
     SortedMap<String, String> clusterSettings() {
         SortedMap<String, String> values = new TreeMap<>();
-        sources.settings.table().all().stream().filter(Scope::isClusterWide)
+        sources.settings.table().all().stream()
+                .filter(Scope::isClusterWide)
                 .forEach(row -> values.put(row.name(), setting(row.name())));
         return values;
     }
@@ -153,7 +162,11 @@ public final class NodeSample {
 
     /** Returns the maximum of a statistic that is about the same in every group. */
     long most(ToLongFunction<GroupStats.Scripts> figure) {
-        return groups().stream().map(group -> group.data().scripts()).mapToLong(figure).max().orElse(0);
+        return groups().stream()
+                .map(group -> group.data().scripts())
+                .mapToLong(figure)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the exact size in bytes of keys, values and tables, which maxmemory limits. */
@@ -187,7 +200,9 @@ public final class NodeSample {
     /** Returns the key prefixes that use the most memory, at most metrics-prefixes of them. */
     List<KeyCounts.Prefix> prefixes() {
         long most = Long.parseLong(setting("metrics-prefixes"));
-        return most == 0 ? List.of() : sources.node.lastKeyCounts().prefixes().stream().limit(most).toList();
+        return most == 0
+                ? List.of()
+                : sources.node.lastKeyCounts().prefixes().stream().limit(most).toList();
     }
 
     /** Returns the non-empty databases. */

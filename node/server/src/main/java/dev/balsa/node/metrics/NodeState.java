@@ -178,7 +178,8 @@ public interface NodeState extends TopologyView {
     void expiry(Expiry when);
 
     /** Returns the client connection with this id, or null if it is closed or belongs to another node. */
-    @Nullable Client client(long clientId);
+    @Nullable
+    Client client(long clientId);
 
     /**
      * @param address {@code host:port}

@@ -44,158 +44,229 @@ public final class NodeTable {
     private static final String RATIO = "%.2f";
     private static final String SECONDS = "%.6f";
     /** The INFO fields that are the labels of redis_instance_info. */
-    private static final List<String> IDENTITY = List.of("role", "redis_version", "redis_build_id", "redis_mode", "os",
-            "maxmemory_policy", "tcp_port", "run_id", "process_id", "master_replid");
+    private static final List<String> IDENTITY = List.of(
+            "role",
+            "redis_version",
+            "redis_build_id",
+            "redis_mode",
+            "os",
+            "maxmemory_policy",
+            "tcp_port",
+            "run_id",
+            "process_id",
+            "master_replid");
 
     private static final List<Metric<DatabaseStats>> DATABASE = List.of(
-            new InfoName<DatabaseStats>("", "keys").number(of -> of.keys().count())
+            new InfoName<DatabaseStats>("", "keys")
+                    .number(of -> of.keys().count())
                     .gauge("redis_db_keys", "Number of keys, by database."),
-            new InfoName<DatabaseStats>("", "expires").number(of -> of.keys().withExpiry())
+            new InfoName<DatabaseStats>("", "expires")
+                    .number(of -> of.keys().withExpiry())
                     .gauge("redis_db_keys_expiring", "Number of keys with a TTL, by database."),
             new InfoName<DatabaseStats>("", "avg_ttl").number(DatabaseStats::meanTtlMillis),
             new InfoName<DatabaseStats>("", "subexpiry").number(of -> of.keys().withFieldExpiry()));
 
     public static final List<Metric<NodeSample>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
-            gauges("redis_instance_info",
-                    "Always 1; the labels give the server's version, role and mode.", NodeTable::identity),
+            gauges(
+                    "redis_instance_info",
+                    "Always 1; the labels give the server's version, role and mode.",
+                    NodeTable::identity),
             server("redis_version").text(_ -> Versions.REDIS),
             server("redis_build_id").text(_ -> ClusterIds.sha1(Versions.BALSA).substring(0, 16)),
             server("redis_mode").word("cluster", "standalone", now -> now.node().clusterEnabled()),
-            server("os").text(_ -> Stream.of("os.name", "os.version", "os.arch").map(System::getProperty)
-                    .collect(Collectors.joining(" "))),
-            server("multiplexing_api").text(now -> now.node().config().ioTransport().toString()),
-            server("run_id").text(now -> ClusterIds.sha1(
-                    now.node().nodeId() + now.node().startMillis() + ProcessHandle.current().pid())),
+            server("os")
+                    .text(_ -> Stream.of("os.name", "os.version", "os.arch")
+                            .map(System::getProperty)
+                            .collect(Collectors.joining(" "))),
+            server("multiplexing_api")
+                    .text(now -> now.node().config().ioTransport().toString()),
+            server("run_id")
+                    .text(now -> ClusterIds.sha1(now.node().nodeId()
+                            + now.node().startMillis()
+                            + ProcessHandle.current().pid())),
             server("tcp_port").number(NodeTable::tcpPort),
             server("server_time_usec").number(now -> now.millis() * 1000),
-            server("uptime_in_seconds").number(NodeSample::uptimeSeconds)
+            server("uptime_in_seconds")
+                    .number(NodeSample::uptimeSeconds)
                     .gauge("redis_uptime_in_seconds", "Time since the process started, in seconds."),
             server("uptime_in_days").number(now -> now.uptimeSeconds() / 86_400),
-            server("process_id").number(_ -> ProcessHandle.current().pid())
+            server("process_id")
+                    .number(_ -> ProcessHandle.current().pid())
                     .gauge("redis_process_id", "Process id of the server."),
             server("lru_clock").number(now -> now.millis() / 1000 & 0xffffff),
-            server("executable").text(_ -> ProcessHandle.current().info().command().orElse("java")),
-            server("config_file").text(now -> now.node().config().file() == null ? ""
-                    : String.valueOf(now.node().config().file())),
+            server("executable")
+                    .text(_ -> ProcessHandle.current().info().command().orElse("java")),
+            server("config_file")
+                    .text(now -> now.node().config().file() == null
+                            ? ""
+                            : String.valueOf(now.node().config().file())),
             server("io_threads_active").flag(now -> !now.setting("io-threads").equals("1")),
             server("balsa_version").text(_ -> Versions.BALSA),
             server("balsa_node_id").text(now -> now.node().nodeId()),
             server("java_version").text(_ -> Runtime.version().toString()),
-
             new InfoName<NodeSample>("Clients", "total_watched_keys").number(now -> now.sum(GroupStats::watchedKeys)),
             memory("lazyfreed_objects").number(now -> now.sum(GroupStats::freedLater)),
-            memory("used_memory").bytes(NodeSample::usedBytes)
+            memory("used_memory")
+                    .bytes(NodeSample::usedBytes)
                     .gauge("redis_memory_used_bytes", "Memory used by keys, values and their tables, in bytes."),
-            memory("used_memory_rss").bytes(NodeSample::residentBytes)
+            memory("used_memory_rss")
+                    .bytes(NodeSample::residentBytes)
                     .gauge("redis_memory_used_rss_bytes", "Resident set size of the process, in bytes."),
-            memory("used_memory_peak").bytes(NodeSample::peakBytes)
-                    .gauge("redis_memory_used_peak_bytes",
+            memory("used_memory_peak")
+                    .bytes(NodeSample::peakBytes)
+                    .gauge(
+                            "redis_memory_used_peak_bytes",
                             "Peak memory used by keys, values and their tables, in bytes."),
             memory("used_memory_peak_perc").decimal("%.2f%%", NodeSample::peakPercent),
-            memory("used_memory_dataset").number(NodeSample::usedBytes)
-                    .gauge("redis_memory_used_dataset_bytes",
+            memory("used_memory_dataset")
+                    .number(NodeSample::usedBytes)
+                    .gauge(
+                            "redis_memory_used_dataset_bytes",
                             "Size of the data set in bytes; same as redis_memory_used_bytes."),
             memory("allocator_allocated").number(NodeSample::usedBytes),
             memory("allocator_active").number(NodeSample::activeBytes),
             memory("allocator_resident").number(NodeSample::residentBytes),
-            memory("allocator_frag_ratio").decimal(RATIO, now -> ratio(now.activeBytes(), now.usedBytes()))
-                    .gauge("redis_allocator_frag_ratio",
+            memory("allocator_frag_ratio")
+                    .decimal(RATIO, now -> ratio(now.activeBytes(), now.usedBytes()))
+                    .gauge(
+                            "redis_allocator_frag_ratio",
                             "Ratio of the memory in the pages that hold data to the memory used by data."),
             memory("allocator_frag_bytes").number(now -> now.sum(GroupStats::fragmentationBytes)),
             memory("active_defrag_running").number(NodeTable::compactingGroups),
             memory("allocator_rss_ratio").decimal(RATIO, now -> ratio(now.residentBytes(), now.activeBytes())),
             memory("allocator_rss_bytes").number(now -> now.residentBytes() - now.activeBytes()),
-            memory("used_memory_scripts").bytes(now -> now.sum(group -> group.scripts().bytes()))
+            memory("used_memory_scripts")
+                    .bytes(now -> now.sum(group -> group.scripts().bytes()))
                     .gauge("redis_memory_used_scripts_bytes", "Memory used by scripts and functions, in bytes."),
-            memory("maxmemory").bytes(NodeSample::maxMemoryBytes)
+            memory("maxmemory")
+                    .bytes(NodeSample::maxMemoryBytes)
                     .gauge("redis_memory_max_bytes", "Memory limit (maxmemory) in bytes; 0 means no limit."),
-            gauge("redis_config_maxmemory",
-                    "Memory limit in bytes; same as redis_memory_max_bytes.", NodeSample::maxMemoryBytes),
+            gauge(
+                    "redis_config_maxmemory",
+                    "Memory limit in bytes; same as redis_memory_max_bytes.",
+                    NodeSample::maxMemoryBytes),
             memory("maxmemory_policy").text(now -> now.setting("maxmemory-policy")),
-            memory("total_system_memory").bytes(now -> now.process().machineBytes())
+            memory("total_system_memory")
+                    .bytes(now -> now.process().machineBytes())
                     .gauge("redis_total_system_memory_bytes", "Total memory of the machine or container, in bytes."),
-            memory("mem_fragmentation_ratio").decimal(RATIO, now -> ratio(now.residentBytes(), now.usedBytes()))
-                    .gauge("redis_mem_fragmentation_ratio",
+            memory("mem_fragmentation_ratio")
+                    .decimal(RATIO, now -> ratio(now.residentBytes(), now.usedBytes()))
+                    .gauge(
+                            "redis_mem_fragmentation_ratio",
                             "Ratio of the resident set size to the memory used by data."),
             memory("mem_fragmentation_bytes").number(now -> now.residentBytes() - now.usedBytes()),
-            memory("number_of_cached_scripts").number(now -> now.most(GroupStats.Scripts::cached))
+            memory("number_of_cached_scripts")
+                    .number(now -> now.most(GroupStats.Scripts::cached))
                     .gauge("redis_number_of_cached_scripts", "Number of scripts in the script cache."),
-            memory("number_of_functions").number(now -> now.most(GroupStats.Scripts::functions))
+            memory("number_of_functions")
+                    .number(now -> now.most(GroupStats.Scripts::functions))
                     .gauge("redis_number_of_functions", "Number of loaded functions."),
-            memory("number_of_libraries").number(now -> now.most(GroupStats.Scripts::libraries))
+            memory("number_of_libraries")
+                    .number(now -> now.most(GroupStats.Scripts::libraries))
                     .gauge("redis_number_of_libraries", "Number of loaded function libraries."),
             Jvm.HEAP_USED.from(_ -> Jvm.now()),
-
-            persistence("loading").number(_ -> 0)
+            persistence("loading")
+                    .number(_ -> 0)
                     .gauge("redis_loading_dump_file", "Always 0: a node serves no requests while it loads a dump."),
-            persistence("rdb_changes_since_last_save").number(now -> now.node().changesSinceDump())
+            persistence("rdb_changes_since_last_save")
+                    .number(now -> now.node().changesSinceDump())
                     .gauge("redis_rdb_changes_since_last_save", "Number of writes since the last RDB dump."),
-            persistence("rdb_bgsave_in_progress").flag(now -> now.dump().running())
+            persistence("rdb_bgsave_in_progress")
+                    .flag(now -> now.dump().running())
                     .gauge("redis_rdb_bgsave_in_progress", "1 if an RDB dump is being written."),
-            persistence("rdb_last_save_time").number(now -> now.node().dump().lastMillis() / 1000)
+            persistence("rdb_last_save_time")
+                    .number(now -> now.node().dump().lastMillis() / 1000)
                     .gauge("redis_rdb_last_save_timestamp_seconds", "Unix time of the last RDB dump, in seconds."),
-            persistence("rdb_last_bgsave_status").word("ok", "err", now -> now.dump().allOk())
+            persistence("rdb_last_bgsave_status")
+                    .word("ok", "err", now -> now.dump().allOk())
                     .gauge("redis_rdb_last_bgsave_status", "1 if the last RDB dump succeeded."),
-            persistence("rdb_last_bgsave_time_sec").number(now -> now.dump().tookSeconds())
-                    .gauge("redis_rdb_last_bgsave_duration_sec",
+            persistence("rdb_last_bgsave_time_sec")
+                    .number(now -> now.dump().tookSeconds())
+                    .gauge(
+                            "redis_rdb_last_bgsave_duration_sec",
                             "Duration of the last RDB dump in seconds; -1 if there was none."),
-            persistence("rdb_current_bgsave_time_sec").number(now -> now.dump().runningSeconds())
-                    .gauge("redis_rdb_current_bgsave_duration_sec",
+            persistence("rdb_current_bgsave_time_sec")
+                    .number(now -> now.dump().runningSeconds())
+                    .gauge(
+                            "redis_rdb_current_bgsave_duration_sec",
                             "Elapsed time of the running RDB dump in seconds; -1 if none is running."),
             persistence("rdb_saves").number(now -> now.node().dump().count()),
-            persistence("aof_enabled").number(_ -> 1)
+            persistence("aof_enabled")
+                    .number(_ -> 1)
                     .gauge("redis_aof_enabled", "Always 1: the Raft log replaces the AOF and is always enabled."),
-            persistence("aof_rewrite_in_progress").flag(now -> now.snapshots().running())
+            persistence("aof_rewrite_in_progress")
+                    .flag(now -> now.snapshots().running())
                     .gauge("redis_aof_rewrite_in_progress", "1 if a Raft snapshot is being written."),
-            persistence("aof_last_rewrite_time_sec").number(now -> now.snapshots().tookSeconds())
-                    .gauge("redis_aof_last_rewrite_duration_sec", "Duration of the last Raft snapshot in seconds,"
-                            + " maximum over all groups; -1 if there was none."),
-            persistence("aof_current_rewrite_time_sec").number(now -> now.snapshots().runningSeconds()),
-            persistence("aof_last_bgrewrite_status").word("ok", "err", now -> now.snapshots().allOk())
+            persistence("aof_last_rewrite_time_sec")
+                    .number(now -> now.snapshots().tookSeconds())
+                    .gauge(
+                            "redis_aof_last_rewrite_duration_sec",
+                            "Duration of the last Raft snapshot in seconds,"
+                                    + " maximum over all groups; -1 if there was none."),
+            persistence("aof_current_rewrite_time_sec")
+                    .number(now -> now.snapshots().runningSeconds()),
+            persistence("aof_last_bgrewrite_status")
+                    .word("ok", "err", now -> now.snapshots().allOk())
                     .gauge("redis_aof_last_bgrewrite_status", "1 if the last Raft snapshot of every group succeeded."),
-            persistence("aof_last_write_status").word("ok", "err", now ->
-                    now.groups().stream().allMatch(GroupState::isWell))
+            persistence("aof_last_write_status")
+                    .word("ok", "err", now -> now.groups().stream().allMatch(GroupState::isWell))
                     .gauge("redis_aof_last_write_status", "1 if the Raft logs of all local replicas are writable."),
-            persistence("aof_current_size").number(now ->
-                    now.groups().stream().mapToLong(group -> group.raft().logBytes()).sum())
+            persistence("aof_current_size")
+                    .number(now -> now.groups().stream()
+                            .mapToLong(group -> group.raft().logBytes())
+                            .sum())
                     .gauge("redis_aof_current_size_bytes", "Total size of this node's Raft logs on disk, in bytes."),
-
             stats("instantaneous_ops_per_sec").number(now -> now.sampler().commandsPerSecond()),
-            stats("instantaneous_input_kbps").decimal(RATIO, now -> now.sampler().inputBytesPerSecond() / 1024.0),
-            stats("instantaneous_output_kbps").decimal(RATIO, now -> now.sampler().outputBytesPerSecond() / 1024.0),
-            stats("expired_subkeys").number(now -> now.sum(GroupStats::expiredFields))
+            stats("instantaneous_input_kbps")
+                    .decimal(RATIO, now -> now.sampler().inputBytesPerSecond() / 1024.0),
+            stats("instantaneous_output_kbps")
+                    .decimal(RATIO, now -> now.sampler().outputBytesPerSecond() / 1024.0),
+            stats("expired_subkeys")
+                    .number(now -> now.sum(GroupStats::expiredFields))
                     .counter("redis_expired_subkeys_total", "Number of hash fields removed because their TTL expired."),
-            stats("expired_keys").number(now -> now.sum(GroupStats::expiredKeys))
+            stats("expired_keys")
+                    .number(now -> now.sum(GroupStats::expiredKeys))
                     .counter("redis_expired_keys_total", "Number of keys removed because their TTL expired."),
             stats("active_defrag_running").number(NodeTable::compactingGroups),
             stats("active_defrag_hits").number(now -> now.sum(GroupStats::movedBlobs)),
-            stats("evicted_keys").number(now -> now.sum(GroupStats::evictedKeys))
+            stats("evicted_keys")
+                    .number(now -> now.sum(GroupStats::evictedKeys))
                     .counter("redis_evicted_keys_total", "Number of keys evicted because memory was full."),
             stats("evicted_scripts").number(now -> now.most(GroupStats.Scripts::evicted)),
-            stats("keyspace_hits").number(now -> now.sum(GroupStats::hits))
+            stats("keyspace_hits")
+                    .number(now -> now.sum(GroupStats::hits))
                     .counter("redis_keyspace_hits_total", "Number of key lookups that found the key."),
-            stats("keyspace_misses").number(now -> now.sum(GroupStats::misses))
+            stats("keyspace_misses")
+                    .number(now -> now.sum(GroupStats::misses))
                     .counter("redis_keyspace_misses_total", "Number of key lookups that did not find the key."),
-            stats("total_error_replies").number(now ->
-                    now.frontend().stats().errorStats().values().stream().mapToLong(Long::longValue).sum())
+            stats("total_error_replies")
+                    .number(now -> now.frontend().stats().errorStats().values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum())
                     .counter("redis_total_error_replies", "Number of error replies sent."),
-            stats("unexpected_error_replies").number(now -> now.sum(GroupStats::failures))
-                    .counter("redis_unexpected_error_replies",
+            stats("unexpected_error_replies")
+                    .number(now -> now.sum(GroupStats::failures))
+                    .counter(
+                            "redis_unexpected_error_replies",
                             "Number of commands that failed because of a bug in Balsa."),
             stats("balsa_commands_executed_here").number(now -> now.stats().total()),
-            new InfoName<NodeSample>("Latencystats", "latency_percentiles_usec_").written(NodeSample::stats,
-                    NodeTable::percentiles),
-
+            new InfoName<NodeSample>("Latencystats", "latency_percentiles_usec_")
+                    .written(NodeSample::stats, NodeTable::percentiles),
             replication("role").word("master", "slave", now -> now.replication().master()),
-            replication("master_host").text(replica(of -> of.leader() == null ? "?" : of.leader().host())),
-            replication("master_port").number(replica(of ->
-                    of.leader() == null ? 0 : ReplicationStats.shownPort(of.leader()))),
-            replication("connected_slaves").number(now -> now.replication().live().size())
-                    .gauge("redis_connected_slaves",
+            replication("master_host")
+                    .text(replica(of -> of.leader() == null ? "?" : of.leader().host())),
+            replication("master_port")
+                    .number(replica(of -> of.leader() == null ? 0 : ReplicationStats.shownPort(of.leader()))),
+            replication("connected_slaves")
+                    .number(now -> now.replication().live().size())
+                    .gauge(
+                            "redis_connected_slaves",
                             "Number of reachable members that follow a group led by this node."),
-            replication("master_link_status").word("up", "down", replica(of -> of.leader() != null))
-                    .gauge("redis_master_link_up",
+            replication("master_link_status")
+                    .word("up", "down", replica(of -> of.leader() != null))
+                    .gauge(
+                            "redis_master_link_up",
                             "1 if a leader of the metadata group is known. Reported only by nodes that lead no group."),
             replication("master_last_io_seconds_ago").number(replica(of -> of.leader() == null ? -1 : 0)),
             replication("master_sync_in_progress").number(replica(_ -> 0)),
@@ -205,10 +276,14 @@ public final class NodeTable {
             replication("slave_read_only").number(replica(_ -> 1)),
             replication("replica_announced").number(replica(_ -> 1)),
             replication("slave").written(now -> now.replication().live(), NodeTable::replicas),
-            replication("master_replid").text(now -> ClusterIds.replicationId(now.node().map())),
-            replication("master_repl_offset").number(now -> now.replication().offset())
-                    .gauge("redis_master_repl_offset", "Sum of the Raft log indexes of the groups that this node"
-                            + " leads, or of all its replicas if it leads none."),
+            replication("master_replid")
+                    .text(now -> ClusterIds.replicationId(now.node().map())),
+            replication("master_repl_offset")
+                    .number(now -> now.replication().offset())
+                    .gauge(
+                            "redis_master_repl_offset",
+                            "Sum of the Raft log indexes of the groups that this node"
+                                    + " leads, or of all its replicas if it leads none."),
             replication("repl_backlog_size").number(now -> now.node().config().logMemoryMaxBytes()),
             replication("redis_followers").number(now -> now.node().followers().size()),
             replication("redis_follower").written(now -> now.node().followers(), (all, text) -> {
@@ -216,84 +291,141 @@ public final class NodeTable {
                     text.field("redis_follower" + i, all.get(i));
                 }
             }),
-
-            new InfoName<NodeSample>("CPU", "used_cpu_sys").decimal(SECONDS, now -> now.process().systemSeconds())
+            new InfoName<NodeSample>("CPU", "used_cpu_sys")
+                    .decimal(SECONDS, now -> now.process().systemSeconds())
                     .counter("redis_cpu_sys_seconds_total", "CPU time of the process in kernel mode, in seconds."),
-            new InfoName<NodeSample>("CPU", "used_cpu_user").decimal(SECONDS, now -> now.process().userSeconds())
+            new InfoName<NodeSample>("CPU", "used_cpu_user")
+                    .decimal(SECONDS, now -> now.process().userSeconds())
                     .counter("redis_cpu_user_seconds_total", "CPU time of the process in user mode, in seconds."),
-
             new InfoName<NodeSample>("Search", "search_number_of_indexes")
-                    .number(now -> now.groups().stream().mapToInt(group -> group.data().indexes()).max().orElse(0))
+                    .number(now -> now.groups().stream()
+                            .mapToInt(group -> group.data().indexes())
+                            .max()
+                            .orElse(0))
                     .gauge("redis_search_number_of_indexes", "Number of search indexes."),
-
-            new InfoName<NodeSample>("Cluster", "cluster_enabled").flag(now -> now.node().clusterEnabled())
+            new InfoName<NodeSample>("Cluster", "cluster_enabled")
+                    .flag(now -> now.node().clusterEnabled())
                     .gauge("redis_cluster_enabled", "1 if cluster-port is open for cluster-aware clients."),
             new InfoName<NodeSample>("Cluster", OneServer.PORT_CLUSTER_ENABLED).flag(NodeTable::isClusterOnPort),
-            gauge("redis_cluster_state", "1 if every assigned slot belongs to a group that has a leader.",
+            gauge(
+                    "redis_cluster_state",
+                    "1 if every assigned slot belongs to a group that has a leader.",
                     cluster(of -> of.slots() == of.servedSlots())),
             gauge("redis_cluster_slots_assigned", "Number of slots assigned to a group.", cluster(ClusterStats::slots)),
-            gauge("redis_cluster_slots_ok",
-                    "Number of slots whose group has a leader.", cluster(ClusterStats::servedSlots)),
-            gauge("redis_cluster_slots_pfail",
-                    "Always 0: Balsa has no suspected-failure state for slots.", cluster(_ -> 0)),
-            gauge("redis_cluster_slots_fail", "Number of slots whose group has no leader.",
+            gauge(
+                    "redis_cluster_slots_ok",
+                    "Number of slots whose group has a leader.",
+                    cluster(ClusterStats::servedSlots)),
+            gauge(
+                    "redis_cluster_slots_pfail",
+                    "Always 0: Balsa has no suspected-failure state for slots.",
+                    cluster(_ -> 0)),
+            gauge(
+                    "redis_cluster_slots_fail",
+                    "Number of slots whose group has no leader.",
                     cluster(of -> of.slots() - of.servedSlots())),
             gauge("redis_cluster_known_nodes", "Number of nodes in the cluster.", cluster(ClusterStats::nodes)),
-            gauge("redis_cluster_size",
-                    "Number of nodes that lead at least one group.", cluster(ClusterStats::leaders)),
-
-            new InfoName<NodeSample>("Keyspace", "")
-                    .each(NodeSample::databases, "db", DatabaseStats::name, DATABASE),
-            gauge("redis_slowlog_length", "Number of entries in SLOWLOG.", now -> now.slowLog().length()),
-            gauges("balsa_info", "Always 1; the labels give the Balsa version, node id and Java version.", (now,
-                    text) -> text.sample(1, "version", Versions.BALSA,
-                    "node", now.node().nodeId(), "java", Runtime.version().toString())),
-            new InfoName<NodeSample>("Balsa_groups", "group").each(NodeSample::groups, "group", GroupState::name,
-                    GroupTable.ALL, InfoLayout.group(GroupTable.ALL)),
-            gauges("balsa_follower_lag_entries",
+            gauge(
+                    "redis_cluster_size",
+                    "Number of nodes that lead at least one group.",
+                    cluster(ClusterStats::leaders)),
+            new InfoName<NodeSample>("Keyspace", "").each(NodeSample::databases, "db", DatabaseStats::name, DATABASE),
+            gauge(
+                    "redis_slowlog_length",
+                    "Number of entries in SLOWLOG.",
+                    now -> now.slowLog().length()),
+            gauges(
+                    "balsa_info",
+                    "Always 1; the labels give the Balsa version, node id and Java version.",
+                    (now, text) -> text.sample(
+                            1,
+                            "version",
+                            Versions.BALSA,
+                            "node",
+                            now.node().nodeId(),
+                            "java",
+                            Runtime.version().toString())),
+            new InfoName<NodeSample>("Balsa_groups", "group")
+                    .each(
+                            NodeSample::groups,
+                            "group",
+                            GroupState::name,
+                            GroupTable.ALL,
+                            InfoLayout.group(GroupTable.ALL)),
+            gauges(
+                    "balsa_follower_lag_entries",
                     "Replication lag of a follower in log entries, as reported by the leader.",
                     (now, text) -> followers(now, text, GroupStatus.Follower::lag)),
-            gauges("balsa_follower_alive", "1 if a follower responds, as reported by the leader.",
+            gauges(
+                    "balsa_follower_alive",
+                    "1 if a follower responds, as reported by the leader.",
                     (now, text) -> followers(now, text, follower -> follower.alive() ? 1 : 0)),
             new InfoName<NodeSample>("", "").each(NodeSample::groups, "group", GroupState::name, GroupTable.TIMES),
-
-            histograms("balsa_command_seconds",
-                    "Execution time by command, excluding queuing and replication, in seconds.", (now, text) ->
-                    now.stats().cells().forEach((name, cell) -> text.histogram(cell.latencies, "cmd", name))),
-            histogram("balsa_gc_pause_seconds", "Duration of Java garbage collection pauses, in seconds.",
+            histograms(
+                    "balsa_command_seconds",
+                    "Execution time by command, excluding queuing and replication, in seconds.",
+                    (now, text) ->
+                            now.stats().cells().forEach((name, cell) -> text.histogram(cell.latencies, "cmd", name))),
+            histogram(
+                    "balsa_gc_pause_seconds",
+                    "Duration of Java garbage collection pauses, in seconds.",
                     now -> now.events().gcPauses()),
-            gauges("balsa_memory_bytes", "Memory usage in bytes, by kind: keys, heap, direct (network buffers) or"
-                    + " resident (the whole process).",
+            gauges(
+                    "balsa_memory_bytes",
+                    "Memory usage in bytes, by kind: keys, heap, direct (network buffers) or"
+                            + " resident (the whole process).",
                     NodeTable::memoryByKind),
             Jvm.HEAP_MAX.from(_ -> Jvm.now()),
-            gauge("balsa_disk_free_bytes",
-                    "Free space on the file system of the data directory, in bytes.", NodeTable::diskFreeBytes),
-            gauge("balsa_backup_last_timestamp_seconds",
+            gauge(
+                    "balsa_disk_free_bytes",
+                    "Free space on the file system of the data directory, in bytes.",
+                    NodeTable::diskFreeBytes),
+            gauge(
+                    "balsa_backup_last_timestamp_seconds",
                     "Unix time of the newest full backup in seconds, on the node that takes the backups.",
                     now -> now.node().backups().newestMillis() / 1000),
-            gauge("balsa_backup_log_timestamp_seconds",
+            gauge(
+                    "balsa_backup_log_timestamp_seconds",
                     "Unix time in seconds up to which changes are archived, on the node that takes the backups.",
                     now -> now.node().backups().logMillis() / 1000),
-            gauge("balsa_backup_failing",
+            gauge(
+                    "balsa_backup_failing",
                     "1 if the last attempt to write a backup, archive changes or delete old backups failed.",
                     now -> now.node().backups().trouble().isEmpty() ? 0 : 1),
-            gauge("balsa_backup_configured", "1 if backup-to is set on this node.",
+            gauge(
+                    "balsa_backup_configured",
+                    "1 if backup-to is set on this node.",
                     now -> now.setting("backup-to").isEmpty() ? 0 : 1),
-            counter("balsa_background_failures_total",
+            counter(
+                    "balsa_background_failures_total",
                     "Number of exceptions that terminated a thread or a run of a periodic task.",
                     _ -> BackgroundFailures.count()),
-            gauge("balsa_health_status", "Verdict of 'balsa status': 0 ok, 1 warning, 2 critical. Reported only by the"
-                    + " leader of the metadata group.", health(verdict -> verdict.severity().compareTo(Severity.OK))),
-            gauge("balsa_health_tolerance", "Number of further nodes that may fail without stopping a group. Reported"
-                    + " only by the leader of the metadata group.", health(Verdict::tolerance)),
-            gauges("balsa_health_problem", "1 for each problem of 'balsa status', by check, severity and subject."
-                    + " Reported only by the leader of the metadata group.", NodeTable::problems),
-            gauge("balsa_disk_reserve_bytes",
+            gauge(
+                    "balsa_health_status",
+                    "Verdict of 'balsa status': 0 ok, 1 warning, 2 critical. Reported only by the"
+                            + " leader of the metadata group.",
+                    health(verdict -> verdict.severity().compareTo(Severity.OK))),
+            gauge(
+                    "balsa_health_tolerance",
+                    "Number of further nodes that may fail without stopping a group. Reported"
+                            + " only by the leader of the metadata group.",
+                    health(Verdict::tolerance)),
+            gauges(
+                    "balsa_health_problem",
+                    "1 for each problem of 'balsa status', by check, severity and subject."
+                            + " Reported only by the leader of the metadata group.",
+                    NodeTable::problems),
+            gauge(
+                    "balsa_disk_reserve_bytes",
                     "Free disk space in bytes below which writes are rejected (disk-reserve-bytes).",
                     now -> now.node().config().diskReserveBytes()),
-            gauges("balsa_prefix_bytes", "Memory usage in bytes by key prefix, for the groups that this node leads.",
+            gauges(
+                    "balsa_prefix_bytes",
+                    "Memory usage in bytes by key prefix, for the groups that this node leads.",
                     (now, text) -> now.prefixes().forEach(row -> text.sample(row.bytes(), "prefix", label(row)))),
-            gauges("balsa_prefix_keys", "Number of keys by key prefix, for the groups that this node leads.",
+            gauges(
+                    "balsa_prefix_keys",
+                    "Number of keys by key prefix, for the groups that this node leads.",
                     (now, text) -> now.prefixes().forEach(row -> text.sample(row.keys(), "prefix", label(row)))));
 
     private NodeTable() {}
@@ -342,9 +474,17 @@ public final class NodeTable {
     private static void problems(NodeSample now, MetricsText text) {
         Verdict verdict = now.health();
         if (verdict != null) {
-            verdict.problems().stream().map(problem -> Map.entry(problem.check(), problem.subject())).distinct()
-                    .forEach(of -> text.sample(1, "check", of.getKey().label(), "severity",
-                            of.getKey().severity().label(), "subject", of.getValue()));
+            verdict.problems().stream()
+                    .map(problem -> Map.entry(problem.check(), problem.subject()))
+                    .distinct()
+                    .forEach(of -> text.sample(
+                            1,
+                            "check",
+                            of.getKey().label(),
+                            "severity",
+                            of.getKey().severity().label(),
+                            "subject",
+                            of.getValue()));
         }
     }
 
@@ -352,13 +492,18 @@ public final class NodeTable {
         Map<String, String> values = ALL.stream()
                 .filter(figure -> IDENTITY.contains(figure.name().field()))
                 .collect(Collectors.toMap(figure -> figure.name().field(), figure -> figure.text(now)));
-        text.sample(1, IDENTITY.stream().flatMap(name -> Stream.of(name, values.get(name))).toArray(String[]::new));
+        text.sample(
+                1,
+                IDENTITY.stream()
+                        .flatMap(name -> Stream.of(name, values.get(name)))
+                        .toArray(String[]::new));
     }
 
     private static boolean isClusterOnPort(NodeSample now) {
         String setting = now.setting("info-cluster-enabled");
         return now.node().clusterEnabled()
-                && (setting.equals("auto") ? now.node().level().atStart().isBelow(ClusterVersion.V3)
+                && (setting.equals("auto")
+                        ? now.node().level().atStart().isBelow(ClusterVersion.V3)
                         : setting.equals("yes"));
     }
 
@@ -373,8 +518,12 @@ public final class NodeTable {
             return;
         }
         stats.cells().forEach((name, cell) -> {
-            Stream<String> shown = stats.percentiles().stream().map(percent -> String.format(Locale.ROOT, "p%s=%.3f",
-                    percent, cell.latencies.percentile(Double.parseDouble(percent) / 100) / 1e3));
+            Stream<String> shown = stats.percentiles().stream()
+                    .map(percent -> String.format(
+                            Locale.ROOT,
+                            "p%s=%.3f",
+                            percent,
+                            cell.latencies.percentile(Double.parseDouble(percent) / 100) / 1e3));
             text.field("latency_percentiles_usec_" + name, shown.collect(Collectors.joining(",")));
         });
     }
@@ -382,9 +531,11 @@ public final class NodeTable {
     private static void replicas(List<ReplicationStats.Replica> live, InfoText text) {
         int i = 0;
         for (ReplicationStats.Replica replica : live) {
-            text.field("slave" + i++, "ip=" + replica.node().host() + ",port="
-                    + ReplicationStats.shownPort(replica.node())
-                    + ",state=online,offset=" + replica.offset() + ",lag=" + replica.lag());
+            text.field(
+                    "slave" + i++,
+                    "ip=" + replica.node().host() + ",port="
+                            + ReplicationStats.shownPort(replica.node())
+                            + ",state=online,offset=" + replica.offset() + ",lag=" + replica.lag());
         }
     }
 

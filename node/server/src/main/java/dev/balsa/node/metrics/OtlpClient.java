@@ -43,8 +43,10 @@ record OtlpClient(OtlpTarget target, Pause pause) {
         Outcome outcome = attempt(body);
         for (int retry = 0; outcome.retryable && retry < ATTEMPTS - 1; retry++) {
             long backoff = BACKOFF_MILLIS << retry;
-            pause.millis(outcome.afterMillis > 0 ? Math.min(outcome.afterMillis, PAUSE_MAX_MILLIS)
-                    : ThreadLocalRandom.current().nextLong(backoff / 2, backoff));
+            pause.millis(
+                    outcome.afterMillis > 0
+                            ? Math.min(outcome.afterMillis, PAUSE_MAX_MILLIS)
+                            : ThreadLocalRandom.current().nextLong(backoff / 2, backoff));
             outcome = attempt(body);
         }
         return outcome.problem;
@@ -78,14 +80,16 @@ record OtlpClient(OtlpTarget target, Pause pause) {
         int status = connection.getResponseCode();
         if (status / 100 != 2) {
             String remedy = status == 401 || status == 403 ? "; check trace-headers" : "";
-            return new Outcome("HTTP status " + status + remedy, RETRYABLE.contains(status),
+            return new Outcome(
+                    "HTTP status " + status + remedy,
+                    RETRYABLE.contains(status),
                     millisUntil(connection.getHeaderField("Retry-After")));
         }
         try (InputStream in = connection.getInputStream()) {
             // A partial success must not be retried.
             Matcher rejected = REJECTED.matcher(new String(in.readNBytes(RESPONSE_MAX_BYTES), StandardCharsets.UTF_8));
-            return new Outcome(rejected.find() ? "the collector rejected " + rejected.group(1) + " spans" : "",
-                    false, 0);
+            return new Outcome(
+                    rejected.find() ? "the collector rejected " + rejected.group(1) + " spans" : "", false, 0);
         }
     }
 
@@ -95,8 +99,11 @@ record OtlpClient(OtlpTarget target, Pause pause) {
             return 0;
         }
         try {
-            return retryAfter.matches("\\d{1,9}") ? 1_000 * Long.parseLong(retryAfter)
-                    : ZonedDateTime.parse(retryAfter, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant().toEpochMilli()
+            return retryAfter.matches("\\d{1,9}")
+                    ? 1_000 * Long.parseLong(retryAfter)
+                    : ZonedDateTime.parse(retryAfter, DateTimeFormatter.RFC_1123_DATE_TIME)
+                                    .toInstant()
+                                    .toEpochMilli()
                             - System.currentTimeMillis();
         } catch (DateTimeParseException _) {
             return 0;

@@ -34,13 +34,16 @@ public record OtlpTarget(URI url, Map<String, String> headers) {
         URI parsed = parse(url);
         Map<String, String> decoded = Kind.Headers.parse(headers.isEmpty() ? option(environment, "HEADERS") : headers);
         if (parsed == null) {
-            LOG.warn("tracing is disabled: trace-endpoint or {}ENDPOINT must be a URL such as http://127.0.0.1:4318",
+            LOG.warn(
+                    "tracing is disabled: trace-endpoint or {}ENDPOINT must be a URL such as http://127.0.0.1:4318",
                     PREFIX);
         } else if (decoded == null) {
             LOG.warn("tracing is disabled: {}HEADERS must be {}", PREFIX, new Kind.Headers().allowed());
         } else if (endpoint.isEmpty() && option(environment, "PROTOCOL").equalsIgnoreCase("grpc")) {
-            LOG.warn("tracing is disabled: {}PROTOCOL is grpc, but Balsa exports over HTTP. Set trace-endpoint to the"
-                    + " collector's HTTP port, usually 4318", PREFIX);
+            LOG.warn(
+                    "tracing is disabled: {}PROTOCOL is grpc, but Balsa exports over HTTP. Set trace-endpoint to the"
+                            + " collector's HTTP port, usually 4318",
+                    PREFIX);
         } else {
             return new OtlpTarget(parsed, decoded);
         }

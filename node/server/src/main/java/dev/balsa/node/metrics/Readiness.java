@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Readiness {
     /** The maximum lag in entries. Normal load keeps fewer than this in flight. */
     private static final long BEHIND_MAX = 1_000;
+
     private static final int ANSWER_MILLIS = 1_000;
     private static final Args STATUS = InternalCommand.STATUS.args();
 
@@ -44,10 +45,12 @@ public final class Readiness {
     }
 
     /** Returns the reason why the node is not ready, or null if it is ready. */
-    @Nullable String unready() {
+    @Nullable
+    String unready() {
         // Ignore replicas that are being moved to other nodes.
         List<GroupState> groups = node.groups().stream()
-                .filter(group -> group.spec().members().contains(node.nodeId())).toList();
+                .filter(group -> group.spec().members().contains(node.nodeId()))
+                .toList();
         for (GroupState group : groups) {
             String problem = group.raft().problem();
             if (problem != null) {
@@ -97,18 +100,21 @@ public final class Readiness {
     private @Nullable String leaderElsewhere(GroupState group) {
         ClusterMap.Node leader = node.leaders().leader(group.id());
         return leader == null || leader.id().equals(node.nodeId()) || leader.clusterPort() == 0
-                ? null : leader.clusterAddress();
+                ? null
+                : leader.clusterAddress();
     }
 
     /** Fetches the commit index of each group on a node. Fails or is empty without a valid reply in time. */
     private CompletableFuture<Map<Integer, Long>> committed(String address) {
-        return members.ask(address, STATUS).thenApply(Readiness::committed)
+        return members.ask(address, STATUS)
+                .thenApply(Readiness::committed)
                 .orTimeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static Map<Integer, Long> committed(byte[] status) {
         Map<Integer, Long> committed = new HashMap<>();
-        NodeReport.of(status).list("groups")
+        NodeReport.of(status)
+                .list("groups")
                 .forEach(group -> committed.put((int) group.number("id"), group.number("committed-index")));
         return committed;
     }
@@ -125,8 +131,9 @@ public final class Readiness {
                 .map(CompletableFuture::join)
                 .filter(Predicate.not(String::isEmpty))
                 .toList();
-        return unknown.isEmpty() ? "" : ": " + String.join(", ", unknown) + (unknown.size() == 1 ? " does" : " do")
-                + " not resolve";
+        return unknown.isEmpty()
+                ? ""
+                : ": " + String.join(", ", unknown) + (unknown.size() == 1 ? " does" : " do") + " not resolve";
     }
 
     private static boolean resolves(String host) {

@@ -98,8 +98,8 @@ public final class SlowLog {
 
     /** Returns the length of the {@code BALSA AS user rights} prefix on a restricted user's script, or 0. */
     private static int first(Args args) {
-        boolean along = args.count() > RIGHTS_WORDS && (InternalCommand.AS_USER.is(args)
-                || InternalCommand.AS_USER_READ.is(args));
+        boolean along = args.count() > RIGHTS_WORDS
+                && (InternalCommand.AS_USER.is(args) || InternalCommand.AS_USER_READ.is(args));
         return along ? RIGHTS_WORDS : 0;
     }
 
@@ -118,8 +118,8 @@ public final class SlowLog {
                 arguments.add(args.copy(i));
                 continue;
             }
-            byte[] tail = ("... (" + (length - ARGUMENT_MAX_BYTES) + " more bytes)")
-                    .getBytes(StandardCharsets.US_ASCII);
+            byte[] tail =
+                    ("... (" + (length - ARGUMENT_MAX_BYTES) + " more bytes)").getBytes(StandardCharsets.US_ASCII);
             byte[] text = new byte[ARGUMENT_MAX_BYTES + tail.length];
             System.arraycopy(args.array(), args.offset(i), text, 0, ARGUMENT_MAX_BYTES);
             System.arraycopy(tail, 0, text, ARGUMENT_MAX_BYTES, tail.length);

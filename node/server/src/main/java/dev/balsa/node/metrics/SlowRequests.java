@@ -36,9 +36,16 @@ public final class SlowRequests implements CommandObserver {
         final NodeState.@Nullable Client client;
         /** The number of other requests that were slow at the same time. */
         long others;
+
         volatile long repliedNanos;
 
-        Entry(long millis, long arrivedNanos, long now, GroupTimes.Steps steps, long runNanos, List<byte[]> arguments,
+        Entry(
+                long millis,
+                long arrivedNanos,
+                long now,
+                GroupTimes.Steps steps,
+                long runNanos,
+                List<byte[]> arguments,
                 NodeState.@Nullable Client client) {
             this.millis = millis;
             this.arrivedNanos = arrivedNanos;
@@ -93,7 +100,10 @@ public final class SlowRequests implements CommandObserver {
      * @param events the latency monitor
      * @param clients finds a connection's address and name
      */
-    public SlowRequests(SlowLog log, LatencyEvents events, LongSupplier wallMillis,
+    public SlowRequests(
+            SlowLog log,
+            LatencyEvents events,
+            LongSupplier wallMillis,
             LongFunction<NodeState.@Nullable Client> clients) {
         this.stats = new CommandStats(log, events);
         this.wallMillis = wallMillis;
@@ -146,7 +156,12 @@ public final class SlowRequests implements CommandObserver {
         }
         lastNanos = now;
         long arrived = request.startedNanos();
-        Entry entry = new Entry(wallMillis.getAsLong() - (now - arrived) / 1_000_000, arrived, now, steps, nanos,
+        Entry entry = new Entry(
+                wallMillis.getAsLong() - (now - arrived) / 1_000_000,
+                arrived,
+                now,
+                steps,
+                nanos,
                 Transaction.isOne(request.spec()) ? names(args) : SlowLog.bounded(args),
                 clients.apply(request.clientId()));
         request.whenSent(() -> entry.repliedNanos = System.nanoTime());

@@ -75,21 +75,30 @@ public final class SpanExport {
     String json(List<SlowRequests.Entry> batch) {
         List<Object> spans = new ArrayList<>();
         batch.forEach(entry -> request(spans, entry));
-        List<Object> service = List.of(text("service.name", "balsa"), text("service.version", Versions.BALSA),
+        List<Object> service = List.of(
+                text("service.name", "balsa"),
+                text("service.version", Versions.BALSA),
                 text("service.instance.id", nodeId));
-        return Json.line(Json.object("resourceSpans",
-                List.of(Json.object("resource", Json.object("attributes", service),
-                "scopeSpans", List.of(Json.object("scope", Json.object("name", "balsa"), "spans", spans))))));
+        return Json.line(Json.object(
+                "resourceSpans",
+                List.of(Json.object(
+                        "resource",
+                        Json.object("attributes", service),
+                        "scopeSpans",
+                        List.of(Json.object("scope", Json.object("name", "balsa"), "spans", spans))))));
     }
 
     private static void request(List<Object> spans, SlowRequests.Entry entry) {
         String trace = id(16);
         String request = id(8);
         long from = entry.millis * 1_000_000;
-        String name = new String(entry.arguments.getFirst(), StandardCharsets.US_ASCII).toUpperCase(Locale.ROOT)
+        String name = new String(entry.arguments.getFirst(), StandardCharsets.US_ASCII)
+                .toUpperCase(Locale.ROOT)
                 .replaceAll("[^A-Z0-9._-]", "_");
         String client = entry.client == null ? "" : entry.client.address().replaceAll("[^\\w.:\\[\\]-]", "_");
-        List<Object> attributes = List.of(text("db.system.name", "redis"), text("db.operation.name", name),
+        List<Object> attributes = List.of(
+                text("db.system.name", "redis"),
+                text("db.operation.name", name),
                 text("network.peer.address", client.replaceAll(":\\d+$", "")));
         span(spans, trace, request, "", name, 2, from, entry.nanos(), attributes);
         GroupTimes.Steps steps = entry.steps;
@@ -111,11 +120,33 @@ public final class SpanExport {
     }
 
     /** @param kind the OTLP span kind: 1 = internal, 2 = server */
-    private static void span(List<Object> spans, String trace, String id, String parent, String name, int kind,
-            long from, long nanos, List<Object> attributes) {
-        spans.add(Json.object("traceId", trace, "spanId", id, "parentSpanId", parent, "name", name, "kind", kind,
-                "startTimeUnixNano", Long.toString(from), "endTimeUnixNano", Long.toString(from + nanos),
-                "attributes", attributes));
+    private static void span(
+            List<Object> spans,
+            String trace,
+            String id,
+            String parent,
+            String name,
+            int kind,
+            long from,
+            long nanos,
+            List<Object> attributes) {
+        spans.add(Json.object(
+                "traceId",
+                trace,
+                "spanId",
+                id,
+                "parentSpanId",
+                parent,
+                "name",
+                name,
+                "kind",
+                kind,
+                "startTimeUnixNano",
+                Long.toString(from),
+                "endTimeUnixNano",
+                Long.toString(from + nanos),
+                "attributes",
+                attributes));
     }
 
     private static Object text(String key, String value) {

@@ -26,8 +26,10 @@ public final class Versions {
     private static String balsa() {
         try (InputStream in = Versions.class.getResourceAsStream("build.properties")) {
             if (in == null) {
-                return System.getProperty(PACKAGE_PROPERTY, Objects.requireNonNullElse(
-                        Versions.class.getPackage().getImplementationVersion(), "development"));
+                return System.getProperty(
+                        PACKAGE_PROPERTY,
+                        Objects.requireNonNullElse(
+                                Versions.class.getPackage().getImplementationVersion(), "development"));
             }
             Properties build = new Properties();
             build.load(in);

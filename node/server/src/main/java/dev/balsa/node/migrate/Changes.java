@@ -112,8 +112,13 @@ final class Changes implements AutoCloseable {
     /** On a cluster master these commands apply to its own slots only, and must not affect those of other masters. */
     private void ofCluster(String word, Args command) throws IOException {
         switch (word) {
-            case "FLUSHALL", "FLUSHDB" -> spread.addToAll(offset, database, MigrationTarget.word(SourceCommands.EMPTY),
-                    MigrationTarget.word(word), MigrationTarget.word(master.slots()));
+            case "FLUSHALL", "FLUSHDB" ->
+                spread.addToAll(
+                        offset,
+                        database,
+                        MigrationTarget.word(SourceCommands.EMPTY),
+                        MigrationTarget.word(word),
+                        MigrationTarget.word(master.slots()));
             case "FUNCTION" -> {
                 if (master.suppliesFunctions()) {
                     spread.add(offset, database, command);

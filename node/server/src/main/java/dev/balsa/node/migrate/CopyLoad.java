@@ -27,6 +27,7 @@ final class CopyLoad implements AutoCloseable {
     /** Redis Stack saves this data even without indexes or triggers. {@link IndexCopy} copies indexes. */
     private static final Pattern SEARCH_DATA =
             Pattern.compile(".*auxiliary data of module (ft_index0|scdtype00|GearsType|Vk-Search).*");
+
     private static final int TOLD_KEYS = 1 << 18;
 
     private final Path file;
@@ -116,7 +117,15 @@ final class CopyLoad implements AutoCloseable {
         byte[] key = entry.key();
         byte[] deadline = word(Long.toString(entry.expireAtMillis()));
         if (KeyPieces.isSmall(entry)) {
-            add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dumpWhole(entry), word("ABSTTL"),
+            add(
+                    spread,
+                    database,
+                    key,
+                    word("RESTORE"),
+                    key,
+                    deadline,
+                    DumpPayload.dumpWhole(entry),
+                    word("ABSTTL"),
                     word("REPLACE"));
             return;
         }

@@ -63,8 +63,12 @@ final class CrossGroupRewrite implements AutoCloseable {
         for (Value value : before) {
             byte[][] now = now(value.key());
             if (!Arrays.deepEquals(now, value.payload())) {
-                changes.add(new Change(into(command, database), value.key(), now.length > 0 ? restore(value.key(), now)
-                        : new byte[][] {MigrationTarget.word("DEL"), value.key()}));
+                changes.add(new Change(
+                        into(command, database),
+                        value.key(),
+                        now.length > 0
+                                ? restore(value.key(), now)
+                                : new byte[][] {MigrationTarget.word("DEL"), value.key()}));
             }
         }
         return changes;
@@ -74,22 +78,32 @@ final class CrossGroupRewrite implements AutoCloseable {
     private static Args effective(Args command) {
         return switch (command.text(0).toUpperCase(Locale.ROOT)) {
             case "RENAMENX" -> Args.of(MigrationTarget.word("RENAME"), command.copy(1), command.copy(2));
-            case "COPY" -> Args.of(MigrationTarget.word("COPY"), command.copy(1), command.copy(2),
-                    MigrationTarget.word("REPLACE"));
+            case "COPY" ->
+                Args.of(
+                        MigrationTarget.word("COPY"),
+                        command.copy(1),
+                        command.copy(2),
+                        MigrationTarget.word("REPLACE"));
             default -> command;
         };
     }
 
     /** Returns the database that changes. With COPY source destination DB index, only the destination does. */
     private static int into(Args command, int database) {
-        return command.is(0, "COPY") && command.count() > 4 && command.is(3, "DB") ? (int) command.number(4)
+        return command.is(0, "COPY") && command.count() > 4 && command.is(3, "DB")
+                ? (int) command.number(4)
                 : command.is(0, "COPY") && command.count() > 5 ? (int) command.number(5) : database;
     }
 
     private static byte[][] restore(byte[] key, byte[][] payload) {
-        return new byte[][] {MigrationTarget.word("RESTORE"), key, payload[1], payload[0],
-                MigrationTarget.word("REPLACE"),
-            MigrationTarget.word("ABSTTL")};
+        return new byte[][] {
+            MigrationTarget.word("RESTORE"),
+            key,
+            payload[1],
+            payload[0],
+            MigrationTarget.word("REPLACE"),
+            MigrationTarget.word("ABSTTL")
+        };
     }
 
     /** Runs a command, and returns its error or an empty string. */
@@ -100,16 +114,20 @@ final class CrossGroupRewrite implements AutoCloseable {
         }
         RespWriter reply = new RespWriter(256);
         command.run(Commands.call(state, words, reply));
-        return reply.length() == 0 || reply.array()[0] != '-' ? ""
+        return reply.length() == 0 || reply.array()[0] != '-'
+                ? ""
                 : new String(reply.array(), 1, reply.length() - 1, StandardCharsets.ISO_8859_1).strip();
     }
 
     private byte[][] now(byte[] key) {
         Database database = state.keyspace().database(0);
         long ref = database.find(key, 0, key.length);
-        return ref == Keyspace.MISSING ? new byte[0][] : new byte[][] {
-            DumpPayload.dumpWhole(database.entry(ref)),
-            MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))};
+        return ref == Keyspace.MISSING
+                ? new byte[0][]
+                : new byte[][] {
+                    DumpPayload.dumpWhole(database.entry(ref)),
+                    MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))
+                };
     }
 
     @Override

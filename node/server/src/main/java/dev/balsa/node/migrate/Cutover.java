@@ -23,10 +23,12 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
     private static final int LOOK_MILLIS = 2;
     /** An unattainable number of replicas, so that the old master rejects writes from clients that have not moved. */
     private static final String NEVER = "1000000";
+
     private static final String FENCE = "min-replicas-to-write";
 
     /** With a lag of 0, Redis ignores the fence. */
     private static final String LAG = "min-replicas-max-lag";
+
     private static final String PROBE = "balsa-migrate-probe-";
 
     /**
@@ -36,8 +38,8 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
      * @param fence its original min-replicas-to-write
      * @param lag its original min-replicas-max-lag
      */
-    private record Side(SourceMaster master, RespClient client, MigrationTarget target, String name, String fence,
-            String lag) {
+    private record Side(
+            SourceMaster master, RespClient client, MigrationTarget target, String name, String fence, String lag) {
         RespReply ask(String... words) throws IOException {
             return master.address().ask(client, words);
         }
@@ -49,7 +51,12 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
             for (SourceMaster master : masters.ask()) {
                 RespClient client = master.address().open(access, TIMEOUT_MILLIS);
                 MigrationTarget mine = target.of(master);
-                sides.add(new Side(master, client, mine, mine.where().id(), setting(master, client, FENCE),
+                sides.add(new Side(
+                        master,
+                        client,
+                        mine,
+                        mine.where().id(),
+                        setting(master, client, FENCE),
                         setting(master, client, LAG)));
                 requirePrimary(sides.getLast());
             }
@@ -92,7 +99,8 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
 
     /** Completes an interrupted cutover. Some groups already accept writes, and the others have all data. */
     private void goOn(List<Side> sides) throws IOException {
-        if (!target.isFollowing() || !sides.stream().allMatch(side -> side.fence().equals(NEVER))) {
+        if (!target.isFollowing()
+                || !sides.stream().allMatch(side -> side.fence().equals(NEVER))) {
             throw new UserError(target + " has no migration in progress: start one with 'balsa migrate'");
         }
         target.end();
@@ -106,8 +114,11 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
             throw new UserError(master.address().refusal(line).getMessage() + ". The source cannot be fenced without"
                     + " CONFIG: stop its writers, run 'balsa migrate verify', then 'balsa migrate abort'");
         }
-        return reply instanceof RespReply.Array(var items) && items.size() == 2
-                && items.get(1) instanceof RespReply.Bulk value ? value.text() : "0";
+        return reply instanceof RespReply.Array(var items)
+                        && items.size() == 2
+                        && items.get(1) instanceof RespReply.Bulk value
+                ? value.text()
+                : "0";
     }
 
     /** Fencing a replica would not stop any writer. */
@@ -127,7 +138,8 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
 
     /** Tries a write that changes nothing; returns its error, or the empty string. */
     private static String probe(Side side) throws IOException {
-        BitSet slots = side.master().isAlone() ? null : Slots.parse(side.master().slots());
+        BitSet slots =
+                side.master().isAlone() ? null : Slots.parse(side.master().slots());
         String key = PROBE + UUID.randomUUID();
         while (slots != null && !slots.get(Slots.slot(MigrationTarget.word(key), 0, key.length()))) {
             key = PROBE + UUID.randomUUID();
@@ -179,8 +191,8 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
     private void await(Side side, long since) throws IOException, InterruptedException {
         String info = ((RespReply.Bulk) side.ask("INFO", "replication")).text();
         if (!side.master().name(field(info, "master_replid")).equals(side.name())) {
-            throw new UserError(target + " does not follow " + side.master().address()
-                    + ", or has not finished the initial copy");
+            throw new UserError(
+                    target + " does not follow " + side.master().address() + ", or has not finished the initial copy");
         }
         long last = Long.parseLong(field(info, "master_repl_offset"));
         while (side.target().where().offset() < last) {
@@ -192,7 +204,10 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
     }
 
     private static String field(String info, String name) {
-        String line = info.lines().filter(any -> any.startsWith(name + ":")).findFirst().orElse(":");
+        String line = info.lines()
+                .filter(any -> any.startsWith(name + ":"))
+                .findFirst()
+                .orElse(":");
         return line.substring(line.indexOf(':') + 1).strip();
     }
 }

@@ -61,14 +61,18 @@ final class Differences {
 
     private static String describe(@Nullable KeyDigest there, @Nullable KeyDigest here) {
         if (there == null || here == null) {
-            return there != null ? "the " + there.type() + " is missing at the target"
+            return there != null
+                    ? "the " + there.type() + " is missing at the target"
                     : here != null ? "the " + here.type() + " is only at the target" : "";
         }
         if (!there.type().equals(here.type())) {
             return "a " + there.type() + " at the source, a " + here.type() + " at the target";
         }
-        return there.value() != here.value() ? "the content of the " + there.type() + " differs"
-                : there.expiryMillis() == here.expiryMillis() ? "" : "the expiry time of the " + there.type() + " is "
-                        + there.expiryMillis() + " at the source, " + here.expiryMillis() + " at the target (0: none)";
+        return there.value() != here.value()
+                ? "the content of the " + there.type() + " differs"
+                : there.expiryMillis() == here.expiryMillis()
+                        ? ""
+                        : "the expiry time of the " + there.type() + " is " + there.expiryMillis() + " at the source, "
+                                + here.expiryMillis() + " at the target (0: none)";
     }
 }

@@ -60,7 +60,8 @@ final class GroupTarget implements AutoCloseable {
         List<MigrationTarget.Position> all = streams();
         return all.stream()
                 .filter(at -> at.id().isEmpty() || at.id().startsWith(MigrationTarget.PART) || mine.test(at.id()))
-                .findFirst().orElse(new MigrationTarget.Position(MigrationTarget.PART, 0, 0));
+                .findFirst()
+                .orElse(new MigrationTarget.Position(MigrationTarget.PART, 0, 0));
     }
 
     /** Empties the group and makes it follow {@code id} from offset 0. */
@@ -82,12 +83,13 @@ final class GroupTarget implements AutoCloseable {
     }
 
     private List<MigrationTarget.Position> follow(String... words) throws IOException {
-        List<RespReply> parts = ((RespReply.Array) ask(InternalCommand.FOLLOW.array(word(key), List.of(words))))
-                .items();
+        List<RespReply> parts =
+                ((RespReply.Array) ask(InternalCommand.FOLLOW.array(word(key), List.of(words)))).items();
         List<MigrationTarget.Position> streams = new ArrayList<>();
         for (int i = 0; i < parts.size(); i += 3) {
-            streams.add(new MigrationTarget.Position(((RespReply.Bulk) parts.get(i)).text(),
-                    ((RespReply.Int) parts.get(i + 1)).value(), (int) ((RespReply.Int) parts.get(i + 2)).value()));
+            streams.add(new MigrationTarget.Position(
+                    ((RespReply.Bulk) parts.get(i)).text(), ((RespReply.Int) parts.get(i + 1)).value(), (int)
+                            ((RespReply.Int) parts.get(i + 2)).value()));
         }
         return streams;
     }
@@ -128,7 +130,8 @@ final class GroupTarget implements AutoCloseable {
         RespReply reply = ask(InternalCommand.FOLLOW.array(name, "VALUE", database));
         List<RespReply> parts = ((RespReply.Array) reply).items();
         return parts.get(0) instanceof RespReply.Bulk(byte[] payload)
-                ? new byte[][] {payload, word(Long.toString(((RespReply.Int) parts.get(1)).value()))} : new byte[0][];
+                ? new byte[][] {payload, word(Long.toString(((RespReply.Int) parts.get(1)).value()))}
+                : new byte[0][];
     }
 
     /** Sends a command and returns its reply. Transient errors are retried, and other errors are thrown. */

@@ -23,11 +23,31 @@ import org.jspecify.annotations.Nullable;
 final class IndexCopy {
     private static final int TIMEOUT_MILLIS = 60_000;
     /** The names in FT.INFO, and the options of FT.CREATE that they stand for. */
-    private static final Map<String, String> INDEX_OPTIONS = Map.of("key_type", "ON", "filter", "FILTER",
-            "default_language", "LANGUAGE", "language_field", "LANGUAGE_FIELD", "default_score", "SCORE",
-            "score_field", "SCORE_FIELD");
-    private static final Map<String, String> VECTOR_OPTIONS = Map.of("data_type", "TYPE", "dim", "DIM",
-            "distance_metric", "DISTANCE_METRIC", "M", "M", "ef_construction", "EF_CONSTRUCTION");
+    private static final Map<String, String> INDEX_OPTIONS = Map.of(
+            "key_type",
+            "ON",
+            "filter",
+            "FILTER",
+            "default_language",
+            "LANGUAGE",
+            "language_field",
+            "LANGUAGE_FIELD",
+            "default_score",
+            "SCORE",
+            "score_field",
+            "SCORE_FIELD");
+
+    private static final Map<String, String> VECTOR_OPTIONS = Map.of(
+            "data_type",
+            "TYPE",
+            "dim",
+            "DIM",
+            "distance_metric",
+            "DISTANCE_METRIC",
+            "M",
+            "M",
+            "ef_construction",
+            "EF_CONSTRUCTION");
 
     private IndexCopy() {}
 
@@ -66,15 +86,18 @@ final class IndexCopy {
             }
         }
         for (IndexDefinition index : indexes) {
-            byte[][] create = Stream.concat(Stream.of("FT.CREATE"), index.words().stream()).map(Letters::bytes)
+            byte[][] create = Stream.concat(Stream.of("FT.CREATE"), index.words().stream())
+                    .map(Letters::bytes)
                     .toArray(byte[][]::new);
             byte[][] drop = {Letters.bytes("FT.DROPINDEX"), Letters.bytes(index.name())};
             try {
-                var _ = target.all(texts(target.ask("FT._LIST")).contains(index.name()) ? List.of(drop, create)
-                        : List.<byte[][]>of(create));
+                var _ = target.all(
+                        texts(target.ask("FT._LIST")).contains(index.name())
+                                ? List.of(drop, create)
+                                : List.<byte[][]>of(create));
             } catch (UserError e) {
-                throw new UserError("all keys are copied, but the search index " + index.name() + " is not: "
-                        + e.getMessage());
+                throw new UserError(
+                        "all keys are copied, but the search index " + index.name() + " is not: " + e.getMessage());
             }
             out.accept("index      " + index.name() + " is being built; add its aliases with FT.ALIASADD");
         }
@@ -105,15 +128,19 @@ final class IndexCopy {
             Map<String, RespReply> vector = entries(items(attribute));
             addCounted(words, text(vector.get("algorithm")), options(vector, VECTOR_OPTIONS));
             rest.retainAll(List.of("INDEXMISSING"));
-        } else if (rest.size() > 1 && rest.getFirst().equals("SEPARATOR") && rest.get(1).isEmpty()) {
+        } else if (rest.size() > 1
+                && rest.getFirst().equals("SEPARATOR")
+                && rest.get(1).isEmpty()) {
             rest.subList(0, 2).clear();
         }
         words.addAll(rest);
     }
 
     private static List<String> options(Map<String, RespReply> given, Map<String, String> known) {
-        return given.keySet().stream().filter(known::containsKey)
-                .flatMap(name -> Stream.of(known.get(name), text(given.get(name)))).toList();
+        return given.keySet().stream()
+                .filter(known::containsKey)
+                .flatMap(name -> Stream.of(known.get(name), text(given.get(name))))
+                .toList();
     }
 
     private static void addCounted(List<String> words, String option, List<String> values) {

@@ -44,8 +44,12 @@ final class KeyScan {
                 List<RespReply> reply =
                         ((RespReply.Array) source.ask(client, "SCAN", cursor, "COUNT", KEYS_AT_ONCE)).items();
                 cursor = ((RespReply.Bulk) reply.get(0)).text();
-                if (!page.take(database, ((RespReply.Array) reply.get(1)).items().stream()
-                        .map(key -> ((RespReply.Bulk) key).bytes()).toList())) {
+                if (!page.take(
+                        database,
+                        ((RespReply.Array) reply.get(1))
+                                .items().stream()
+                                        .map(key -> ((RespReply.Bulk) key).bytes())
+                                        .toList())) {
                     return;
                 }
             } while (!cursor.equals("0"));
@@ -55,7 +59,9 @@ final class KeyScan {
     /** Sends a command for each key, and returns the replies. An error reply causes a {@link UserError}. */
     static List<RespReply> each(SourceAddress source, RespClient client, String command, List<byte[]> keys)
             throws IOException {
-        client.send(keys.stream().map(key -> new byte[][] {MigrationTarget.word(command), key}).toList());
+        client.send(keys.stream()
+                .map(key -> new byte[][] {MigrationTarget.word(command), key})
+                .toList());
         List<RespReply> replies = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             replies.add(source.receive(client));

@@ -36,13 +36,14 @@ import java.util.stream.Collectors;
  *
  * @param directory an empty directory with free space for both copies
  */
-public record LiveComparison(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
-        Consumer<String> out) {
+public record LiveComparison(
+        SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory, Consumer<String> out) {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int LOOK_MILLIS = 100;
     private static final int BUFFER_BYTES = 256 << 10;
     /** The time for an approximate comparison: nothing expires, and only the presence of a TTL is compared. */
     private static final long ROUGH = 0;
+
     private static final String PLACES = "balsa-sources";
 
     /**
@@ -96,11 +97,12 @@ public record LiveComparison(SourceAddress source, ConnectOptions access, Migrat
         SourceStream stream = new SourceStream(master.address(), access, "", 0);
         try {
             if (!master.name(stream.answer().id()).equals(id)) {
-                throw new UserError(target + " does not follow " + master.address()
-                        + ", or has not finished the initial copy");
+                throw new UserError(
+                        target + " does not follow " + master.address() + ", or has not finished the initial copy");
             }
             stream.link().copy(files.resolve("data.rdb"), _ -> {});
-            Files.writeString(files.resolve("appendonly.aof.manifest"),
+            Files.writeString(
+                    files.resolve("appendonly.aof.manifest"),
                     "file data.rdb seq 1 type b\nfile changes.aof seq 1 type i\n");
             stream.read(directory);
             return new Side(master, stream, id, files);
@@ -133,7 +135,8 @@ public record LiveComparison(SourceAddress source, ConnectOptions access, Migrat
         });
         BitSet differing = differences.slots();
         for (MigrationTarget.Group group : groups) {
-            String places = sides.stream().map(side -> "" + heard.offset(group.id(), side.name()))
+            String places = sides.stream()
+                    .map(side -> "" + heard.offset(group.id(), side.name()))
                     .collect(Collectors.joining(" "));
             boolean same = !differing.intersects(group.slots()) && !differing.get(KeyDigest.LIBRARY);
             out.accept(group.slots().stream().mapToLong(slot -> counts[0][slot]).sum() + " keys at " + source + ", "
@@ -149,8 +152,8 @@ public record LiveComparison(SourceAddress source, ConnectOptions access, Migrat
     }
 
     /** Visits the keys of the target's copy, and then those of the source, which have the flag set. */
-    private void visit(List<Side> sides, Path targets, PositionListener heard, long now, BiConsumer<KeyDigest,
-            Boolean> visitor)
+    private void visit(
+            List<Side> sides, Path targets, PositionListener heard, long now, BiConsumer<KeyDigest, Boolean> visitor)
             throws IOException, InterruptedException {
         try (Staging staging = Staging.at(RedisData.at(targets), heard, now)) {
             staging.forEachDigest(now != ROUGH, key -> visitor.accept(key, false));
@@ -167,19 +170,25 @@ public record LiveComparison(SourceAddress source, ConnectOptions access, Migrat
         for (MigrationTarget.Group group : target.groups()) {
             long offset = heard.offset(group.id(), side.name());
             if (offset < 0) {
-                throw new UserError(target + " no longer follows " + side.master().address());
+                throw new UserError(
+                        target + " no longer follows " + side.master().address());
             }
             BitSet slots = slotsByOffset.computeIfAbsent(offset, _ -> new BitSet());
             slots.or(group.slots());
             // The target's copy has the functions of the group that is listed first.
-            if (side.master().suppliesFunctions() && group.equals(target.groups().getFirst())) {
+            if (side.master().suppliesFunctions()
+                    && group.equals(target.groups().getFirst())) {
                 slots.set(KeyDigest.LIBRARY);
             }
         }
         long start = side.stream().answer().offset();
         Path all = side.files().resolveSibling(side.files().getFileName() + ".aof");
         if (!Files.exists(all)) {
-            write(side.stream().spool(), start, slotsByOffset.keySet().iterator().next(), all);
+            write(
+                    side.stream().spool(),
+                    start,
+                    slotsByOffset.keySet().iterator().next(),
+                    all);
         }
         Path changes = Files.copy(all, side.files().resolve("changes.aof"), StandardCopyOption.REPLACE_EXISTING);
         for (Map.Entry<Long, BitSet> part : slotsByOffset.entrySet()) {
@@ -198,8 +207,7 @@ public record LiveComparison(SourceAddress source, ConnectOptions access, Migrat
 
     private static void write(Spool spool, long from, long to, Path file) throws IOException, InterruptedException {
         byte[] bytes = new byte[BUFFER_BYTES];
-        try (OutputStream into = Files.newOutputStream(file, StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND)) {
+        try (OutputStream into = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             for (long at = from; at < to; ) {
                 int count = (int) Math.min(to - at, spool.read(at, bytes, 0, LOOK_MILLIS));
                 into.write(bytes, 0, count);

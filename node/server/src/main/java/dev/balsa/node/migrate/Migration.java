@@ -37,6 +37,7 @@ public final class Migration {
     private final Consumer<String> out;
     /** The appliers, keyed by the slots of their masters. */
     private final Map<String, StreamApplier> takers = new LinkedHashMap<>();
+
     private long toldNanos;
     private boolean reached;
     private boolean follows;
@@ -48,7 +49,11 @@ public final class Migration {
      * @param replace whether the target's existing keys may be deleted
      * @param out receives progress messages
      */
-    public Migration(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
+    public Migration(
+            SourceAddress source,
+            ConnectOptions access,
+            MigrationTarget target,
+            Path directory,
             boolean replace,
             Consumer<String> out) {
         this.source = source;
@@ -111,7 +116,8 @@ public final class Migration {
     /** Starts or resumes replication from every master that is not being followed. */
     private void reconcile(SourceMasters all) throws IOException, InterruptedException {
         List<SourceMaster> masters = all.ask();
-        if (!takers.isEmpty() && !masters.stream().map(SourceMaster::slots).toList().containsAll(takers.keySet())) {
+        if (!takers.isEmpty()
+                && !masters.stream().map(SourceMaster::slots).toList().containsAll(takers.keySet())) {
             throw new SourceMasters.SlotsMovedException();
         }
         IOException broken = null;
@@ -131,9 +137,14 @@ public final class Migration {
         if (broken != null) {
             throw broken;
         }
-        report("following  " + takers.values().stream().mapToLong(StreamApplier::bytesBehind).sum()
+        report("following  "
+                + takers.values().stream().mapToLong(StreamApplier::bytesBehind).sum()
                 + " bytes behind, at "
-                + String.join(" ", takers.values().stream().map(taker -> "" + taker.offset()).toList()));
+                + String.join(
+                        " ",
+                        takers.values().stream()
+                                .map(taker -> "" + taker.offset())
+                                .toList()));
     }
 
     private boolean isAtIt(SourceMaster master, StreamApplier taker) throws IOException {
@@ -163,8 +174,8 @@ public final class Migration {
         if (stream.answer().copy()) {
             return stream;
         }
-        out.accept("following  " + (master.isAlone() ? "" : master.address() + " ") + "from " + stream.answer().offset()
-                + " on, the current offset of " + target);
+        out.accept("following  " + (master.isAlone() ? "" : master.address() + " ") + "from "
+                + stream.answer().offset() + " on, the current offset of " + target);
         stream.read(directory);
         take(master, stream, at);
         return null;
@@ -178,8 +189,10 @@ public final class Migration {
             if (!name.equals(at.id())) {
                 mine.rename(at.id(), name);
             }
-            takers.put(master.slots(), new StreamApplier(master, stream, mine,
-                    new MigrationTarget.Position(name, at.offset(), at.database())));
+            takers.put(
+                    master.slots(),
+                    new StreamApplier(
+                            master, stream, mine, new MigrationTarget.Position(name, at.offset(), at.database())));
             follows = true;
         } catch (IOException | RuntimeException e) {
             stream.close();
@@ -243,7 +256,8 @@ public final class Migration {
             place = copy.run(target, id, place);
         }
         Map<String, Long> places = new LinkedHashMap<>();
-        streams.forEach((master, stream) -> places.put(master.name(stream.answer().id()), stream.answer().offset()));
+        streams.forEach((master, stream) ->
+                places.put(master.name(stream.answer().id()), stream.answer().offset()));
         target.copied(id, place, places);
     }
 

@@ -40,6 +40,7 @@ public final class MigrationTarget implements AutoCloseable {
 
     /** The given address until the first request, and then one that accepts commands on any key. */
     private String address;
+
     private final ConnectOptions access;
     private final Predicate<String> mine;
     private final List<Group> groups = new ArrayList<>();
@@ -124,8 +125,9 @@ public final class MigrationTarget implements AutoCloseable {
         }
         List<T> answers = new ArrayList<>();
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<T>> asked =
-                    groups.stream().map(group -> all.submit(() -> question.ask(group.target()))).toList();
+            List<Future<T>> asked = groups.stream()
+                    .map(group -> all.submit(() -> question.ask(group.target())))
+                    .toList();
             for (Future<T> one : asked) {
                 answers.add(one.get());
             }
@@ -192,7 +194,8 @@ public final class MigrationTarget implements AutoCloseable {
 
     /** Returns whether any group follows a source. */
     public boolean isFollowing() throws IOException {
-        return each(GroupTarget::streams).stream().anyMatch(all -> !all.getFirst().id().isEmpty());
+        return each(GroupTarget::streams).stream()
+                .anyMatch(all -> !all.getFirst().id().isEmpty());
     }
 
     /** Ends the migration and enables client writes, whichever stream the target follows. */
@@ -220,8 +223,11 @@ public final class MigrationTarget implements AutoCloseable {
     }
 
     int databases() throws IOException {
-        return ask("CONFIG", "GET", "databases") instanceof RespReply.Array(var items) && items.size() == 2
-                && items.get(1) instanceof RespReply.Bulk count ? Integer.parseInt(count.text()) : DATABASES;
+        return ask("CONFIG", "GET", "databases") instanceof RespReply.Array(var items)
+                        && items.size() == 2
+                        && items.get(1) instanceof RespReply.Bulk count
+                ? Integer.parseInt(count.text())
+                : DATABASES;
     }
 
     /** Returns whether any node is below the cluster version of the feature. */

@@ -29,8 +29,13 @@ final class OldForms {
                 words.set(2, absoluteTime(command, 2, name.equals("EXPIRE") ? SECOND : 1, came));
                 yield args(words);
             }
-            case "SETEX", "PSETEX" -> Args.of(MigrationTarget.word("SET"), command.copy(1), command.copy(3),
-                    MigrationTarget.word("PXAT"), absoluteTime(command, 2, name.equals("SETEX") ? SECOND : 1, came));
+            case "SETEX", "PSETEX" ->
+                Args.of(
+                        MigrationTarget.word("SET"),
+                        command.copy(1),
+                        command.copy(3),
+                        MigrationTarget.word("PXAT"),
+                        absoluteTime(command, 2, name.equals("SETEX") ? SECOND : 1, came));
             case "SET" -> option(command, 3, came);
             case "GETEX" -> option(command, 2, came);
             case "RESTORE" -> restore(command, came);

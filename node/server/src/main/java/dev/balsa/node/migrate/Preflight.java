@@ -74,15 +74,15 @@ public final class Preflight {
         }
         if (server.matches("(redis (8[.]([2-9]|[1-9][0-9])|9|[1-9][0-9])|valkey (9|[1-9][0-9]))[.].*")
                 && target.lacks(Feature.REDIS_8)) {
-            throw new UserError(server + " needs cluster version 3 at " + target
-                    + ": run 'balsa cluster finalize-upgrade'");
+            throw new UserError(
+                    server + " needs cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 
     private void checkIndexes(List<IndexDefinition> indexes) throws IOException {
         if (!indexes.isEmpty() && target.lacks(Feature.SEARCH)) {
-            throw new UserError("search indexes need cluster version 3 at " + target
-                    + ": run 'balsa cluster finalize-upgrade'");
+            throw new UserError(
+                    "search indexes need cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 
@@ -123,12 +123,13 @@ public final class Preflight {
             }
             // Without permission for TYPE, every value is tested.
             List<RespReply> kinds = KeyScan.allows(client, "TYPE", page.getFirst())
-                    ? KeyScan.each(master, client, "TYPE", page) : List.of();
+                    ? KeyScan.each(master, client, "TYPE", page)
+                    : List.of();
             for (int i = 0; i < page.size(); i++) {
                 String type = kinds.isEmpty() ? "" : ((RespReply.Simple) kinds.get(i)).text();
                 if (!types.contains(type)) {
-                    checkValue(page.get(i), type, KeyScan.each(master, client, "DUMP", page.subList(i, i + 1)),
-                            scratch);
+                    checkValue(
+                            page.get(i), type, KeyScan.each(master, client, "DUMP", page.subList(i, i + 1)), scratch);
                 }
             }
             keys += page.size();
@@ -157,9 +158,13 @@ public final class Preflight {
 
     private static void checkFunctions(byte[] payload, ReplicaState scratch) {
         if (payload.length > 0) {
-            String error = CrossGroupRewrite.run(scratch,
-                    Args.of(MigrationTarget.word("FUNCTION"), MigrationTarget.word("RESTORE"), payload,
-                    MigrationTarget.word("FLUSH")));
+            String error = CrossGroupRewrite.run(
+                    scratch,
+                    Args.of(
+                            MigrationTarget.word("FUNCTION"),
+                            MigrationTarget.word("RESTORE"),
+                            payload,
+                            MigrationTarget.word("FLUSH")));
             if (!error.isEmpty()) {
                 throw new UserError("the functions of the source cannot be loaded: " + error + ". Nothing has changed");
             }

@@ -41,7 +41,11 @@ public final class ScanCopy {
     private byte[] functions = {};
 
     /** @param replace whether the target's existing keys may be deleted */
-    public ScanCopy(SourceAddress source, ConnectOptions access, MigrationTarget target, boolean replace,
+    public ScanCopy(
+            SourceAddress source,
+            ConnectOptions access,
+            MigrationTarget target,
+            boolean replace,
             Consumer<String> out) {
         this.source = source;
         this.access = access;
@@ -106,13 +110,16 @@ public final class ScanCopy {
         }
         boolean first = functions.length == 0;
         functions = payload;
-        target.all(List.<byte[][]>of(new byte[][] {
-            word("FUNCTION"), word("RESTORE"), payload, word(first ? "REPLACE" : "FLUSH")}));
+        target.all(List.<byte[][]>of(
+                new byte[][] {word("FUNCTION"), word("RESTORE"), payload, word(first ? "REPLACE" : "FLUSH")}));
         return first ? 0 : 1;
     }
 
     private long pass(RespClient client, int pass) throws IOException {
-        long total = keys + KeyScan.sizes(source, client).values().stream().mapToLong(Long::longValue).sum();
+        long total = keys
+                + KeyScan.sizes(source, client).values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
         Progress progress = new Progress();
         changedKeys = 0;
         KeyScan.run(source, client, (database, page) -> {
@@ -140,8 +147,9 @@ public final class ScanCopy {
                 long millis = ((RespReply.Int) times.get(i)).value();
                 long deadline = millis < 0 ? 0 : origin + millis;
                 if (seen.isNew(hash(database, names.get(i)), hash("", payload), deadline, pass)) {
-                    commands.add(new byte[][] {word("RESTORE"), names.get(i), word("" + deadline), payload,
-                        word("REPLACE"), word("ABSTTL")});
+                    commands.add(new byte[][] {
+                        word("RESTORE"), names.get(i), word("" + deadline), payload, word("REPLACE"), word("ABSTTL")
+                    });
                 }
             }
         }
@@ -158,8 +166,8 @@ public final class ScanCopy {
             String database = Integer.toString(index);
             String cursor = "0";
             do {
-                List<RespReply> replies = target.all(List.of(RespClient.words("SELECT", database),
-                        RespClient.words("SCAN", cursor, "COUNT", KEYS_AT_ONCE)));
+                List<RespReply> replies = target.all(List.of(
+                        RespClient.words("SELECT", database), RespClient.words("SCAN", cursor, "COUNT", KEYS_AT_ONCE)));
                 List<RespReply> page = ((RespReply.Array) replies.get(1)).items();
                 cursor = ((RespReply.Bulk) page.get(0)).text();
                 List<byte[][]> commands = new ArrayList<>();
@@ -178,7 +186,9 @@ public final class ScanCopy {
 
     /** A key that has expired in the meantime does not count as a change. */
     private static long deleted(List<RespReply> replies) {
-        return replies.stream().filter(reply -> reply instanceof RespReply.Int(long one) && one == 1).count();
+        return replies.stream()
+                .filter(reply -> reply instanceof RespReply.Int(long one) && one == 1)
+                .count();
     }
 
     private static long hash(String database, byte[] bytes) {

@@ -28,7 +28,9 @@ final class SeenKeys {
             grow();
         }
         int slot = slot(name);
-        boolean same = passes[slot] != 0 && values[slot] == value && (deadline == 0) == (deadlines[slot] == 0)
+        boolean same = passes[slot] != 0
+                && values[slot] == value
+                && (deadline == 0) == (deadlines[slot] == 0)
                 && Math.abs(deadline - deadlines[slot]) < SAME_MILLIS;
         size += passes[slot] == 0 ? 1 : 0;
         names[slot] = name;

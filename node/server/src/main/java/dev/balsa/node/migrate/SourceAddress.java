@@ -27,6 +27,7 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
     /** {@link java.net.URI} rejects host names with an underscore. A database number is ignored: all are migrated. */
     private static final Pattern URL = Pattern.compile("(?i)redis(?<tls>s)?://(?:(?<user>.*)@)?"
             + "(?<host>[\\w.-]+|\\[[0-9a-f:.]+])(?::(?<port>[0-9]{1,5}))?(?:/[0-9]*)?");
+
     private static final int PORT_MAX = 65_535;
 
     /** @throws UserError if the text is not a valid address */
@@ -42,13 +43,17 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
         if (!matches || port > PORT_MAX || user.matches(".*%(?![0-9a-fA-F]{2}).*")) {
             throw new UserError("invalid Redis address: use redis://host:port, or rediss:// for TLS");
         }
-        return new SourceAddress(url.group("host"), port,
-                URLDecoder.decode(user.replace("+", "%2B"), StandardCharsets.UTF_8), url.group("tls") != null);
+        return new SourceAddress(
+                url.group("host"),
+                port,
+                URLDecoder.decode(user.replace("+", "%2B"), StandardCharsets.UTF_8),
+                url.group("tls") != null);
     }
 
     /** Returns the address of a Balsa cluster that serves as a source. */
     public static SourceAddress of(Endpoint at) {
-        return new SourceAddress(at.host(), at.port(), at.access().user(), at.access().tls() != null);
+        return new SourceAddress(
+                at.host(), at.port(), at.access().user(), at.access().tls() != null);
     }
 
     /** Connects and logs in. A refusal names the source, because the target has credentials, too. */
@@ -68,7 +73,8 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
 
     /** Returns an error of the source with its remedy. */
     UserError refusal(String error) {
-        String remedy = error.matches("(WRONGPASS|NOAUTH) .*") ? " Check " + PASSWORD + " and the user in the address"
+        String remedy = error.matches("(WRONGPASS|NOAUTH) .*")
+                ? " Check " + PASSWORD + " and the user in the address"
                 : error.startsWith("NOPERM") ? ". Grant the ACL permissions listed in docs/guides/migrate.md" : "";
         return new UserError("the source " + this + " replied: " + error + remedy);
     }

@@ -25,6 +25,7 @@ public final class SourceLink implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
     /** The read timeout. A live master sends a PING every ten seconds. */
     private static final int SILENCE_MILLIS = 60_000;
+
     private static final int BUFFER_BYTES = 256 << 10;
     private static final int LINE_BYTES_MAX = 1 << 16;
     private static final int MARK_BYTES = 40;
@@ -55,7 +56,8 @@ public final class SourceLink implements AutoCloseable {
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
             out = new BufferedOutputStream(socket.getOutputStream());
             if (!access.password().isEmpty()) {
-                String[] words = access.user().isEmpty() ? new String[] {"AUTH", access.password()}
+                String[] words = access.user().isEmpty()
+                        ? new String[] {"AUTH", access.password()}
                         : new String[] {"AUTH", access.user(), access.password()};
                 good(ask(words));
             }
@@ -124,8 +126,8 @@ public final class SourceLink implements AutoCloseable {
         String line = id.isEmpty() ? ask("PSYNC", "?", "-1") : ask("PSYNC", id, Long.toString(offset + 1));
         String[] words = good(line).split(" ", -1);
         if (words[0].equals("+CONTINUE")) {
-            return new Answer(false, words.length > 1 ? words[1] : id,
-                    words.length > 2 ? Long.parseLong(words[2]) : offset);
+            return new Answer(
+                    false, words.length > 1 ? words[1] : id, words.length > 2 ? Long.parseLong(words[2]) : offset);
         }
         if (!words[0].equals("+FULLRESYNC") || words.length < 3) {
             throw new UserError("the source does not allow replication: " + line);

@@ -23,6 +23,7 @@ final class SourceMasters implements AutoCloseable {
     private final ConnectOptions access;
     /** All known nodes, so that another can be queried if the first one is down. */
     private final SequencedSet<SourceAddress> nodes = new LinkedHashSet<>();
+
     private @Nullable RespClient client;
     private SourceAddress asked;
     private boolean alone;
@@ -122,8 +123,10 @@ final class SourceMasters implements AutoCloseable {
                 SourceAddress node = address(((RespReply.Array) parts.get(i)).items());
                 nodes.add(node);
                 if (i == 2) {
-                    found.computeIfAbsent(node, _ -> new BitSet()).set((int) ((RespReply.Int) parts.get(0)).value(),
-                            (int) ((RespReply.Int) parts.get(1)).value() + 1);
+                    found.computeIfAbsent(node, _ -> new BitSet())
+                            .set(
+                                    (int) ((RespReply.Int) parts.get(0)).value(),
+                                    (int) ((RespReply.Int) parts.get(1)).value() + 1);
                 }
             }
         }
@@ -135,8 +138,11 @@ final class SourceMasters implements AutoCloseable {
     /** If a node does not know its own address, the address at which it was queried is used. */
     private SourceAddress address(List<RespReply> node) {
         String host = text(node.get(0));
-        return new SourceAddress(host.isEmpty() || host.equals("?") ? asked.host() : host,
-                (int) ((RespReply.Int) node.get(1)).value(), given.user(), given.tls());
+        return new SourceAddress(
+                host.isEmpty() || host.equals("?") ? asked.host() : host,
+                (int) ((RespReply.Int) node.get(1)).value(),
+                given.user(),
+                given.tls());
     }
 
     /** @throws UserError if slots are being migrated; each master reports only its own migrations */

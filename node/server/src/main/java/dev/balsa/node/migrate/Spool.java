@@ -25,6 +25,7 @@ public final class Spool implements AutoCloseable {
     private final byte[] memory = new byte[MEMORY_BYTES];
     /** The stream offsets at which the memory buffer starts, the file starts, and the data ends. */
     private long begin;
+
     private long first;
     private long end;
     private @Nullable IOException broken;

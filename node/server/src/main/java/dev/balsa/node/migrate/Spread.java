@@ -22,6 +22,7 @@ final class Spread implements AutoCloseable {
     private final byte[] groupOf = new byte[Slots.COUNT];
     /** The initial offset of each group. */
     private final long[] had;
+
     private long end;
     private int database;
 
@@ -33,7 +34,8 @@ final class Spread implements AutoCloseable {
             byte number = (byte) i;
             groups.get(i).slots().stream().forEach(slot -> groupOf[slot] = number);
             batches.add(new ChangeBatch(groups.get(i).target(), id, offset));
-            had[i] = groups.size() == 1 ? offset : groups.get(i).target().where().offset();
+            had[i] =
+                    groups.size() == 1 ? offset : groups.get(i).target().where().offset();
         }
         crossing = new CrossGroupRewrite();
     }
@@ -106,7 +108,9 @@ final class Spread implements AutoCloseable {
     private void splitWithExpiry(long newEnd, int newDatabase, Args command) {
         add(newEnd, newDatabase);
         List<byte[]> options = IntStream.range(keys.getLast() + 2, command.count())
-                .filter(i -> !command.is(i, "NX") && !command.is(i, "XX")).mapToObj(command::copy).toList();
+                .filter(i -> !command.is(i, "NX") && !command.is(i, "XX"))
+                .mapToObj(command::copy)
+                .toList();
         keys.stream().collect(Collectors.groupingBy(key -> group(command, key))).forEach((group, own) -> {
             List<byte[]> part =
                     new ArrayList<>(List.of(MigrationTarget.word("MSETEX"), MigrationTarget.word("" + own.size())));
@@ -128,9 +132,11 @@ final class Spread implements AutoCloseable {
             byte[] name = command.copy(key);
             int group = group(command, key);
             done |= had[group] >= newEnd;
-            values.add(new CrossGroupRewrite.Value(name, groups.get(group).target().value(newDatabase, name)));
+            values.add(
+                    new CrossGroupRewrite.Value(name, groups.get(group).target().value(newDatabase, name)));
         }
-        for (CrossGroupRewrite.Change change : crossing.run(newDatabase, command, values, done).reversed()) {
+        for (CrossGroupRewrite.Change change :
+                crossing.run(newDatabase, command, values, done).reversed()) {
             int group = groupOf[Slots.slot(change.key(), 0, change.key().length)];
             batches.get(group).add(newEnd - 1, change.database(), change.command());
             batches.get(group).reach(newEnd, newDatabase);

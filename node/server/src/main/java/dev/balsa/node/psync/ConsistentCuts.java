@@ -110,10 +110,12 @@ public final class ConsistentCuts {
         GroupEffects group = effects.getFirst();
         stream.hold(group);
         long asked = System.currentTimeMillis();
-        GroupEffects.Applied last = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        GroupEffects.Applied last =
+                group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         // The log time is in the future after a clock has been set back.
         long millis = Math.min(Math.max(asked, last.logMillis()), System.currentTimeMillis());
-        return hasAllGroups() ? stream.mark(Map.of(group, last.index()), what(millis, Map.of(group.id(), last.index())))
+        return hasAllGroups()
+                ? stream.mark(Map.of(group, last.index()), what(millis, Map.of(group.id(), last.index())))
                 : -1;
     }
 
@@ -124,8 +126,10 @@ public final class ConsistentCuts {
     }
 
     private static String what(long millis, Map<Integer, Long> last) {
-        return millis + last.entrySet().stream().map(group -> group.getKey() + "=" + group.getValue())
-                .collect(Collectors.joining(",", ":", ""));
+        return millis
+                + last.entrySet().stream()
+                        .map(group -> group.getKey() + "=" + group.getValue())
+                        .collect(Collectors.joining(",", ":", ""));
     }
 
     private long ofAll() {
@@ -142,7 +146,9 @@ public final class ConsistentCuts {
             return -1;
         }
         for (GroupEffects group : effects) {
-            var _ = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+            var _ = group.catchUp()
+                    .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         }
         Map<Object, Long> last = new HashMap<>();
         TreeMap<Integer, Long> told = new TreeMap<>();
@@ -155,25 +161,32 @@ public final class ConsistentCuts {
     }
 
     private static boolean isTorn(List<WriteHold.Position> stands) {
-        Set<Long> lent = stands.stream().flatMap(stand -> stand.prepared().stream()).collect(Collectors.toSet());
+        Set<Long> lent =
+                stands.stream().flatMap(stand -> stand.prepared().stream()).collect(Collectors.toSet());
         return stands.stream().anyMatch(stand -> !Collections.disjoint(lent, stand.committed()));
     }
 
     /** Queries the leaders for the position of each group. */
     private List<WriteHold.Position> positions(long holdMillis, boolean settlementsOnly) {
-        Args question = settlementsOnly ? InternalCommand.PAUSE_WRITES.args(holdMillis, "SETTLEMENTS")
+        Args question = settlementsOnly
+                ? InternalCommand.PAUSE_WRITES.args(holdMillis, "SETTLEMENTS")
                 : InternalCommand.PAUSE_WRITES.args(holdMillis);
         List<CompletableFuture<List<WriteHold.Position>>> answers = new ArrayList<>();
         Set<String> asked = new LinkedHashSet<>();
         for (GroupEffects group : effects) {
             ClusterMap.Node leader = others.leaders().leader(group.id());
             if (leader != null && asked.add(leader.id())) {
-                answers.add(leader.id().equals(others.self()) ? hold.hold(holdMillis, settlementsOnly)
-                        : others.ask().apply(leader.clusterAddress(), question).thenApply(WriteHold::read));
+                answers.add(
+                        leader.id().equals(others.self())
+                                ? hold.hold(holdMillis, settlementsOnly)
+                                : others.ask()
+                                        .apply(leader.clusterAddress(), question)
+                                        .thenApply(WriteHold::read));
             }
         }
         return answers.stream()
-                .flatMap(answer -> answer.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join().stream()).toList();
+                .flatMap(answer -> answer.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join().stream())
+                .toList();
     }
 
     private static Map<Integer, Long> indexes(List<WriteHold.Position> stands) {

@@ -103,10 +103,13 @@ final class DialectFilter {
         if (args.is(0, "XTRIM") && args.is(args.count() - 1, "ACKED")) {
             return NOTHING;
         }
-        Args replacement = args.is(0, "XCFGSET") || args.is(0, "XIDMPRECORD") ? NOTHING
-                : args.is(0, "XNACK") ? claim()
-                : args.is(0, "RESTORE") && DumpPayload.hasStreamExtensions(args.array(), args.offset(3)) ? restore()
-                : null;
+        Args replacement = args.is(0, "XCFGSET") || args.is(0, "XIDMPRECORD")
+                ? NOTHING
+                : args.is(0, "XNACK")
+                        ? claim()
+                        : args.is(0, "RESTORE") && DumpPayload.hasStreamExtensions(args.array(), args.offset(3))
+                                ? restore()
+                                : null;
         if (replacement != null) {
             lost.accept(RdbDialect.STREAM_EXTENSIONS);
         }
@@ -115,8 +118,20 @@ final class DialectFilter {
 
     // XNACK key group SILENT IDS 1 id RETRYCOUNT count [FORCE FORCE]; without FORCE the entry is deleted.
     private Args claim() {
-        return !args.is(args.count() - 1, "FORCE") ? NOTHING : Args.of("XCLAIM", args.text(1), args.text(2), "", "0",
-                args.text(6), "TIME", "0", "RETRYCOUNT", args.text(8), "FORCE");
+        return !args.is(args.count() - 1, "FORCE")
+                ? NOTHING
+                : Args.of(
+                        "XCLAIM",
+                        args.text(1),
+                        args.text(2),
+                        "",
+                        "0",
+                        args.text(6),
+                        "TIME",
+                        "0",
+                        "RETRYCOUNT",
+                        args.text(8),
+                        "FORCE");
     }
 
     private Args restore() {

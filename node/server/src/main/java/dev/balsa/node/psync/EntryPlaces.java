@@ -17,6 +17,7 @@ final class EntryPlaces {
     private final ArrayDeque<Place> places = new ArrayDeque<>();
     /** For each writer, the last known index whose effects are not retained. */
     private final IdentityHashMap<Object, Long> gone = new IdentityHashMap<>();
+
     private final IdentityHashMap<Object, Place> newest = new IdentityHashMap<>();
 
     /** The range of one entry's effects. */
@@ -81,7 +82,8 @@ final class EntryPlaces {
     }
 
     /** Returns the ranges of the entries after these indexes, in stream order, or null if some are not retained. */
-    @Nullable List<Place> after(Map<Object, Long> last) {
+    @Nullable
+    List<Place> after(Map<Object, Long> last) {
         for (Map.Entry<Object, Long> one : last.entrySet()) {
             if (gone.getOrDefault(one.getKey(), UNKNOWN) > one.getValue()) {
                 return null;

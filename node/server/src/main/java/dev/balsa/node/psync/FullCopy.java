@@ -68,11 +68,15 @@ final class FullCopy {
                 try (Replica.View view = left.remove()) {
                     FileChannel file = open(place);
                     files.add(file);
-                    RdbWriter.write(view.state().data(), file, RdbSaveOptions
-                            .plain(System.currentTimeMillis() / 1000, view.usedBytes())
-                            .withFields(AuxFields.of(sources))
-                            .withDialect(readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost)))
-                            .withProgress(new Pace(file, place.bytesPerSecondMax(), view.urgent())));
+                    RdbWriter.write(
+                            view.state().data(),
+                            file,
+                            RdbSaveOptions.plain(System.currentTimeMillis() / 1000, view.usedBytes())
+                                    .withFields(AuxFields.of(sources))
+                                    .withDialect(
+                                            readers.getFirst().dialect(),
+                                            lost -> readers.forEach(one -> one.lost(lost)))
+                                    .withProgress(new Pace(file, place.bytesPerSecondMax(), view.urgent())));
                     file.position(0);
                 }
             }
@@ -80,8 +84,7 @@ final class FullCopy {
                 FileChannel whole = open(place);
                 TreeMap<Integer, FileChannel> parts = new TreeMap<>();
                 files.forEach(file -> parts.put(parts.size(), file));
-                RdbMerge.write(parts, SlotStates.OWNERSHIP, sources, whole,
-                        new Pace(whole, place.bytesPerSecondMax()));
+                RdbMerge.write(parts, SlotStates.OWNERSHIP, sources, whole, new Pace(whole, place.bytesPerSecondMax()));
                 files.add(whole);
             }
             return new FullCopy(files.removeLast(), changes, readers.size());
@@ -98,7 +101,9 @@ final class FullCopy {
         try {
             FileChannel file = open(place);
             try {
-                RdbWriter.writeFunctions(views.getFirst().state().data(), file,
+                RdbWriter.writeFunctions(
+                        views.getFirst().state().data(),
+                        file,
                         RdbSaveOptions.plain(System.currentTimeMillis() / 1000, 0));
                 return new FullCopy(file, new byte[0], readers);
             } catch (IOException | RuntimeException e) {
@@ -112,7 +117,8 @@ final class FullCopy {
 
     /** Encodes the groups' offsets in the streams of a migration's source, so that the copy can be compared with it. */
     private static SequencedMap<String, byte[]> sources(List<Replica.View> views) {
-        String all = views.stream().filter(view -> view.state().section(SourcePosition.FIELD).length > 0)
+        String all = views.stream()
+                .filter(view -> view.state().section(SourcePosition.FIELD).length > 0)
                 .map(view -> view.group() + " "
                         + new String(view.state().section(SourcePosition.FIELD), StandardCharsets.US_ASCII))
                 .collect(Collectors.joining(","));

@@ -45,10 +45,12 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
     private boolean untold;
     /** The reason why the current entry disconnects the Redis replicas; null if it does not. */
     private @Nullable String redisCut;
+
     private @Nullable OwnershipTransfer ownershipTransfer;
     private int slotsVersion;
     /** The slots that the group served, and the attempts that it had completed, at {@link #slotsVersion}. */
     private BitSet served = new BitSet();
+
     private Map<Integer, Long> owned = Map.of();
     private volatile boolean hasSlots;
     private volatile SharedMap newestMap = SharedMap.NONE;
@@ -121,18 +123,22 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
 
     /** Completes once the stream has received all entries committed so far. Any thread. */
     CompletableFuture<Applied> catchUp() {
-        return group.newest(state -> state.cluster().map()).thenApplyAsync(map -> {
-            newestMap = map;
-            long last = group.appliedIndex();
-            stream.assignIndex(this, last);
-            return new Applied(last, group.logMillis());
-        }, group.loop());
+        return group.newest(state -> state.cluster().map())
+                .thenApplyAsync(
+                        map -> {
+                            newestMap = map;
+                            long last = group.appliedIndex();
+                            stream.assignIndex(this, last);
+                            return new Applied(last, group.logMillis());
+                        },
+                        group.loop());
     }
 
     /** Returns the groups in this group's copy of the cluster map at the last {@link #catchUp}. */
     Stream<Integer> knownGroups() {
         byte[] map = newestMap.bytes();
-        return map.length == 0 ? Stream.empty()
+        return map.length == 0
+                ? Stream.empty()
                 : ClusterMapCodec.decode(map).groups().stream().map(ClusterMap.Group::id);
     }
 

@@ -34,7 +34,8 @@ final class HeldEffects {
             return effects;
         }
 
-        @Nullable OwnershipTransfer ownershipTransfer() {
+        @Nullable
+        OwnershipTransfer ownershipTransfer() {
             return ownershipTransfer;
         }
 
@@ -73,9 +74,11 @@ final class HeldEffects {
     }
 
     /** Removes and returns the oldest entry, or returns null if it must wait. */
-    @Nullable Entry poll(Map<Integer, Long> fences) {
+    @Nullable
+    Entry poll(Map<Integer, Long> fences) {
         Entry oldest = entries.peekFirst();
-        if (oldest == null || oldest.paused
+        if (oldest == null
+                || oldest.paused
                 || oldest.ownershipTransfer != null && !oldest.ownershipTransfer.isReady(fences)) {
             return null;
         }

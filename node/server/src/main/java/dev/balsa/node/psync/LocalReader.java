@@ -29,6 +29,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     private @Nullable FullCopy copy;
     /** The changes that precede this reader's offset in the stream. */
     private byte[] before = {};
+
     private int beforeRead;
     private volatile long from;
     private volatile long position;

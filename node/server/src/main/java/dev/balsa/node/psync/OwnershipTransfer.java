@@ -14,7 +14,7 @@ import java.util.Map;
 record OwnershipTransfer(int group, long fenced, Map<Integer, Long> awaited) {
     /** @param fences by group, the highest attempt whose fence is in the stream */
     boolean isReady(Map<Integer, Long> fences) {
-        return awaited.entrySet().stream().allMatch(source -> fences.getOrDefault(source.getKey(), 0L)
-                >= source.getValue());
+        return awaited.entrySet().stream()
+                .allMatch(source -> fences.getOrDefault(source.getKey(), 0L) >= source.getValue());
     }
 }

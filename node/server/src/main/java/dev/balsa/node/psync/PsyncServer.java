@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 public final class PsyncServer {
     private static final Logger LOG = LoggerFactory.getLogger(PsyncServer.class);
     private static final AttributeKey<RedisReplicaLink.Greeting> GREETING = AttributeKey.valueOf("balsa-greeting");
-    private static final String BY_PROXY = "ERR PSYNC is served by nodes, not by a proxy. Replicate from one of the"
-            + " nodes.";
+    private static final String BY_PROXY =
+            "ERR PSYNC is served by nodes, not by a proxy. Replicate from one of the" + " nodes.";
     private static final long TIMEOUT_SECONDS = 5;
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int ATTEMPTS_PER_WARNING = 600;
@@ -71,8 +71,13 @@ public final class PsyncServer {
      * @param others the leaders of the groups, and the means to query them
      * @param history hex digits that change when a recovery from a lost quorum may have replaced log entries
      */
-    public PsyncServer(ReplicaRegistry groups, NodeConfig config, Settings settings, Supplier<Frontend> frontend,
-            ConsistentCuts.Others others, String history) {
+    public PsyncServer(
+            ReplicaRegistry groups,
+            NodeConfig config,
+            Settings settings,
+            Supplier<Frontend> frontend,
+            ConsistentCuts.Others others,
+            String history) {
         this.stream = new ReplicationBacklog(history);
         this.groups = groups;
         this.frontend = frontend;
@@ -109,7 +114,10 @@ public final class PsyncServer {
         synchronized (this) {
             waiting.stream().filter(follower -> !all.contains(follower)).forEach(all::add);
         }
-        return all.stream().map(StreamReader::state).filter(state -> !state.isEmpty()).toList();
+        return all.stream()
+                .map(StreamReader::state)
+                .filter(state -> !state.isEmpty())
+                .toList();
     }
 
     private void groupAdded(Replica group) {
@@ -130,7 +138,8 @@ public final class PsyncServer {
     private void groupRemoved(Replica group) {
         synchronized (cuts) {
             synchronized (this) {
-                for (GroupEffects gone : effects.stream().filter(one -> one.id() == group.id()).toList()) {
+                for (GroupEffects gone :
+                        effects.stream().filter(one -> one.id() == group.id()).toList()) {
                     effects.remove(gone);
                     gone.end();
                     if (!gone.isFinished()) {
@@ -195,7 +204,8 @@ public final class PsyncServer {
 
     private synchronized void standBy(boolean keeps) {
         // Without all groups, this node cannot continue another node's backup log.
-        boolean wanted = keeps && Placement.missing(others.leaders().map(), others.self()).isEmpty();
+        boolean wanted = keeps
+                && Placement.missing(others.leaders().map(), others.self()).isEmpty();
         stream.standBy(wanted);
         StandBy now = standBy;
         if (wanted && (now == null || !now.isOpen())) {
@@ -219,7 +229,9 @@ public final class PsyncServer {
                 }
                 try {
                     // Otherwise a lagging group could later emit entries that precede these indexes.
-                    var _ = group.catchUp().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+                    var _ = group.catchUp()
+                            .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                            .join();
                 } catch (CompletionException e) {
                     throw new IOException("group " + group.id() + " has no leader", e);
                 }
@@ -281,7 +293,9 @@ public final class PsyncServer {
                     greeting.functionsOnly = !value.isEmpty();
                 }
                 default -> {
-                    call.reply().error("ERR Unrecognized REPLCONF option: " + call.args().cText(i));
+                    call.reply()
+                            .error("ERR Unrecognized REPLCONF option: "
+                                    + call.args().cText(i));
                     return;
                 }
             }
@@ -378,8 +392,10 @@ public final class PsyncServer {
         }
         writes = true;
         StreamReader first = waiting.getFirst();
-        return waiting.stream().filter(follower -> follower.dialect() == first.dialect()
-                && follower.needsFunctionsOnly() == first.needsFunctionsOnly()).toList();
+        return waiting.stream()
+                .filter(follower -> follower.dialect() == first.dialect()
+                        && follower.needsFunctionsOnly() == first.needsFunctionsOnly())
+                .toList();
     }
 
     private void copy() {
@@ -388,8 +404,10 @@ public final class PsyncServer {
             try {
                 if (!serve(those)) {
                     if (++attempts % ATTEMPTS_PER_WARNING == 0) {
-                        LOG.warn("a full copy for PSYNC or a backup still waits for a script, a snapshot or a slot"
-                                + " migration, after {} attempts", attempts);
+                        LOG.warn(
+                                "a full copy for PSYNC or a backup still waits for a script, a snapshot or a slot"
+                                        + " migration, after {} attempts",
+                                attempts);
                     }
                     LockSupport.parkNanos(AGAIN_NANOS);
                     continue;
@@ -415,7 +433,8 @@ public final class PsyncServer {
         List<StreamReader> copied = new ArrayList<>(those);
         copied.removeIf(StreamReader::takesChanges);
         those.stream().filter(StreamReader::takesChanges).forEach(follower -> follower.goOn(id));
-        List<StreamReader> still = copied.stream().filter(StreamReader::needsSnapshotOnly).toList();
+        List<StreamReader> still =
+                copied.stream().filter(StreamReader::needsSnapshotOnly).toList();
         byte[] changes = {};
         if (!still.isEmpty()) {
             long from = still.getFirst().position();
@@ -433,7 +452,8 @@ public final class PsyncServer {
             views.forEach(Replica.View::close);
             return true;
         }
-        FullCopy copy = copied.getFirst().needsFunctionsOnly() ? FullCopy.writeFunctions(views, place, copied.size())
+        FullCopy copy = copied.getFirst().needsFunctionsOnly()
+                ? FullCopy.writeFunctions(views, place, copied.size())
                 : FullCopy.write(views, changes, place, copied);
         copied.forEach(follower -> follower.begin(copy, id));
         return true;
@@ -487,7 +507,8 @@ public final class PsyncServer {
             cuts.tick();
         }
         synchronized (this) {
-            waiting.stream().filter(follower -> !stream.followers().contains(follower))
+            waiting.stream()
+                    .filter(follower -> !stream.followers().contains(follower))
                     .forEach(follower -> follower.tick(timeoutNanos));
         }
     }
@@ -497,8 +518,8 @@ public final class PsyncServer {
         if (!writes || copying || !stream.followers().isEmpty()) {
             return writes;
         }
-        boolean kept = leftAt >= 0 && stream.has(leftAt)
-                && (keptNanos == 0 || System.nanoTime() - leftNanos < keptNanos);
+        boolean kept =
+                leftAt >= 0 && stream.has(leftAt) && (keptNanos == 0 || System.nanoTime() - leftNanos < keptNanos);
         if (!kept) {
             writes = false;
             leftAt = -1;

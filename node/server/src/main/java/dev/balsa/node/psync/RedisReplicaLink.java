@@ -41,6 +41,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private static final int PIECE_BYTES = 64 << 10;
     /** After this many pieces, the link yields the loop. */
     private static final int PIECES_AT_ONCE = 16;
+
     private static final int HEARD_BYTES_MAX = 64 << 10;
 
     /** The options that the replica has sent with REPLCONF. */
@@ -65,11 +66,16 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             if (port == 0 || copyOnly || keeps || !answers) {
                 return RdbDialect.REDIS_8_8;
             }
-            RdbDialect inferred = version.matches("(9|[1-9][0-9]+)[.].*") ? RdbDialect.VALKEY_9
+            RdbDialect inferred = version.matches("(9|[1-9][0-9]+)[.].*")
+                    ? RdbDialect.VALKEY_9
                     : redis8 ? RdbDialect.REDIS_7_4 : RdbDialect.REDIS_7_0;
             // Valkey states its version; Redis does not.
-            return !version.isEmpty() ? inferred : Arrays.stream(RdbDialect.values())
-                    .filter(dialect -> dialect.text().equals(configured)).findFirst().orElse(inferred);
+            return !version.isEmpty()
+                    ? inferred
+                    : Arrays.stream(RdbDialect.values())
+                            .filter(dialect -> dialect.text().equals(configured))
+                            .findFirst()
+                            .orElse(inferred);
         }
     }
 
@@ -91,6 +97,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     /** True until the replica has acknowledged the copy. */
     private volatile boolean loading;
+
     private volatile long position;
     private volatile long acknowledged;
     private volatile long heardNanos = System.nanoTime();
@@ -98,7 +105,11 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private long softSinceNanos;
 
     /** @param gone called when the connection has closed */
-    RedisReplicaLink(Channel channel, ReplicationBacklog stream, Greeting greeting, RdbDialect dialect,
+    RedisReplicaLink(
+            Channel channel,
+            ReplicationBacklog stream,
+            Greeting greeting,
+            RdbDialect dialect,
             Consumer<StreamReader> gone) {
         this.dialect = dialect;
         filter = dialect == RdbDialect.REDIS_8_8 ? null : new DialectFilter(dialect, this::lost);
@@ -118,8 +129,12 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     @Override
     public void lost(String feature) {
         if (losses.add(feature)) {
-            LOG.warn("{} receives its data without {}, which the dialect {} lacks. If it is a newer Redis, set"
-                    + " repl-dialect and restart its replication", this, feature, dialect.text());
+            LOG.warn(
+                    "{} receives its data without {}, which the dialect {} lacks. If it is a newer Redis, set"
+                            + " repl-dialect and restart its replication",
+                    this,
+                    feature,
+                    dialect.text());
         }
     }
 
@@ -183,8 +198,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     @Override
     public void begin(FullCopy of, String id) {
-        String line = (greeting.answers ? "+FULLRESYNC " + id + " " + position + "\r\n" : "")
-                + "$" + of.length() + "\r\n";
+        String line =
+                (greeting.answers ? "+FULLRESYNC " + id + " " + position + "\r\n" : "") + "$" + of.length() + "\r\n";
         channel.eventLoop().execute(() -> {
             if (!isOpen()) {
                 of.release();
@@ -218,7 +233,10 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     }
 
     private void begin(String line) {
-        LOG.info("{} is replicating from offset {}{}", this, position,
+        LOG.info(
+                "{} is replicating from offset {}{}",
+                this,
+                position,
                 copy == null ? "" : ", after a full copy of " + copy.length() + " bytes");
         write(line);
         begun = true;
@@ -248,7 +266,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     @Override
     public String state() {
         long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - heardNanos) : 0;
-        String at = String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "");
+        String at =
+                String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "");
         return "ip=" + (greeting.host.isEmpty() ? at : greeting.host) + ",port=" + greeting.port + ",state="
                 + (!begun ? "wait_bgsave" : copy != null || loading ? "send_bulk" : "online") + ",offset="
                 + acknowledged + ",lag=" + lag
@@ -286,7 +305,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         ByteBuf piece = channel.alloc().ioBuffer(PIECE_BYTES);
         FullCopy of = copy;
         long from = position;
-        int bytes = of == null ? stream.read(from, piece, PIECE_BYTES)
+        int bytes = of == null
+                ? stream.read(from, piece, PIECE_BYTES)
                 : of.read(copied, piece, PIECE_BYTES, greeting.keeps);
         if (bytes > 0) {
             if (of == null) {

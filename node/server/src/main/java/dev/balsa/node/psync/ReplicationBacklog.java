@@ -34,6 +34,7 @@ final class ReplicationBacklog {
     static final int FENCE_TIMEOUT_SECONDS = 15;
     /** The hard limit on retained data, regardless of the configured limits. */
     private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
     private static final int PIECE_BYTES = 64 << 10;
     private static final int SPARE_PIECES_MAX = 16;
     private static final int ID_BYTES = 20;
@@ -48,10 +49,12 @@ final class ReplicationBacklog {
     private final IdentityHashMap<Object, HeldEffects> held = new IdentityHashMap<>();
     /** By group, the highest migration attempt whose fence is in the stream. */
     private final Map<Integer, Long> fences = new HashMap<>();
+
     private final EntryPlaces places = new EntryPlaces();
     private final List<byte[]> pieces = new ArrayList<>();
     /** Pieces are reused, because the garbage collector would copy each new one. */
     private final List<byte[]> spare = new ArrayList<>();
+
     private final String idPrefix;
     private String id;
     private long first;
@@ -60,6 +63,7 @@ final class ReplicationBacklog {
     private long marked;
     /** The offset after the last marker that Redis ignores; {@link #MARKER_HELD} while that marker may be held. */
     private long redisFrom;
+
     private int generation;
     private volatile boolean stoodBy;
 
@@ -326,7 +330,8 @@ final class ReplicationBacklog {
     synchronized long release(Collection<StreamReader> waiting, int since) {
         long place = end;
         // Effects that wait for an ownership transfer are already in the views, and would be applied twice.
-        boolean exact = since == generation && !awaitsOwnershipTransfer()
+        boolean exact = since == generation
+                && !awaitsOwnershipTransfer()
                 && (place >= redisFrom || waiting.stream().allMatch(StreamReader::takesChanges));
         if (exact) {
             waiting.forEach(follower -> follower.startsAt(place));
@@ -357,7 +362,8 @@ final class ReplicationBacklog {
 
     /** Attempts a partial resynchronization. Returns false if the offset is not retained or the ID differs. */
     synchronized boolean goesOn(StreamReader follower, String of, long place) {
-        boolean here = of.equals(id) && place >= (follower.takesChanges() ? first : Math.max(first, redisFrom))
+        boolean here = of.equals(id)
+                && place >= (follower.takesChanges() ? first : Math.max(first, redisFrom))
                 && place <= end;
         if (here) {
             follower.startsAt(place);
@@ -380,7 +386,9 @@ final class ReplicationBacklog {
         List<StreamReader> lost;
         synchronized (this) {
             redisFrom = held.isEmpty() ? end : MARKER_HELD;
-            lost = followers.stream().filter(follower -> !follower.takesChanges()).toList();
+            lost = followers.stream()
+                    .filter(follower -> !follower.takesChanges())
+                    .toList();
             followers.removeAll(lost);
         }
         lost.forEach(follower -> follower.cut(why));

@@ -71,12 +71,20 @@ final class WriteHold {
             throw new IllegalStateException(
                     "a node cannot pause writes, probably because it runs another release: " + reply);
         }
-        return items.stream().map(item -> {
-            List<Long> all = ((RespReply.Array) item).items().stream().map(n -> ((RespReply.Int) n).value()).toList();
-            int settledAt = 3 + all.get(2).intValue();
-            return new Position(all.get(0).intValue(), all.get(1), Set.copyOf(all.subList(3, settledAt)),
-                    Set.copyOf(all.subList(settledAt, all.size())));
-        }).toList();
+        return items.stream()
+                .map(item -> {
+                    List<Long> all = ((RespReply.Array) item)
+                            .items().stream()
+                                    .map(n -> ((RespReply.Int) n).value())
+                                    .toList();
+                    int settledAt = 3 + all.get(2).intValue();
+                    return new Position(
+                            all.get(0).intValue(),
+                            all.get(1),
+                            Set.copyOf(all.subList(3, settledAt)),
+                            Set.copyOf(all.subList(settledAt, all.size())));
+                })
+                .toList();
     }
 
     /**
@@ -100,8 +108,11 @@ final class WriteHold {
             } else if (settlementsOnly && held.contains(group)) {
                 group.resumeWrites();
             }
-            stands.add(quiet.thenCompose(_ -> newest(group)).thenCompose(index -> group.between(now ->
-                    new Position(group.id(), index, now.transactions().preparedTerms().keySet(),
+            stands.add(quiet.thenCompose(_ -> newest(group))
+                    .thenCompose(index -> group.between(now -> new Position(
+                            group.id(),
+                            index,
+                            now.transactions().preparedTerms().keySet(),
                             Set.copyOf(now.transactions().committed().keySet())))));
         }
         CompletableFuture<List<Position>> all = CompletableFuture.allOf(stands.toArray(CompletableFuture[]::new))

@@ -36,7 +36,8 @@ interface Host {
         }
 
         private static boolean isCurrent(GroupStatus raft) {
-            return raft.problem() == null && raft.appliedIndex() >= raft.committedIndex()
+            return raft.problem() == null
+                    && raft.appliedIndex() >= raft.committedIndex()
                     && raft.followers().stream().allMatch(follower -> !follower.alive() || follower.isUpToDate());
         }
 
@@ -52,7 +53,9 @@ interface Host {
 
         @Override
         public long entries() {
-            return node.state().groups().stream().mapToLong(group -> group.raft().lastIndex()).sum();
+            return node.state().groups().stream()
+                    .mapToLong(group -> group.raft().lastIndex())
+                    .sum();
         }
     }
 

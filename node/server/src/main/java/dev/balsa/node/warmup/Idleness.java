@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 final class Idleness {
     /** More requests and log entries than this in one second are traffic. Fewer may be health checks. */
     private static final int PER_SECOND_MAX = 20;
+
     private static final long LOOK_MILLIS = 25;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -81,23 +81,40 @@ final class ScratchCluster implements AutoCloseable {
 
     private NodeConfig config(Shape shape, Path directory, ClusterMap.Node self, List<ClusterMap.Node> members) {
         List<String> words = new ArrayList<>(List.of(
-                "--dir", directory.resolve(self.id()).toString(),
-                "--bind", HOST,
-                "--port", Integer.toString(self.port()),
-                "--raft-port", Integer.toString(self.raftPort()),
-                "--requirepass", password,
-                "--cluster-secret", password,
-                "--groups", Integer.toString(shape.groups()),
-                "--io-transport", shape.transport().toString(),
-                "--maxclients", "200",
-                "--dbfilename", "",
-                "--disk-reserve-bytes", "0",
-                "--arena-max-bytes", "256mb",
-                "--log-memory-max-bytes", "1mb"));
+                "--dir",
+                directory.resolve(self.id()).toString(),
+                "--bind",
+                HOST,
+                "--port",
+                Integer.toString(self.port()),
+                "--raft-port",
+                Integer.toString(self.raftPort()),
+                "--requirepass",
+                password,
+                "--cluster-secret",
+                password,
+                "--groups",
+                Integer.toString(shape.groups()),
+                "--io-transport",
+                shape.transport().toString(),
+                "--maxclients",
+                "200",
+                "--dbfilename",
+                "",
+                "--disk-reserve-bytes",
+                "0",
+                "--arena-max-bytes",
+                "256mb",
+                "--log-memory-max-bytes",
+                "1mb"));
         if (members.size() > 1 || shape.proxy()) {
             words.addAll(List.of("--node-id", self.id()));
-            members.forEach(member -> words.addAll(List.of("--cluster-node", member.id(), HOST,
-                    Integer.toString(member.port()), Integer.toString(member.clusterPort()),
+            members.forEach(member -> words.addAll(List.of(
+                    "--cluster-node",
+                    member.id(),
+                    HOST,
+                    Integer.toString(member.port()),
+                    Integer.toString(member.clusterPort()),
                     Integer.toString(member.raftPort()))));
         }
         return NodeConfig.load(null, words);
@@ -106,9 +123,19 @@ final class ScratchCluster implements AutoCloseable {
     private int startProxy(IoTransport transport, List<ClusterMap.Node> members) throws IOException {
         EventLoopGroup loops = RespServer.newLoops(1, transport);
         parts.push(() -> loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS));
-        List<String> seeds = members.stream().map(ClusterMap.Node::clusterAddress).toList();
-        ProxyConfig config = new ProxyConfig(seeds, List.of(HOST), reserve(), 1, transport, password,
-                START_SECONDS_MAX, Map.of(), null, new FrontendSettings().requirepass(password));
+        List<String> seeds =
+                members.stream().map(ClusterMap.Node::clusterAddress).toList();
+        ProxyConfig config = new ProxyConfig(
+                seeds,
+                List.of(HOST),
+                reserve(),
+                1,
+                transport,
+                password,
+                START_SECONDS_MAX,
+                Map.of(),
+                null,
+                new FrontendSettings().requirepass(password));
         Proxy proxy = Proxy.start(config, loops, () -> {});
         parts.push(proxy::close);
         return proxy.port();

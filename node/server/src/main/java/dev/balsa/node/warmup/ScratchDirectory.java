@@ -22,7 +22,8 @@ record ScratchDirectory(Path path) implements AutoCloseable {
     private static final Pattern NAME = Pattern.compile(PREFIX + "([0-9]{1,18})-[0-9]+");
 
     static ScratchDirectory create(Path parent) throws IOException {
-        return new ScratchDirectory(Files.createTempDirectory(parent, PREFIX + ProcessHandle.current().pid() + "-"));
+        return new ScratchDirectory(Files.createTempDirectory(
+                parent, PREFIX + ProcessHandle.current().pid() + "-"));
     }
 
     /** Removes this user's directories whose process has ended. This process must not have one. */
@@ -32,8 +33,10 @@ record ScratchDirectory(Path path) implements AutoCloseable {
             for (Path directory : all) {
                 Matcher name = NAME.matcher(directory.getFileName().toString());
                 try {
-                    if (name.matches() && hasEnded(Long.parseLong(name.group(1)))
-                            && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(user)) {
+                    if (name.matches()
+                            && hasEnded(Long.parseLong(name.group(1)))
+                            && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
+                                    .equals(user)) {
                         Directories.remove(directory);
                     }
                 } catch (NoSuchFileException | UncheckedIOException _) {

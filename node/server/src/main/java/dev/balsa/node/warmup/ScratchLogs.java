@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 final class ScratchLogs extends Filter<ILoggingEvent> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScratchLogs.class);
     /** The threads of process-wide pools also work for the real node, whichever thread has started them. */
-    private static final Pattern SHARED = Pattern.compile(
-            "(JRaft-(?!.*Disruptor)|raft-g[0-9]+-|ForkJoinPool|globalEventExecutor).*");
+    private static final Pattern SHARED =
+            Pattern.compile("(JRaft-(?!.*Disruptor)|raft-g[0-9]+-|ForkJoinPool|globalEventExecutor).*");
 
     private final ThreadLocal<Boolean> descends = new InheritableThreadLocal<>() {
         @Override
@@ -47,7 +47,8 @@ final class ScratchLogs extends Filter<ILoggingEvent> implements AutoCloseable {
         ScratchLogs logs = new ScratchLogs();
         logs.descends.set(true);
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders()
+            context.getLogger(Logger.ROOT_LOGGER_NAME)
+                    .iteratorForAppenders()
                     .forEachRemaining(appender -> appender.addFilter(logs));
         }
         return logs;
@@ -60,7 +61,9 @@ final class ScratchLogs extends Filter<ILoggingEvent> implements AutoCloseable {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        if (closed || !event.getLevel().isGreaterOrEqual(Level.INFO) || !isScratch(event)
+        if (closed
+                || !event.getLevel().isGreaterOrEqual(Level.INFO)
+                || !isScratch(event)
                 || event.getLoggerName().equals(BackgroundFailures.class.getName())) {
             return FilterReply.NEUTRAL;
         }

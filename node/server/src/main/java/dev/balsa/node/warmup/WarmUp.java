@@ -38,6 +38,7 @@ public final class WarmUp {
     private static final Duration QUIET = Duration.ofSeconds(1);
     /** Includes the wait for readiness. */
     private static final Duration TIME_MAX = Duration.ofMinutes(3);
+
     private static final Duration EXIT_MAX = Duration.ofSeconds(3);
     /** The time in which the last messages of a closed cluster are logged. */
     private static final Duration LINGER = Duration.ofMillis(500);
@@ -47,6 +48,7 @@ public final class WarmUp {
     static final int COMMANDS_OF_A_CLUSTER = 100_000;
     /** Compilation has settled if it takes less than this during the life of a cluster. */
     private static final long SETTLED_MILLIS = 1_000;
+
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int PROCESSORS_OF_A_NODE = 2;
@@ -74,22 +76,32 @@ public final class WarmUp {
     public static void start(Node node) {
         NodeState state = node.state();
         // Larger clusters take the same paths as one of three nodes and two groups.
-        var shape = new ScratchCluster.Shape(state.map().nodes().size() > 1 ? 3 : 1,
-                Math.min(2, state.map().groups().size()), false, state.config().ioTransport());
-        start(new Host.OfNode(node), shape, state.config().value(DIRECTIVE),
+        var shape = new ScratchCluster.Shape(
+                state.map().nodes().size() > 1 ? 3 : 1,
+                Math.min(2, state.map().groups().size()),
+                false,
+                state.config().ioTransport());
+        start(
+                new Host.OfNode(node),
+                shape,
+                state.config().value(DIRECTIVE),
                 state.map().nodes().stream().map(ClusterMap.Node::clusterAddress));
     }
 
     /** Starts warming up a proxy that serves, and returns immediately. */
     public static void start(Proxy proxy, ProxyConfig config) {
-        start(new Host.OfProxy(proxy.frontend()), new ScratchCluster.Shape(1, 1, true, config.transport()),
-                config.own().getOrDefault(DIRECTIVE, "yes"), config.seeds().stream());
+        start(
+                new Host.OfProxy(proxy.frontend()),
+                new ScratchCluster.Shape(1, 1, true, config.transport()),
+                config.own().getOrDefault(DIRECTIVE, "yes"),
+                config.seeds().stream());
     }
 
     /** @param nodes the addresses of the cluster's nodes */
     private static void start(Host host, ScratchCluster.Shape shape, String directive, Stream<String> nodes) {
         // With fewer processors, the compilers of the nodes on this machine would be busy for minutes.
-        long local = nodes.filter(address -> Bind.isLoopback(address.substring(0, address.lastIndexOf(':')))).count();
+        long local = nodes.filter(address -> Bind.isLoopback(address.substring(0, address.lastIndexOf(':'))))
+                .count();
         boolean enabled = directive.equals("yes")
                 && Runtime.getRuntime().availableProcessors() >= PROCESSORS_OF_A_NODE * Math.max(1, local);
         Thread.ofPlatform().daemon().name("balsa-warm-up").start(() -> {
@@ -128,7 +140,8 @@ public final class WarmUp {
     private boolean hasRoom() throws IOException {
         ProcessStats process = ProcessStats.now();
         FileStore files = Files.getFileStore(parent);
-        boolean room = files.type().equals("tmpfs") && files.getUsableSpace() >= 60 * MIB
+        boolean room = files.type().equals("tmpfs")
+                && files.getUsableSpace() >= 60 * MIB
                 && process.machineBytes() - process.residentBytes() >= 512 * MIB
                 && Runtime.getRuntime().maxMemory() - Jvm.now().heapUsedBytes() >= 128 * MIB
                 && OpenFiles.clientsMax() >= 1_000;
@@ -144,14 +157,16 @@ public final class WarmUp {
             return;
         }
         Thread worker = Thread.currentThread();
-        Thread hook = new Thread(() -> {
-            exiting = true;
-            try {
-                var _ = worker.join(EXIT_MAX);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        }, "balsa-warm-up-stop");
+        Thread hook = new Thread(
+                () -> {
+                    exiting = true;
+                    try {
+                        var _ = worker.join(EXIT_MAX);
+                    } catch (InterruptedException _) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "balsa-warm-up-stop");
         if (!unlessExiting(() -> Runtime.getRuntime().addShutdownHook(hook))) {
             return;
         }

@@ -60,8 +60,16 @@ class ContentDigestTest {
         here.addAll(List.of("SADD numbers x", "SREM numbers x", "SET text 1", "APPEND text 2"));
         there.add("SET text 12");
         assertThat(digest(here)).isEqualTo(digest(there)).isNotEmpty();
-        for (String change : List.of("HSET hash f1 x", "SREM set m1", "ZINCRBY zset 0.5 m1", "LSET list 0 x",
-                "LSET list 1 0", "XDEL stream 1-0", "SADD numbers x", "PEXPIREAT text 5000", "XGROUP CREATE stream g 0",
+        for (String change : List.of(
+                "HSET hash f1 x",
+                "SREM set m1",
+                "ZINCRBY zset 0.5 m1",
+                "LSET list 0 x",
+                "LSET list 1 0",
+                "XDEL stream 1-0",
+                "SADD numbers x",
+                "PEXPIREAT text 5000",
+                "XGROUP CREATE stream g 0",
                 "SET text 13")) {
             List<String> changed = new ArrayList<>(there);
             changed.add(change);

@@ -35,7 +35,10 @@ class RedisDataTest {
     @Test
     void the_appendonly_files_count_and_not_an_older_dump_beside_them() throws IOException {
         RedisData data = Objects.requireNonNull(RedisData.in(resource("aof-beside-old-dump"), NAMES));
-        assertThat(keys(data)).containsEntry("0 balance", "250").containsEntry("0 new", "y").hasSize(2);
+        assertThat(keys(data))
+                .containsEntry("0 balance", "250")
+                .containsEntry("0 new", "y")
+                .hasSize(2);
         assertThat(data.passedOver()).hasSize(1).allMatch(path -> path.endsWith("dump.rdb"));
     }
 
@@ -47,7 +50,8 @@ class RedisDataTest {
         assertThat(data.passedOver()).hasSize(1).allMatch(path -> path.endsWith("appendonlydir"));
         Files.copy(resource("stream-length.rdb"), directory.resolve("other.rdb"));
         assertThat(RedisData.in(directory, NAMES)).isNull();
-        assertThat(RedisData.in(directory, new RedisData.Names("other.rdb", "a", "b", true))).isNotNull();
+        assertThat(RedisData.in(directory, new RedisData.Names("other.rdb", "a", "b", true)))
+                .isNotNull();
     }
 
     @Test
@@ -57,7 +61,8 @@ class RedisDataTest {
 
     @Test
     void a_dump_with_commands_behind_it_is_read_to_where_a_crash_has_cut_it() throws IOException {
-        assertThat(keys(RedisData.at(resource("aof-old-truncated/appendonly.aof")))).containsEntry("0 balance", "250");
+        assertThat(keys(RedisData.at(resource("aof-old-truncated/appendonly.aof"))))
+                .containsEntry("0 balance", "250");
         assertThat(odd).singleElement().asString().contains("at byte 202").contains("the 20 bytes");
     }
 
@@ -84,7 +89,8 @@ class RedisDataTest {
     void only_the_last_file_may_be_torn() throws IOException {
         Files.write(directory.resolve("1"), "*2\r\n$4\r\nINCR\r\n$1\r\n".getBytes(StandardCharsets.US_ASCII));
         write("2", "SET a 1");
-        Path manifest = Files.writeString(directory.resolve("x.manifest"),
+        Path manifest = Files.writeString(
+                directory.resolve("x.manifest"),
                 "file 1 seq 1 type i\nfile old seq 1 type h\nfile \"2\" seq 2 type i more 1\n");
         assertThatThrownBy(() -> keys(RedisData.at(manifest))).hasMessageContaining("is not the last file");
         Files.writeString(manifest, "file 2 seq 2 type i\nfile 1 seq 3 type i\n");
@@ -100,7 +106,8 @@ class RedisDataTest {
             byte[] damaged = bytes.clone();
             damaged[at] = '?';
             Files.write(file, damaged);
-            assertThatThrownBy(() -> keys(RedisData.at(file))).as("byte " + at)
+            assertThatThrownBy(() -> keys(RedisData.at(file)))
+                    .as("byte " + at)
                     .hasMessageContaining(file + ", byte " + second + ": ")
                     .hasMessageContaining("redis-check-aof --fix");
         }
@@ -111,23 +118,42 @@ class RedisDataTest {
     /** Redis logs an explicit deletion for an expired key, and keeps using the value until then. */
     @Test
     void nothing_expires_before_the_end() throws IOException {
-        Path file = write("appendonly.aof", "SET a 5 PXAT 1000", "INCR a", "PERSIST a", "SET b 1", "PEXPIREAT b 1000",
-                "SET c 1 PXAT 1000", "RENAME c d", "PEXPIREAT d 9999999999999",
-                "XADD s 5-5 f v", "XGROUP CREATE s g 0", "PEXPIREAT s 1000",
-                "XCLAIM s g alice 0 5-5 TIME 1700000000000 RETRYCOUNT 3 FORCE JUSTID LASTID 5-5", "PERSIST s");
-        assertThat(keys(RedisData.at(file))).containsOnlyKeys("0 a", "0 d", "0 s").containsEntry("0 a", "6");
+        Path file = write(
+                "appendonly.aof",
+                "SET a 5 PXAT 1000",
+                "INCR a",
+                "PERSIST a",
+                "SET b 1",
+                "PEXPIREAT b 1000",
+                "SET c 1 PXAT 1000",
+                "RENAME c d",
+                "PEXPIREAT d 9999999999999",
+                "XADD s 5-5 f v",
+                "XGROUP CREATE s g 0",
+                "PEXPIREAT s 1000",
+                "XCLAIM s g alice 0 5-5 TIME 1700000000000 RETRYCOUNT 3 FORCE JUSTID LASTID 5-5",
+                "PERSIST s");
+        assertThat(keys(RedisData.at(file)))
+                .containsOnlyKeys("0 a", "0 d", "0 s")
+                .containsEntry("0 a", "6");
     }
 
     @Test
     void a_stream_is_as_long_as_its_entries_whatever_the_file_says() throws IOException {
         assertThat(keys(RedisData.at(resource("stream-length.rdb")))).containsEntry("0 orders", "5 entries");
-        assertThat(odd).singleElement().asString().contains("'orders'").contains("7 entries").contains("contains 5");
+        assertThat(odd)
+                .singleElement()
+                .asString()
+                .contains("'orders'")
+                .contains("7 entries")
+                .contains("contains 5");
     }
 
     @Test
     void more_databases_than_there_are_is_said_before_anything_else() throws IOException {
         try (Staging staging = Staging.load(RedisData.at(resource("32-databases.rdb")), new Recorded())) {
-            assertThatThrownBy(() -> staging.fitsInto(16)).hasMessageContaining("database 31")
+            assertThatThrownBy(() -> staging.fitsInto(16))
+                    .hasMessageContaining("database 31")
                     .hasMessageContaining("'databases 32'");
             staging.fitsInto(32);
             assertThat(staging.keys()).isEqualTo(64);
@@ -138,8 +164,8 @@ class RedisDataTest {
         odd.clear();
         TreeMap<String, String> keys = new TreeMap<>();
         try (Staging staging = Staging.load(data, new Recorded())) {
-            staging.forEach((database, entry) -> keys.put(
-                    database + " " + text(entry, entry.keyOffset(), entry.keyLength()), value(entry)));
+            staging.forEach((database, entry) ->
+                    keys.put(database + " " + text(entry, entry.keyOffset(), entry.keyLength()), value(entry)));
         }
         return keys;
     }
@@ -171,7 +197,8 @@ class RedisDataTest {
 
     private static Path resource(String name) {
         try {
-            return Path.of(Objects.requireNonNull(RedisDataTest.class.getResource("/takeover/" + name)).toURI());
+            return Path.of(Objects.requireNonNull(RedisDataTest.class.getResource("/takeover/" + name))
+                    .toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -24,8 +24,16 @@ class ArchiveTest {
     private Path directory;
 
     private static Backup backup(int second, String stream, long place) {
-        return new Backup("20260101T00000" + second + "Z-0000", Instant.ofEpochSecond(second), stream, place, place,
-                EMPTY, EMPTY, null, Backup.REVISION);
+        return new Backup(
+                "20260101T00000" + second + "Z-0000",
+                Instant.ofEpochSecond(second),
+                stream,
+                place,
+                place,
+                EMPTY,
+                EMPTY,
+                null,
+                Backup.REVISION);
     }
 
     private static Archive archive(Path place, Backup... backups) throws IOException {
@@ -58,8 +66,8 @@ class ArchiveTest {
 
     @Test
     void a_destination_may_be_a_link_and_may_contain_broken_and_circular_links() throws IOException {
-        Path link = Files.createSymbolicLink(directory.resolve("link"),
-                Files.createDirectory(directory.resolve("real")));
+        Path link =
+                Files.createSymbolicLink(directory.resolve("link"), Files.createDirectory(directory.resolve("real")));
         Files.createSymbolicLink(link.resolve("broken"), Path.of("nowhere"));
         Files.createSymbolicLink(link.resolve("loop"), Path.of("loop"));
         assertThat(archive(link, backup(1, "a", 0)).backups()).hasSize(1);
@@ -84,18 +92,23 @@ class ArchiveTest {
 
     @Test
     void the_route_that_reaches_the_latest_recovery_point_wins() {
-        List<String> names = List.of(piece("a", 0, 10, 2), piece("a", 10, 20, 5), piece("b", 70, 80, 3),
+        List<String> names = List.of(
+                piece("a", 0, 10, 2),
+                piece("a", 10, 20, 5),
+                piece("b", 70, 80, 3),
                 new LogJoint("a", 10, Instant.EPOCH, "b", 70).name(),
                 new LogJoint("b", 80, Instant.EPOCH, "a", 10).name());
         assertThat(index(names.stream()).end(backup(1, "a", 0))).isEqualTo(Instant.ofEpochSecond(5));
-        assertThat(index(Stream.concat(names.stream(), Stream.of(piece("b", 80, 90, 9)))).after(backup(1, "a", 0)))
-                .extracting(LogIndex.Part::to).containsExactly(10L, 80L, 90L);
+        assertThat(index(Stream.concat(names.stream(), Stream.of(piece("b", 80, 90, 9))))
+                        .after(backup(1, "a", 0)))
+                .extracting(LogIndex.Part::to)
+                .containsExactly(10L, 80L, 90L);
     }
 
     @Test
     void the_log_continues_after_a_node_whose_clock_was_ahead() {
-        LogIndex index = index(Stream.of(piece("a", 0, 10, 3_600), piece("b", 70, 80, 3),
-                new LogJoint("a", 10, Instant.EPOCH, "b", 70).name()));
+        LogIndex index = index(Stream.of(
+                piece("a", 0, 10, 3_600), piece("b", 70, 80, 3), new LogJoint("a", 10, Instant.EPOCH, "b", 70).name()));
         assertThat(index.after(backup(1, "a", 0))).extracting(LogIndex.Part::to).containsExactly(10L, 80L);
     }
 

@@ -65,8 +65,11 @@ class ContinuousBackupTest {
     }
 
     private ContinuousBackup.Stats runUntilFailure(Store store, Runnable whileCopying) {
-        ContinuousBackup keeper = new ContinuousBackup(new EmptyOrigin(whileCopying), new Archive(store),
-                new ContinuousBackup.Plan(Duration.ofHours(6), Duration.ofDays(7), false, directory), lines::add);
+        ContinuousBackup keeper = new ContinuousBackup(
+                new EmptyOrigin(whileCopying),
+                new Archive(store),
+                new ContinuousBackup.Plan(Duration.ofHours(6), Duration.ofDays(7), false, directory),
+                lines::add);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var running = threads.submit(() -> {
                 keeper.run();
@@ -86,7 +89,8 @@ class ContinuousBackupTest {
     void a_failed_prune_is_reported_and_schedules_no_backup() throws IOException {
         try (FakeS3 s3 = new FakeS3()) {
             // The data, the changes, the users and the manifest are stored; the listing of the prune is denied.
-            ContinuousBackup.Stats figures = runUntilFailure(s3.store(1 << 20, S3Clients.IDLE_TIMEOUT),
+            ContinuousBackup.Stats figures = runUntilFailure(
+                    s3.store(1 << 20, S3Clients.IDLE_TIMEOUT),
                     () -> s3.faults.addAll(List.of("", "", "", "", "403 AccessDenied")));
             assertThat(figures.backups()).hasSize(1);
             assertThat(figures.trouble()).startsWith("old backups cannot be pruned");

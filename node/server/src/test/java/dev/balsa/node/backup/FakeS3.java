@@ -30,6 +30,7 @@ final class FakeS3 implements AutoCloseable {
      * The faults for the next requests: a status such as {@code 503 SlowDown}, cut, lost, late, blank, half or stall.
      */
     final Queue<String> faults = new ArrayDeque<>();
+
     private final HttpServer server;
 
     FakeS3() throws IOException {
@@ -46,10 +47,17 @@ final class FakeS3 implements AutoCloseable {
     }
 
     S3Store store(int partBytes, Duration idleTimeout) {
-        Map<String, String> environment = Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "dummy",
-                "AWS_REGION", "", "AWS_ENDPOINT_URL", "http://127.0.0.1:" + server.getAddress().getPort());
-        return new S3Store(new S3Bucket(S3Clients.of(environment, idleTimeout), "bucket"), "at/", "s3://bucket/at",
-                partBytes);
+        Map<String, String> environment = Map.of(
+                "AWS_ACCESS_KEY_ID",
+                "id",
+                "AWS_SECRET_ACCESS_KEY",
+                "dummy",
+                "AWS_REGION",
+                "",
+                "AWS_ENDPOINT_URL",
+                "http://127.0.0.1:" + server.getAddress().getPort());
+        return new S3Store(
+                new S3Bucket(S3Clients.of(environment, idleTimeout), "bucket"), "at/", "s3://bucket/at", partBytes);
     }
 
     private synchronized void serve(HttpExchange exchange) throws IOException {
@@ -65,7 +73,9 @@ final class FakeS3 implements AutoCloseable {
         if (fault.equals("cut")) {
             exchange.close();
         } else if (fault.matches("[0-9]{3} .*")) {
-            answer(exchange, Integer.parseInt(fault.substring(0, 3)),
+            answer(
+                    exchange,
+                    Integer.parseInt(fault.substring(0, 3)),
                     "<Error><Code>" + fault.substring(4) + "</Code><Message>said so</Message></Error>");
         } else {
             String done = run(exchange, key, query, body, fault);
@@ -139,8 +149,11 @@ final class FakeS3 implements AutoCloseable {
             }
         }
         StringBuilder text = new StringBuilder("<ListBucketResult><IsTruncated>" + more + "</IsTruncated>");
-        page.forEach(item -> text.append("<Contents><Key>").append(item.name()).append("</Key><Size>")
-                .append(item.bytes()).append("</Size></Contents>"));
+        page.forEach(item -> text.append("<Contents><Key>")
+                .append(item.name())
+                .append("</Key><Size>")
+                .append(item.bytes())
+                .append("</Size></Contents>"));
         String next = more ? "<NextContinuationToken>" + page.getLast().name() + "</NextContinuationToken>" : "";
         return text.append(next).append("</ListBucketResult>").toString();
     }
@@ -153,8 +166,8 @@ final class FakeS3 implements AutoCloseable {
         String range = exchange.getRequestHeaders().getFirst("Range");
         int from = range == null ? 0 : Integer.parseInt(range.replaceAll("[^0-9]", ""));
         exchange.sendResponseHeaders(range == null ? 200 : 206, object.length - from);
-        exchange.getResponseBody().write(object, from,
-                fault.matches("half|stall") ? object.length / 2 : object.length - from);
+        exchange.getResponseBody()
+                .write(object, from, fault.matches("half|stall") ? object.length / 2 : object.length - from);
         exchange.getResponseBody().flush();
         if (!fault.equals("stall")) {
             exchange.close();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreTest {
     /** 2026-01-01T00:00:00Z. */
     private static final long START = 1_767_225_600_000L;
+
     private static final String ID = "20260101T000000Z-0000";
 
     private final StringWriter said = new StringWriter();
@@ -54,18 +55,30 @@ class RestoreTest {
 
     private Backup.Part put(String name, byte[] bytes) throws IOException {
         store().put(name, into -> into.write(bytes));
-        return new Backup.Part(bytes.length, HexFormat.of().formatHex(BackupRun.sha256().digest(bytes)));
+        return new Backup.Part(
+                bytes.length, HexFormat.of().formatHex(BackupRun.sha256().digest(bytes)));
     }
 
     private void emptyBackup(int revision) throws IOException {
         Path empty = directory.resolve("empty.rdb");
-        try (Keyspace keyspace = new Keyspace(1, 1L << 30); var view = keyspace.snapshot()) {
+        try (Keyspace keyspace = new Keyspace(1, 1L << 30);
+                var view = keyspace.snapshot()) {
             RdbWriter.save(view, empty, RdbSaveOptions.plain(0, 0));
         }
         place = log(0).length;
-        put(ID + Backup.MANIFEST, new Backup(ID, Instant.ofEpochMilli(START), "a", 0, place,
-                put(ID + Backup.DATA, Files.readAllBytes(empty)), put(ID + Backup.CHANGES, log(0)), null, revision)
-                .manifest());
+        put(
+                ID + Backup.MANIFEST,
+                new Backup(
+                                ID,
+                                Instant.ofEpochMilli(START),
+                                "a",
+                                0,
+                                place,
+                                put(ID + Backup.DATA, Files.readAllBytes(empty)),
+                                put(ID + Backup.CHANGES, log(0)),
+                                null,
+                                revision)
+                        .manifest());
     }
 
     /** Adds a segment that ends with the recovery point of that second. */
@@ -91,7 +104,9 @@ class RestoreTest {
         Path file = directory.resolve("out.rdb");
         List<String> all = new ArrayList<>(List.of("--rdb", file.toString()));
         all.addAll(List.of(options));
-        assertThat(balsa("restore", all.toArray(String[]::new))).as(said::toString).isZero();
+        assertThat(balsa("restore", all.toArray(String[]::new)))
+                .as(said::toString)
+                .isZero();
         Map<String, String> keys = new TreeMap<>();
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
             RedisData.at(file).load(keyspace, RedisData.Listener.NONE);
@@ -112,9 +127,11 @@ class RestoreTest {
         for (byte name : new byte[] {'f', 'g'}) {
             if (database.hashes().find(ref, new byte[] {name}, 0, 1)) {
                 long expiry = database.hashes().expireAt();
-                text.append((char) name).append('=')
+                text.append((char) name)
+                        .append('=')
                         .append(new String(database.hashes().value().copy(), StandardCharsets.US_ASCII))
-                        .append(expiry == 0 ? "" : "@" + (expiry - START)).append(';');
+                        .append(expiry == 0 ? "" : "@" + (expiry - START))
+                        .append(';');
             }
         }
         return text.toString();
@@ -131,7 +148,11 @@ class RestoreTest {
     @Test
     void keys_that_expired_during_a_slot_migration_are_gone_before_the_next_write() throws IOException {
         emptyBackup(Backup.REVISION);
-        segment(1, "SET a 50 PXAT " + (START + 1_500), "SET b 50 PXAT " + (START + 9_000), "HSET h f 50 g 7",
+        segment(
+                1,
+                "SET a 50 PXAT " + (START + 1_500),
+                "SET b 50 PXAT " + (START + 9_000),
+                "HSET h f 50 g 7",
                 "HPEXPIREAT h " + (START + 1_500) + " FIELDS 1 f");
         segment(3, "PING balsa-arrived:" + (START + 2_000) + ":0-16383", "INCR a", "INCR b", "HINCRBY h f 1");
         assertThat(restored()).isEqualTo(Map.of("a", "1", "b", "51", "h", "f=1;g=7;"));
@@ -155,7 +176,8 @@ class RestoreTest {
         segment(1, "SET a text", "INCR a");
         assertThat(balsa("backup verify")).isEqualTo(1);
         assertThat(said.toString()).contains("was refused", "incomplete").doesNotContain("backup verified");
-        assertThat(balsa("restore", "--rdb", directory.resolve("out.rdb").toString())).isEqualTo(1);
+        assertThat(balsa("restore", "--rdb", directory.resolve("out.rdb").toString()))
+                .isEqualTo(1);
     }
 
     @Test
@@ -189,9 +211,10 @@ class RestoreTest {
         emptyBackup(Backup.REVISION);
         segment(1, "SET a 1", "SET user:1 2");
         segment(5, "SELECT 3", "DEL a user:1", "PING balsa-emptied:all:0-100");
-        assertThat(balsa("backup log", "--match", "user:*", "--command", "del,flushall")).isZero();
-        assertThat(said.toString().lines()).containsExactly("2026-01-01T00:00:01Z  db 3  DEL a user:1",
-                "2026-01-01T00:00:01Z  db 3  FLUSHALL");
+        assertThat(balsa("backup log", "--match", "user:*", "--command", "del,flushall"))
+                .isZero();
+        assertThat(said.toString().lines())
+                .containsExactly("2026-01-01T00:00:01Z  db 3  DEL a user:1", "2026-01-01T00:00:01Z  db 3  FLUSHALL");
         assertThat(balsa("backup log", "--command", "LPUSH")).isEqualTo(1);
     }
 }

@@ -66,9 +66,10 @@ class S3StoreTest {
         put("large", "0123456789");
         assertThat(read("large")).isEqualTo("0123456789");
         assertThatThrownBy(() -> store.put("torn", into -> {
-            into.write("0123456789".getBytes(StandardCharsets.US_ASCII));
-            throw new IOException("the node is gone");
-        })).hasMessage("the node is gone");
+                    into.write("0123456789".getBytes(StandardCharsets.US_ASCII));
+                    throw new IOException("the node is gone");
+                }))
+                .hasMessage("the node is gone");
         assertThat(s3.uploads).isEmpty();
         assertThatThrownBy(() -> read("torn")).isInstanceOf(NoSuchFileException.class);
     }
@@ -111,13 +112,26 @@ class S3StoreTest {
         authority.issue(directory, "s3", List.of("127.0.0.1"));
         Path bundle = Files.writeString(directory.resolve("ca.crt"), authority.certificate());
         HttpsServer server = HttpsServer.create();
-        server.setHttpsConfigurator(new HttpsConfigurator(((JdkSslContext) SslContextBuilder
-                .forServer(directory.resolve("s3.crt").toFile(), directory.resolve("s3.key").toFile())
-                .sslProvider(SslProvider.JDK).build()).context()));
+        server.setHttpsConfigurator(new HttpsConfigurator(((JdkSslContext) SslContextBuilder.forServer(
+                                directory.resolve("s3.crt").toFile(),
+                                directory.resolve("s3.key").toFile())
+                        .sslProvider(SslProvider.JDK)
+                        .build())
+                .context()));
         try (FakeS3 secure = new FakeS3(server)) {
-            store = S3Store.of("s3://bucket/at", Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "dummy",
-                    "AWS_REGION", "us-east-1", "AWS_ENDPOINT_URL", "https://127.0.0.1:" + server.getAddress().getPort(),
-                    "AWS_CA_BUNDLE", bundle.toString()));
+            store = S3Store.of(
+                    "s3://bucket/at",
+                    Map.of(
+                            "AWS_ACCESS_KEY_ID",
+                            "id",
+                            "AWS_SECRET_ACCESS_KEY",
+                            "dummy",
+                            "AWS_REGION",
+                            "us-east-1",
+                            "AWS_ENDPOINT_URL",
+                            "https://127.0.0.1:" + server.getAddress().getPort(),
+                            "AWS_CA_BUNDLE",
+                            bundle.toString()));
             put("a", "abc");
             assertThat(secure.objects).containsOnlyKeys("at/a");
         }
@@ -126,9 +140,11 @@ class S3StoreTest {
     @Test
     void what_does_not_pass_is_one_sentence() {
         s3.faults.addAll(List.of("404 NoSuchBucket", "403 SignatureDoesNotMatch", "301 PermanentRedirect"));
-        assertThatThrownBy(() -> store.list("")).isInstanceOf(UserError.class)
+        assertThatThrownBy(() -> store.list(""))
+                .isInstanceOf(UserError.class)
                 .hasMessageContaining("no bucket 'bucket'");
-        assertThatThrownBy(() -> put("a", "b")).hasMessageContaining("AWS_ACCESS_KEY_ID")
+        assertThatThrownBy(() -> put("a", "b"))
+                .hasMessageContaining("AWS_ACCESS_KEY_ID")
                 .hasMessageNotContaining("dummy");
         assertThatThrownBy(() -> read("a")).hasMessageContaining("AWS_REGION");
         assertThatThrownBy(() -> S3Store.of("s3://b", Map.of("AWS_ACCESS_KEY_ID", "id")))

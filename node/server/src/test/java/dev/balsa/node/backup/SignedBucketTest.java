@@ -70,21 +70,29 @@ class SignedBucketTest {
         put(store, "whole", large);
         assertThat(read(store, "whole")).isEqualTo(large);
         assertThatThrownBy(() -> store.put("torn", into -> {
-            into.write(large);
-            throw new IOException("the node is gone");
-        })).hasMessage("the node is gone");
+                    into.write(large);
+                    throw new IOException("the node is gone");
+                }))
+                .hasMessage("the node is gone");
         store.tidy();
         assertThat(store.list("")).containsExactly(new Store.Item("whole", LARGE_BYTES));
     }
 
     @Test
     void wrong_keys_are_one_sentence() {
-        Map<String, String> wrong = Map.of("AWS_ENDPOINT_URL", environment.getOrDefault("AWS_ENDPOINT_URL", ""),
-                "AWS_ACCESS_KEY_ID", environment.getOrDefault("AWS_ACCESS_KEY_ID", ""),
-                "AWS_SECRET_ACCESS_KEY", "dummy");
-        assertThatThrownBy(() -> S3Store.of("s3://backups/x", wrong).list("")).isInstanceOf(UserError.class)
-                .hasMessageContaining("AWS_SECRET_ACCESS_KEY").hasMessageNotContaining("dummy");
-        assertThatThrownBy(() -> S3Store.of("s3://nowhere/x", environment).list("")).isInstanceOf(UserError.class)
+        Map<String, String> wrong = Map.of(
+                "AWS_ENDPOINT_URL",
+                environment.getOrDefault("AWS_ENDPOINT_URL", ""),
+                "AWS_ACCESS_KEY_ID",
+                environment.getOrDefault("AWS_ACCESS_KEY_ID", ""),
+                "AWS_SECRET_ACCESS_KEY",
+                "dummy");
+        assertThatThrownBy(() -> S3Store.of("s3://backups/x", wrong).list(""))
+                .isInstanceOf(UserError.class)
+                .hasMessageContaining("AWS_SECRET_ACCESS_KEY")
+                .hasMessageNotContaining("dummy");
+        assertThatThrownBy(() -> S3Store.of("s3://nowhere/x", environment).list(""))
+                .isInstanceOf(UserError.class)
                 .hasMessageContaining("no bucket 'nowhere'");
     }
 }

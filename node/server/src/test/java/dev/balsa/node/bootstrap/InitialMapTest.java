@@ -45,8 +45,12 @@ class InitialMapTest {
         founded.keep();
         Files.delete(directory.resolve("g1"));
         refused(3, "g1 is missing");
-        assertThat(InitialMap.check(directory, cluster(3), group -> new BitSet()).isLost(1)).isTrue();
-        assertThat(InitialMap.check(directory, cluster(3), group -> new BitSet()).isLost(0)).isFalse();
+        assertThat(InitialMap.check(directory, cluster(3), group -> new BitSet())
+                        .isLost(1))
+                .isTrue();
+        assertThat(InitialMap.check(directory, cluster(3), group -> new BitSet())
+                        .isLost(0))
+                .isFalse();
         Files.createDirectory(directory.resolve("g1"));
         check(3, Map.of());
     }
@@ -81,7 +85,9 @@ class InitialMapTest {
         Path log = Files.createDirectory(directory.resolve("g1").resolve("log"));
         Files.createFile(log.resolve("lock"));
         Files.createFile(log.resolve("meta.tmp"));
-        assertThat(InitialMap.check(directory, alone(3), group -> SlotsUsed.of(group, 16)).isLost(2)).isFalse();
+        assertThat(InitialMap.check(directory, alone(3), group -> SlotsUsed.of(group, 16))
+                        .isLost(2))
+                .isFalse();
     }
 
     @Test
@@ -94,11 +100,13 @@ class InitialMapTest {
         for (int again = 0; again < 2; again++) {
             for (int groups : List.of(2, 3, 5)) {
                 assertThatThrownBy(() -> InitialMap.check(one, alone(groups), seen))
-                        .isInstanceOf(ConfigFile.ConfigException.class).hasMessageContaining("with one group");
+                        .isInstanceOf(ConfigFile.ConfigException.class)
+                        .hasMessageContaining("with one group");
             }
             for (int groups : List.of(1, 2, 5)) {
                 assertThatThrownBy(() -> InitialMap.check(three, alone(groups), seen))
-                        .isInstanceOf(ConfigFile.ConfigException.class).hasMessageContaining("with 3 groups");
+                        .isInstanceOf(ConfigFile.ConfigException.class)
+                        .hasMessageContaining("with 3 groups");
             }
             Files.deleteIfExists(one.resolve("map"));
             Files.deleteIfExists(three.resolve("map"));
@@ -120,13 +128,15 @@ class InitialMapTest {
     }
 
     private void refused(int groups, Map<Integer, List<Integer>> used, String... words) {
-        assertThatThrownBy(() -> check(groups, used)).isInstanceOf(ConfigFile.ConfigException.class)
+        assertThatThrownBy(() -> check(groups, used))
+                .isInstanceOf(ConfigFile.ConfigException.class)
                 .hasMessageContainingAll(words);
     }
 
     private static BitSet slots(Map<Integer, List<Integer>> used, Path group) {
         BitSet slots = new BitSet();
-        used.getOrDefault(Integer.parseInt(group.getFileName().toString().substring(1)), List.of()).forEach(slots::set);
+        used.getOrDefault(Integer.parseInt(group.getFileName().toString().substring(1)), List.of())
+                .forEach(slots::set);
         return slots;
     }
 

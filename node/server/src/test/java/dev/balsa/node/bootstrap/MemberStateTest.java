@@ -25,9 +25,10 @@ class MemberStateTest {
     @CsvSource({
         // node, has data, epoch; then the epoch of a survivor
         "b, true, 4, 4, RECOVER", "b, true, 4, 5, RECOVER", "b, false, 1, 4, RECOVER", "b, false, 1, 5, JOIN",
-        "c, true, 4, 4, FENCE", "c, true, 9, 5, FENCE", "c, false, 1, 4, NONE", "c, false, 1, 5, JOIN"})
-    void a_node_that_has_missed_a_recovery(String node, boolean hasData, long epoch, long peerEpoch,
-            MemberState.Action action) {
+        "c, true, 4, 4, FENCE", "c, true, 9, 5, FENCE", "c, false, 1, 4, NONE", "c, false, 1, 5, JOIN"
+    })
+    void a_node_that_has_missed_a_recovery(
+            String node, boolean hasData, long epoch, long peerEpoch, MemberState.Action action) {
         MemberState late = new MemberState(node.repeat(40), hasData, epoch, Recovery.NONE);
         MemberState survivor = new MemberState(A, true, peerEpoch, FIRST);
 
@@ -37,10 +38,11 @@ class MemberStateTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1, 2, JOIN", "false, 1, 1, NONE", "false, 2, 3, NONE", "true, 1, 2, NONE"})
-    void only_a_node_without_data_and_map_restarts_to_join(boolean hasData, long epoch, long peerEpoch,
-            MemberState.Action action) {
+    void only_a_node_without_data_and_map_restarts_to_join(
+            boolean hasData, long epoch, long peerEpoch, MemberState.Action action) {
         assertThat(new MemberState(C, hasData, epoch, Recovery.NONE)
-                .upon(new MemberState(A, true, peerEpoch, Recovery.NONE))).isEqualTo(action);
+                        .upon(new MemberState(A, true, peerEpoch, Recovery.NONE)))
+                .isEqualTo(action);
     }
 
     @Test
@@ -48,8 +50,10 @@ class MemberStateTest {
         new RecoveryFile(FIRST, RecoveryFile.Stage.REQUESTED).write(directory);
 
         assertThat(RecoveryFile.prepare(directory, A)).isEqualTo(new RecoveryFile(FIRST, RecoveryFile.Stage.PREPARED));
-        assertThat(Stream.of(Recovery.NONE, FIRST, FIRST.next(5, List.of(A), FIRST.seeds())).map(Recovery::clusterName))
-                .doesNotHaveDuplicates().startsWith("balsa");
+        assertThat(Stream.of(Recovery.NONE, FIRST, FIRST.next(5, List.of(A), FIRST.seeds()))
+                        .map(Recovery::clusterName))
+                .doesNotHaveDuplicates()
+                .startsWith("balsa");
         assertThatThrownBy(() -> Recovery.parse("1 x")).isInstanceOf(IllegalArgumentException.class);
     }
 }

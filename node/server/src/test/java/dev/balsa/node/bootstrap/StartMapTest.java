@@ -22,8 +22,17 @@ class StartMapTest {
 
     @Test
     void the_configuration_counts_until_nodes_have_come_or_gone() throws Exception {
-        NodeConfig config = NodeConfig.load(null, List.of("--dir", directory.toString(),
-                "--port", "6379", "--cluster-port", "6479", "--raft-port", "16379"));
+        NodeConfig config = NodeConfig.load(
+                null,
+                List.of(
+                        "--dir",
+                        directory.toString(),
+                        "--port",
+                        "6379",
+                        "--cluster-port",
+                        "6479",
+                        "--raft-port",
+                        "16379"));
         assertThat(StartMap.of(config, SELF).epoch()).isEqualTo(1);
         StartMap.keep(directory, map(4, SELF, OTHER));
         assertThat(StartMap.of(config, SELF)).isEqualTo(map(4, SELF, OTHER));
@@ -31,16 +40,27 @@ class StartMapTest {
         NodeConfig moved = NodeConfig.load(null, List.of("--dir", directory.toString(), "--port", "7000"));
         assertThat(StartMap.of(moved, SELF).node(SELF)).isEqualTo(new ClusterMap.Node(SELF, "hosta", 7000, 0, 17_000));
         StartMap.keep(directory, map(5, OTHER));
-        assertThatThrownBy(() -> StartMap.of(config, SELF)).isInstanceOf(ConfigFile.ConfigException.class)
-                .hasMessageContaining("removed from its cluster").hasMessageContaining("join");
+        assertThatThrownBy(() -> StartMap.of(config, SELF))
+                .isInstanceOf(ConfigFile.ConfigException.class)
+                .hasMessageContaining("removed from its cluster")
+                .hasMessageContaining("join");
     }
 
     @Test
     void a_group_that_has_given_its_slots_away_is_there_after_a_restart() throws Exception {
-        NodeConfig config = NodeConfig.load(null, List.of("--dir", directory.toString(),
-                "--port", "6379", "--cluster-port", "6479", "--raft-port", "16379"));
-        ClusterMap map = new ClusterMap(4, map(4, SELF).nodes(),
-                List.of(new ClusterMap.Group(0, List.of(), List.of(SELF))));
+        NodeConfig config = NodeConfig.load(
+                null,
+                List.of(
+                        "--dir",
+                        directory.toString(),
+                        "--port",
+                        "6379",
+                        "--cluster-port",
+                        "6479",
+                        "--raft-port",
+                        "16379"));
+        ClusterMap map =
+                new ClusterMap(4, map(4, SELF).nodes(), List.of(new ClusterMap.Group(0, List.of(), List.of(SELF))));
         StartMap.keep(directory, map);
         assertThat(StartMap.of(config, SELF)).isEqualTo(map);
     }
@@ -58,8 +78,11 @@ class StartMapTest {
     }
 
     private static ClusterMap map(long epoch, String... nodes) {
-        return new ClusterMap(epoch, List.of(nodes).stream()
-                .map(id -> new ClusterMap.Node(id, "host" + id.charAt(0), 6379, 6479, 16379)).toList(),
+        return new ClusterMap(
+                epoch,
+                List.of(nodes).stream()
+                        .map(id -> new ClusterMap.Node(id, "host" + id.charAt(0), 6379, 6479, 16379))
+                        .toList(),
                 List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16_383)), List.of(nodes))));
     }
 }

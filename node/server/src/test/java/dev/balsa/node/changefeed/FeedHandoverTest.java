@@ -55,7 +55,11 @@ class FeedHandoverTest {
         }
 
         void apply(long millis, String... commands) {
-            apply(millis, Stream.of(commands).map(command -> Args.of(command.split(" ", -1))).toList());
+            apply(
+                    millis,
+                    Stream.of(commands)
+                            .map(command -> Args.of(command.split(" ", -1)))
+                            .toList());
         }
 
         void apply(long millis, List<Args> commands) {
@@ -77,7 +81,8 @@ class FeedHandoverTest {
 
                 @Override
                 public void change(int number, long millis, int database, String slots, Args command) {
-                    changes.add(IntStream.range(0, command.count()).mapToObj(command::text)
+                    changes.add(IntStream.range(0, command.count())
+                            .mapToObj(command::text)
                             .collect(Collectors.joining(" ", "", slots.isEmpty() ? "" : " in " + slots)));
                 }
             });
@@ -106,7 +111,10 @@ class FeedHandoverTest {
         source.apply(1_000, "BALSA SLOTS FENCE 7 1 " + SLOT);
         List<byte[]> own = InternalCommand.SLOTS.words("OWN", 0, 7, 1, 5, 1_000);
         Database from = source.state.keyspace().database(0);
-        for (String name : Stream.of(writes).map(write -> write.split(" ", -1)[1]).distinct().toList()) {
+        for (String name : Stream.of(writes)
+                .map(write -> write.split(" ", -1)[1])
+                .distinct()
+                .toList()) {
             byte[] key = name.getBytes(StandardCharsets.US_ASCII);
             long ref = from.find(key, 0, key.length);
             own.addAll(RequestBytes.words(Args.of("0", name, Long.toString(from.expireAtMillis(ref)))));
@@ -118,15 +126,18 @@ class FeedHandoverTest {
     @Test
     void a_handover_leaves_two_markers_and_nothing_else() {
         Args own = fence("SET {a}1 1");
-        assertThat(FeedStatus.areConsistent(List.of(source.status(), target.status()))).isTrue();
+        assertThat(FeedStatus.areConsistent(List.of(source.status(), target.status())))
+                .isTrue();
         target.apply(1_000, List.of(own, Args.of("INCR", "{a}1")));
-        assertThat(FeedStatus.areConsistent(List.of(source.status(), target.status()))).isFalse();
+        assertThat(FeedStatus.areConsistent(List.of(source.status(), target.status())))
+                .isFalse();
         source.apply(1_000, "BALSA SLOTS GIVEN 7 1000");
         assertThat(source.state.keyspace().reclaim(10)).isFalse();
         source.apply(1_000, "FLUSHALL");
         assertThat(source.changes()).containsExactly(DEPARTED, "FLUSHALL in 0-15494,15496-16383");
         assertThat(target.changes()).containsExactly(ARRIVED, "INCR {a}1");
-        assertThat(FeedStatus.areConsistent(List.of(source.status(), target.status()))).isTrue();
+        assertThat(FeedStatus.areConsistent(List.of(source.status(), target.status())))
+                .isTrue();
         assertThat(FeedStatus.areConsistent(List.of(source.status()))).isFalse();
         assertThat(source.status().departed()).isEqualTo(7);
     }
@@ -149,9 +160,15 @@ class FeedHandoverTest {
     @ParameterizedTest
     @ValueSource(longs = {1_001, 1_100, 2_000})
     void each_expiration_is_reported_once_whatever_the_time_of_the_source(long sourceMillis) {
-        Args own = fence("SET {a}early 1 PXAT 1100", "SET {a}late 1 PXAT 1200", "SET {a}extended 1 PXAT 1200",
-                "HSET {a}part f 1 g 1 h 1", "HPEXPIREAT {a}part 1050 FIELDS 1 f", "HPEXPIREAT {a}part 1300 FIELDS 1 g",
-                "HSET {a}whole f 1", "HPEXPIREAT {a}whole 1050 FIELDS 1 f");
+        Args own = fence(
+                "SET {a}early 1 PXAT 1100",
+                "SET {a}late 1 PXAT 1200",
+                "SET {a}extended 1 PXAT 1200",
+                "HSET {a}part f 1 g 1 h 1",
+                "HPEXPIREAT {a}part 1050 FIELDS 1 f",
+                "HPEXPIREAT {a}part 1300 FIELDS 1 g",
+                "HSET {a}whole f 1",
+                "HPEXPIREAT {a}whole 1050 FIELDS 1 f");
         target.apply(1_100, List.of(own));
         target.apply(1_150, "PERSIST {a}extended");
         target.apply(1_250, "SET {a}early 2");
@@ -160,8 +177,14 @@ class FeedHandoverTest {
         source.apply(3_000, "SET b 1");
         assertThat(source.changes())
                 .containsExactly("DEL {a}early", "HDEL {a}part f", "DEL {a}whole", DEPARTED, "SET b 1");
-        assertThat(target.changes()).containsExactly(ARRIVED, "PERSIST {a}extended", "DEL {a}late", "SET {a}early 2",
-                "HDEL {a}part g", "SET {a}early 3");
+        assertThat(target.changes())
+                .containsExactly(
+                        ARRIVED,
+                        "PERSIST {a}extended",
+                        "DEL {a}late",
+                        "SET {a}early 2",
+                        "HDEL {a}part g",
+                        "SET {a}early 3");
     }
 
     @Test

@@ -32,13 +32,72 @@ class AclTest {
     private static final String[] KEYS = {"a", "b", "ab", "c", "{a}x"};
     private static final String[] PASSWORDS = {"p1", "p2", ""};
     private static final String[] RULES = {
-        "on", "off", "nopass", "resetpass", ">p1", ">p2", "<p1", "<p2", "~*", "~a*", "~b", "%R~a*", "%W~b*", "%RW~c",
-        "%~x", "%RR~x", "%X~x", "allkeys", "resetkeys", "&*", "&ch*", "&news", "allchannels", "resetchannels", "+@all",
-        "-@all", "allcommands", "nocommands", "+get", "-get", "+set", "-set", "+GETSET", "+@read", "-@write", "+@string",
-        "-@dangerous", "+@fast", "+@connection", "+@transaction", "+@keyspace", "+config|get", "-config|set", "+config",
-        "-config", "+select|0", "+select|", "-select", "+config|get|x", "+nosuch", "-@nosuch", "+@Set", "(~c +get)",
-        "(%R~b* +@read)", "(~x", "+get)", "(allkeys +mget -@write)", "(+nosuch)", "clearselectors", "reset",
-        "sanitize-payload", "skip-sanitize-payload", "#zz", "!zz", "nonsense", "",
+        "on",
+        "off",
+        "nopass",
+        "resetpass",
+        ">p1",
+        ">p2",
+        "<p1",
+        "<p2",
+        "~*",
+        "~a*",
+        "~b",
+        "%R~a*",
+        "%W~b*",
+        "%RW~c",
+        "%~x",
+        "%RR~x",
+        "%X~x",
+        "allkeys",
+        "resetkeys",
+        "&*",
+        "&ch*",
+        "&news",
+        "allchannels",
+        "resetchannels",
+        "+@all",
+        "-@all",
+        "allcommands",
+        "nocommands",
+        "+get",
+        "-get",
+        "+set",
+        "-set",
+        "+GETSET",
+        "+@read",
+        "-@write",
+        "+@string",
+        "-@dangerous",
+        "+@fast",
+        "+@connection",
+        "+@transaction",
+        "+@keyspace",
+        "+config|get",
+        "-config|set",
+        "+config",
+        "-config",
+        "+select|0",
+        "+select|",
+        "-select",
+        "+config|get|x",
+        "+nosuch",
+        "-@nosuch",
+        "+@Set",
+        "(~c +get)",
+        "(%R~b* +@read)",
+        "(~x",
+        "+get)",
+        "(allkeys +mget -@write)",
+        "(+nosuch)",
+        "clearselectors",
+        "reset",
+        "sanitize-payload",
+        "skip-sanitize-payload",
+        "#zz",
+        "!zz",
+        "nonsense",
+        "",
         "#0bfe935e70c321c7ca3afc75ce0d0ca2f98b5422e008bb31c00c6d7f1f1c0ad6",
         "!0bfe935e70c321c7ca3afc75ce0d0ca2f98b5422e008bb31c00c6d7f1f1c0ad6"
     };
@@ -85,7 +144,9 @@ class AclTest {
     }
 
     private Pair pair() throws Exception {
-        return new Pair(Objects.requireNonNull(node).connect(), connect(Objects.requireNonNull(redis).port()));
+        return new Pair(
+                Objects.requireNonNull(node).connect(),
+                connect(Objects.requireNonNull(redis).port()));
     }
 
     private void stopNode() throws Exception {
@@ -99,9 +160,13 @@ class AclTest {
         for (String line : List.of("ACL SETUSER alice on >p +@all -incr ~k &news", "SET k v", "SET other v")) {
             assertThat(ask(admin.ours(), line.split(" "))).isEqualTo(ask(admin.theirs(), line.split(" ")));
         }
-        List<String> scripts = List.of("return redis.pcall('get', 'other')", "return redis.call('incr', KEYS[1])",
-                "redis.pcall('publish', 'olds', 'x'); return 1", "return redis.call('get', 'other')",
-                "return redis.call('get', 'k')", "return redis.acl_check_cmd('incr', 'k')");
+        List<String> scripts = List.of(
+                "return redis.pcall('get', 'other')",
+                "return redis.call('incr', KEYS[1])",
+                "redis.pcall('publish', 'olds', 'x'); return 1",
+                "return redis.call('get', 'other')",
+                "return redis.call('get', 'k')",
+                "return redis.acl_check_cmd('incr', 'k')");
         for (RespClient client : List.of(user.ours(), user.theirs())) {
             assertThat(ask(client, "AUTH", "alice", "p")).contains("OK");
             for (String script : scripts) {
@@ -137,8 +202,9 @@ class AclTest {
             Pair pair = asUser ? users[user] : admin;
             String reply = ask(pair.ours(), words);
             String expected = ask(pair.theirs(), words);
-            assertThat(shown(words, reply, USERS[user])).as("seed %d, step %d, %s: %s", seed, step,
-                    asUser ? USERS[user] : "admin", List.of(words)).isEqualTo(shown(words, expected, USERS[user]));
+            assertThat(shown(words, reply, USERS[user]))
+                    .as("seed %d, step %d, %s: %s", seed, step, asUser ? USERS[user] : "admin", List.of(words))
+                    .isEqualTo(shown(words, expected, USERS[user]));
             if (asUser && reply.startsWith("-NOPERM")) {
                 denied++;
             } else if (asUser) {
@@ -171,10 +237,12 @@ class AclTest {
             }
             case 12 -> new String[] {"ACL", "GETUSER", random.nextInt(9) > 0 ? user : "nobody"};
             case 13 -> random.nextInt(9) > 0 ? new String[] {"ACL", "USERS"} : new String[] {"ACL", "CAT"};
-            case 14 -> random.nextInt(6) > 0 ? new String[] {"ACL", "DELUSER", "nobody"}
-                    : new String[] {"ACL", "DELUSER", random.nextInt(5) > 0 ? user : "default"};
-            default -> random.nextInt(3) > 0 ? new String[] {"ACL", "LOG", "RESET"}
-                    : new String[] {"ACL", "GENPASS", "-1"};
+            case 14 ->
+                random.nextInt(6) > 0
+                        ? new String[] {"ACL", "DELUSER", "nobody"}
+                        : new String[] {"ACL", "DELUSER", random.nextInt(5) > 0 ? user : "default"};
+            default ->
+                random.nextInt(3) > 0 ? new String[] {"ACL", "LOG", "RESET"} : new String[] {"ACL", "GENPASS", "-1"};
         };
     }
 
@@ -215,7 +283,8 @@ class AclTest {
             case 37 -> "NOSUCH " + key;
             case 38 -> "GET";
             case 39 -> "EVAL return(redis.pcall('SET','" + key + "',1).ok) 1 " + other;
-            case 40 -> "EVAL return{redis.acl_check_cmd('GET','" + key + "'),redis.acl_check_cmd('SORT','" + other + "')} 0";
+            case 40 ->
+                "EVAL return{redis.acl_check_cmd('GET','" + key + "'),redis.acl_check_cmd('SORT','" + other + "')} 0";
             case 41 -> "EVAL_RO return(type(redis.pcall('GET','" + key + "'))) 0";
             case 42 -> "EVALSHA_RO nosuch 1 " + key;
             default -> "PING";
@@ -229,9 +298,11 @@ class AclTest {
 
     /** The reply as 7.2 would give it. */
     private static String shown(String[] words, String reply, String user) {
-        String text = reply
-                .replace("NOPERM this user has no permissions to run", "NOPERM User " + user + " has no permissions to run")
-                .replace("NOPERM this user has no permissions to access one of the keys used as arguments",
+        String text = reply.replace(
+                        "NOPERM this user has no permissions to run",
+                        "NOPERM User " + user + " has no permissions to run")
+                .replace(
+                        "NOPERM this user has no permissions to access one of the keys used as arguments",
                         "NOPERM No permissions to access a key")
                 .replace("This user has no permissions to", "User " + user + " has no permissions to");
         if (words.length == 2 && words[1].equals("CAT")) {

@@ -25,10 +25,17 @@ class AnyMachineTest {
     private Path directory;
 
     private Process start(int port, int raftPort) throws IOException {
-        return LocalProcess.balsa(directory.resolve("log"),
+        return LocalProcess.balsa(
+                        directory.resolve("log"),
                         List.of("-Duser.language=fa", "-Duser.country=IR", "-Duser.timezone=Asia/Kathmandu"),
-                        List.of("server", "--port", Integer.toString(port), "--raft-port", Integer.toString(raftPort),
-                                "--dir", "with a blank"))
+                        List.of(
+                                "server",
+                                "--port",
+                                Integer.toString(port),
+                                "--raft-port",
+                                Integer.toString(raftPort),
+                                "--dir",
+                                "with a blank"))
                 .directory(directory.toFile())
                 .start();
     }
@@ -36,14 +43,23 @@ class AnyMachineTest {
     /** A background job of a shell script ignores SIGINT, and so do all of its children. */
     private static String interrupt(Process server) throws IOException {
         Path status = Path.of("/proc/" + server.pid() + "/status");
-        boolean ignored = Files.exists(status) && Files.readAllLines(status, StandardCharsets.UTF_8).stream()
-                .filter(line -> line.startsWith("SigIgn:"))
-                .anyMatch(line -> (Long.parseUnsignedLong(line.substring("SigIgn:".length()).strip(), 16) & 1 << 1) != 0);
+        boolean ignored = Files.exists(status)
+                && Files.readAllLines(status, StandardCharsets.UTF_8).stream()
+                        .filter(line -> line.startsWith("SigIgn:"))
+                        .anyMatch(line -> (Long.parseUnsignedLong(
+                                                line.substring("SigIgn:".length())
+                                                        .strip(),
+                                                16)
+                                        & 1 << 1)
+                                != 0);
         return ignored ? "TERM" : "INT";
     }
 
     private static void end(Process server, String signal) throws Exception {
-        assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(server.pid())).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(server.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
         assertThat(server.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(server.exitValue()).as("status after SIG" + signal).isZero();
     }
@@ -56,9 +72,15 @@ class AnyMachineTest {
         try (RespClient client = LocalServer.connect(port)) {
             LocalServer.ask(client, "SET", "greeting", "hello");
             assertThat(LocalServer.ask(client, "SAVE")).doesNotStartWith("-");
-            FailureTest.assertOneSentence("is in use by another process (pid " + server.pid() + ")", "server", "--port",
-                    Integer.toString(Ports.free()), "--raft-port", Integer.toString(Ports.free()),
-                    "--dir", directory.resolve("with a blank").toString());
+            FailureTest.assertOneSentence(
+                    "is in use by another process (pid " + server.pid() + ")",
+                    "server",
+                    "--port",
+                    Integer.toString(Ports.free()),
+                    "--raft-port",
+                    Integer.toString(Ports.free()),
+                    "--dir",
+                    directory.resolve("with a blank").toString());
             end(server, "TERM");
             server = start(port, raftPort);
             try (RespClient again = LocalServer.connect(port)) {

@@ -45,7 +45,8 @@ class BackupCommandTest {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
         AtomicBoolean end = new AtomicBoolean();
-        try (RespClient client = node.connect(); RespClient other = node.connect()) {
+        try (RespClient client = node.connect();
+                RespClient other = node.connect()) {
             for (int i = 0; i < KEYS; i++) {
                 ask(client, "HSET", "hash:" + i, "f", "" + i);
             }
@@ -53,7 +54,8 @@ class BackupCommandTest {
             Thread writer = Thread.startVirtualThread(() -> count(other, end));
             for (int i = 0; i < 2; i++) {
                 assertThat(run("backup", "now", place, "--addr", "127.0.0.1:" + node.port()))
-                        .as(err::toString).isZero();
+                        .as(err::toString)
+                        .isZero();
             }
             end.set(true);
             writer.join();
@@ -66,15 +68,22 @@ class BackupCommandTest {
         Path redisDirectory = Files.createDirectory(directory.resolve("redis"));
         String dump = redisDirectory.resolve("dump.rdb").toString();
         assertThat(run("restore", place, "--rdb", dump)).as(err::toString).isZero();
-        assertThat(new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump)
+                        .start()
+                        .waitFor())
+                .isZero();
         LocalNode into = LocalNode.start(Files.createDirectory(directory.resolve("to")), "--groups", "" + (4 - groups));
-        try (RedisServer redis = RedisServer.start(redisDirectory); RespClient loaded = connect(redis.port());
+        try (RedisServer redis = RedisServer.start(redisDirectory);
+                RespClient loaded = connect(redis.port());
                 RespClient restored = into.connect()) {
-            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port())).as(err::toString).isZero();
+            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port()))
+                    .as(err::toString)
+                    .isZero();
             assertThat(ask(restored, "DBSIZE")).isEqualTo(ask(loaded, "DBSIZE")).contains("" + (KEYS + 3));
             assertThat(ask(restored, "GET", "{a}first")).isEqualTo(ask(loaded, "GET", "{a}first"));
             assertOrder(loaded);
-            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port())).isEqualTo(2);
+            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port()))
+                    .isEqualTo(2);
             assertThat(err.toString()).contains("--missing-only").doesNotContain("\tat ");
         } finally {
             into.stop();
@@ -110,8 +119,8 @@ class BackupCommandTest {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
         String address = "127.0.0.1:" + node.port();
-        Thread keeper = new Thread(() -> run("backup", "keep", place, "--addr", address, "--spool",
-                directory.toString()));
+        Thread keeper =
+                new Thread(() -> run("backup", "keep", place, "--addr", address, "--spool", directory.toString()));
         try (RespClient client = node.connect()) {
             for (String key : EVERYWHERE) {
                 ask(client, "SET", key, "1");
@@ -130,12 +139,15 @@ class BackupCommandTest {
             for (String key : EVERYWHERE) {
                 assertThat(ask(client, "GET", key)).as(key).contains("1");
             }
-            assertThat(ask(client, "GET", "late") + ask(client, "GET", "new")).contains("1").doesNotContain("nil");
+            assertThat(ask(client, "GET", "late") + ask(client, "GET", "new"))
+                    .contains("1")
+                    .doesNotContain("nil");
             assertThat(run("backup", "list", place)).isZero();
             assertThat(out.toString()).contains("any second up to");
             assertThat(run("backup", "now", place, "--addr", "127.0.0.1:1")).isEqualTo(1);
             assertThat(err.toString()).contains("127.0.0.1:1: Connection refused");
-            assertThat(run("restore", place, "--at", "2020-01-01T00:00:00Z", "--rdb", directory + "/x")).isEqualTo(2);
+            assertThat(run("restore", place, "--at", "2020-01-01T00:00:00Z", "--rdb", directory + "/x"))
+                    .isEqualTo(2);
             assertThat(err.toString()).contains("the oldest one in").doesNotContain("\tat ");
         } finally {
             keeper.interrupt();
@@ -152,23 +164,31 @@ class BackupCommandTest {
         String place = directory.resolve("backups").toString();
         LocalNode from = LocalNode.start(Files.createDirectory(directory.resolve("from")));
         LocalNode into = LocalNode.start(Files.createDirectory(directory.resolve("to")));
-        try (RespClient source = from.connect(); RespClient target = into.connect()) {
+        try (RespClient source = from.connect();
+                RespClient target = into.connect()) {
             long expiry = System.currentTimeMillis() + 900_000;
             ask(source, "ACL", "SETUSER", "app", "on", ">pw", "~app:*", "+@read");
             ask(source, "FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('one', function() return 1 end)");
             ask(source, "SET", "key", "v", "PXAT", "" + expiry);
             ask(source, "HSETEX", "small", "PXAT", "" + expiry, "FIELDS", "1", "f", "v");
             ask(source, "HSETEX", "large", "PXAT", "" + expiry, "FIELDS", "2", "f", "v", "g", "v".repeat(3 << 20));
-            assertThat(run("backup", "now", place, "--addr", "127.0.0.1:" + from.port())).as(err::toString).isZero();
+            assertThat(run("backup", "now", place, "--addr", "127.0.0.1:" + from.port()))
+                    .as(err::toString)
+                    .isZero();
             assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port(), "--users"))
-                    .as(err::toString).isZero();
-            assertThat(ask(target, "ACL", "LIST")).isEqualTo(ask(source, "ACL", "LIST")).contains("app");
+                    .as(err::toString)
+                    .isZero();
+            assertThat(ask(target, "ACL", "LIST"))
+                    .isEqualTo(ask(source, "ACL", "LIST"))
+                    .contains("app");
             assertThat(target.ask("FCALL", "one", "0")).isEqualTo(source.ask("FCALL", "one", "0"));
             // The time between the backup and the restore does not count against a TTL.
             String shifted = ask(target, "PEXPIRETIME", "key").replaceAll("[^0-9]", "");
             assertThat(Long.parseLong(shifted)).isGreaterThan(expiry);
             for (String hash : List.of("small", "large")) {
-                assertThat(ask(target, "HPEXPIRETIME", hash, "FIELDS", "1", "f")).as(hash).contains(shifted);
+                assertThat(ask(target, "HPEXPIRETIME", hash, "FIELDS", "1", "f"))
+                        .as(hash)
+                        .contains(shifted);
             }
         } finally {
             from.stop();
@@ -184,11 +204,14 @@ class BackupCommandTest {
             assertThat(ask(client, "BALSA", "BACKUP")).contains("this node does not write backups");
             ask(client, "CONFIG", "SET", "backup-to", place);
             awaitReply(client, "T\\d{6}Z-");
-            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(
-                    () -> ask(client, "BALSA", "BACKUP").contains("Backup started"));
+            Awaitility.await()
+                    .atMost(SECONDS, TimeUnit.SECONDS)
+                    .until(() -> ask(client, "BALSA", "BACKUP").contains("Backup started"));
             awaitReply(client, "(T\\d{6}Z-.*){2}");
             // A directory cannot be created under a regular file.
-            String nowhere = Files.writeString(directory.resolve("file"), "").resolve("backups").toString();
+            String nowhere = Files.writeString(directory.resolve("file"), "")
+                    .resolve("backups")
+                    .toString();
             ask(client, "CONFIG", "SET", "backup-to", nowhere);
             awaitReply(client, Pattern.quote(nowhere) + ".*\"trouble\", \"[^\"]");
         } finally {
@@ -198,12 +221,15 @@ class BackupCommandTest {
 
     private static void awaitReply(RespClient client, String pattern) {
         Pattern wanted = Pattern.compile(pattern, Pattern.DOTALL);
-        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(
-                () -> wanted.matcher(ask(client, "BALSA", "BACKUPS")).find());
+        Awaitility.await()
+                .atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> wanted.matcher(ask(client, "BALSA", "BACKUPS")).find());
     }
 
     private void await(String text) {
-        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> out.toString().contains(text));
+        Awaitility.await()
+                .atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> out.toString().contains(text));
     }
 
     private int run(String... words) {

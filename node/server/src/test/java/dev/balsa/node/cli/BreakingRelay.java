@@ -51,7 +51,8 @@ final class BreakingRelay implements AutoCloseable {
     private void copy(Socket from, Socket into, long bytes) {
         byte[] buffer = new byte[16 << 10];
         long left = bytes;
-        try (from; into) {
+        try (from;
+                into) {
             InputStream in = from.getInputStream();
             OutputStream out = into.getOutputStream();
             while (left > 0) {

@@ -46,8 +46,9 @@ class ChangedPasswordTest {
             assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
             assertThat(ask(client, "AUTH", "old")).contains("OK");
             // The SHA-256 of "old": only the hash is stored.
-            assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new").contains(
-                    "#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass"))
+                    .doesNotContain("new")
+                    .contains("#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
             set(client, "default", "resetpass", ">new");
             assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("new");
             set(client, "default", "nopass");
@@ -60,7 +61,8 @@ class ChangedPasswordTest {
     private static void set(RespClient client, String user, String... rules) {
         List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user));
         command.addAll(List.of(rules));
-        Awaitility.await().atMost(60, TimeUnit.SECONDS)
+        Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
                 .until(() -> ask(client, command.toArray(String[]::new)).contains("OK"));
     }
 
@@ -71,7 +73,9 @@ class ChangedPasswordTest {
     private void run(String raftPort, String password, Conversation conversation) throws Exception {
         LocalNode node = LocalNode.start(directory, "--raft-port", raftPort, "--requirepass", password);
         // The usual helper cannot connect, because it would need the password.
-        try (RespClient client = Awaitility.await().atMost(30, TimeUnit.SECONDS).ignoreExceptions()
+        try (RespClient client = Awaitility.await()
+                .atMost(30, TimeUnit.SECONDS)
+                .ignoreExceptions()
                 .until(() -> new RespClient("127.0.0.1", node.port(), 20_000), any -> true)) {
             conversation.hold(client);
             // The next start uses this file until it has replayed its log.

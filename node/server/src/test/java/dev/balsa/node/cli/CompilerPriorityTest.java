@@ -27,7 +27,8 @@ final class CompilerPriorityTest {
 
     private static List<Integer> nice(String thread) throws IOException {
         try (Stream<Path> threads = Files.list(THREADS)) {
-            return threads.map(CompilerPriorityTest::stat).filter(stat -> stat.contains(thread))
+            return threads.map(CompilerPriorityTest::stat)
+                    .filter(stat -> stat.contains(thread))
                     .map(stat -> stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1)[NICE_FIELD])
                     .map(Integer::valueOf)
                     .toList();

@@ -74,7 +74,9 @@ class DiagnosticsTest {
     }
 
     private void awaitInfo(String field, String value) {
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(info(field)).isEqualTo(value));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(info(field)).isEqualTo(value));
     }
 
     // -- statistics ---------------------------------------------------------------------------------------------
@@ -93,7 +95,8 @@ class DiagnosticsTest {
             assertThat(info("cmdstat_" + one)).as(one).startsWith("calls=1,");
         }
         assertThat(client.call("INFO commandstats")).doesNotContain("balsa");
-        assertThat(client.call("LATENCY HISTOGRAM")).contains(" set ", " lpush ", " exec ", " multi ")
+        assertThat(client.call("LATENCY HISTOGRAM"))
+                .contains(" set ", " lpush ", " exec ", " multi ")
                 .doesNotContain("balsa");
     }
 
@@ -145,11 +148,15 @@ class DiagnosticsTest {
     void the_average_ttl_is_estimated_from_the_keys_that_have_one() throws IOException {
         client.call("SET permanent 1");
         client.call("HSETEX fields EX 900000000 FIELDS 1 a 1");
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(
-                () -> assertThat(info("db0")).isEqualTo("keys=2,expires=0,avg_ttl=0,subexpiry=1"));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(info("db0")).isEqualTo("keys=2,expires=0,avg_ttl=0,subexpiry=1"));
 
-        client.send("EVAL", "for i = 1, 2000 do redis.call('SET', '{a}' .. i, 1, 'EX', 10000 + i % 2 * 20000) end",
-                "1", "{a}");
+        client.send(
+                "EVAL",
+                "for i = 1, 2000 do redis.call('SET', '{a}' .. i, 1, 'EX', 10000 + i % 2 * 20000) end",
+                "1",
+                "{a}");
         client.reply();
         Awaitility.await().atMost(TIMEOUT).until(() -> info("db0").contains("expires=2000"));
         assertThat(Long.parseLong(info("db0").replaceAll(".*avg_ttl=|,.*", ""))).isBetween(15_000_000L, 25_000_000L);
@@ -200,8 +207,13 @@ class DiagnosticsTest {
         client.call("ACL SETUSER joe >secret");
         client.call("CONFIG SET requirepass ");
         client.call("CONFIG SET slowlog-log-slower-than 10000");
-        assertThat(client.call("SLOWLOG GET")).contains("*1 $4 PING", "*2 $4 AUTH $10 (redacted)",
-                "$7 SETUSER $10 (redacted) $10 (redacted)", "$11 requirepass $10 (redacted)").doesNotContain("secret");
+        assertThat(client.call("SLOWLOG GET"))
+                .contains(
+                        "*1 $4 PING",
+                        "*2 $4 AUTH $10 (redacted)",
+                        "$7 SETUSER $10 (redacted) $10 (redacted)",
+                        "$11 requirepass $10 (redacted)")
+                .doesNotContain("secret");
         assertThat(client.call("LATENCY HISTOGRAM ping")).contains("ping");
         client.call("ACL DELUSER joe");
     }
@@ -235,7 +247,8 @@ class DiagnosticsTest {
         assertThat(client.call("CONFIG GET latency-tracking-info-percentiles")).endsWith(" 0 50 99.95");
         client.call("GET a");
         assertThat(client.call("INFO latencystats")).containsPattern("usec_get:p0=[0-9.]+,p50=[0-9.]+,p99.95=[0-9.]+ ");
-        assertThat(client.call("CONFIG SET latency-tracking-info-percentiles 101")).contains("[0.0,100.0]");
+        assertThat(client.call("CONFIG SET latency-tracking-info-percentiles 101"))
+                .contains("[0.0,100.0]");
     }
 
     @Test
@@ -258,7 +271,9 @@ class DiagnosticsTest {
         client.call("SET a 1");
         String before = clockOf("a");
         client.call("CLIENT NO-TOUCH ON");
-        Awaitility.await().atMost(TIMEOUT).until(() -> client.call("DEBUG OBJECT a").contains("lru_seconds_idle:1"));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> client.call("DEBUG OBJECT a").contains("lru_seconds_idle:1"));
         client.call("GET a");
         assertThat(clockOf("a")).isEqualTo(before);
         client.call("TOUCH a");
@@ -379,7 +394,9 @@ class DiagnosticsTest {
         client.call("SET a 1 PX 10");
         client.call("CLIENT PAUSE 100000 WRITE");
         client.call("EXEC");
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(client.call("GET a")).isEqualTo("$-1"));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(client.call("GET a")).isEqualTo("$-1"));
         assertThat(info("expired_keys")).isEqualTo("0");
         client.call("CLIENT UNPAUSE");
         awaitInfo("expired_keys", "1");
@@ -389,7 +406,9 @@ class DiagnosticsTest {
     void without_active_expiry_a_expired_key_goes_when_it_is_met() throws IOException {
         client.call("DEBUG SET-ACTIVE-EXPIRE 0");
         client.call("SET a 1 PX 1");
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(client.call("GET a")).isEqualTo("$-1"));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(client.call("GET a")).isEqualTo("$-1"));
         awaitInfo("expired_keys", "1");
         client.call("DEBUG SET-ACTIVE-EXPIRE 1");
     }
@@ -506,8 +525,14 @@ class DiagnosticsTest {
 
     @Test
     void what_tests_of_clients_ask_debug_for_is_answered() throws IOException {
-        for (String line : List.of("RELOAD", "LOADAOF", "LOG hello", "PAUSE-CRON 0", "QUICKLIST-PACKED-THRESHOLD 1b",
-                "REPLYBUFFER RESIZING 0", "SET-SKIP-CHECKSUM-VALIDATION 1")) {
+        for (String line : List.of(
+                "RELOAD",
+                "LOADAOF",
+                "LOG hello",
+                "PAUSE-CRON 0",
+                "QUICKLIST-PACKED-THRESHOLD 1b",
+                "REPLYBUFFER RESIZING 0",
+                "SET-SKIP-CHECKSUM-VALIDATION 1")) {
             assertThat(client.call("DEBUG " + line)).as(line).isEqualTo("+OK");
         }
         assertThat(client.call("DEBUG RELOAD NOSAVE")).contains("balsa import");

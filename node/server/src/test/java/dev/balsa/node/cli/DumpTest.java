@@ -51,7 +51,8 @@ class DumpTest {
             assertThat(ask(client, "INFO", "persistence")).contains("rdb_last_bgsave_status:ok", "rdb_saves:3");
             stop(client, "NOSAVE");
         }
-        try (RedisServer redis = RedisServer.start(directory); RespClient client = connect(redis.port())) {
+        try (RedisServer redis = RedisServer.start(directory);
+                RespClient client = connect(redis.port())) {
             assertThat(ask(client, "DBSIZE")).contains("" + (KEYS + 2));
             assertThat(ask(client, "GET", "key:7")).contains("new");
             assertThat(ask(client, "GET", "last")).contains("1");
@@ -120,7 +121,11 @@ class DumpTest {
             }
         }
         ask(client, "RPUSH", "list", "a", "b");
-        ask(client, "FUNCTION", "LOAD", "REPLACE",
+        ask(
+                client,
+                "FUNCTION",
+                "LOAD",
+                "REPLACE",
                 "#!lua name=lib\nredis.register_function('answer', function() return 42 end)");
     }
 

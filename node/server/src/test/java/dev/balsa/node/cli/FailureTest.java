@@ -66,7 +66,9 @@ class FailureTest {
                 List.of("proxy", file("seeds.conf", "requirepass " + SECRET + "\nmasterauth " + SECRET))));
         commands.add(List.of("node", file("node.conf", "cluster-secret " + SECRET + " two")));
         for (List<String> command : commands) {
-            assertThat(failing(command.toArray(String[]::new))).as(String.valueOf(command)).doesNotContain(SECRET);
+            assertThat(failing(command.toArray(String[]::new)))
+                    .as(String.valueOf(command))
+                    .doesNotContain(SECRET);
         }
     }
 
@@ -77,18 +79,39 @@ class FailureTest {
         assertOneSentence("file cannot be created: ", "server", "--port", port, "--dir", notDirectory);
         assertOneSentence("file/below cannot be created: ", "server", "--port", port, "--dir", notDirectory + "/below");
         assertOneSentence("file cannot be created: ", "up", "--dir", notDirectory);
-        assertOneSentence("'no.such.host.invalid'", "server", "--port", port, "--dir", directory.toString(), "--bind",
+        assertOneSentence(
+                "'no.such.host.invalid'",
+                "server",
+                "--port",
+                port,
+                "--dir",
+                directory.toString(),
+                "--bind",
                 "no.such.host.invalid");
         assertOneSentence("no-such.conf: no such file", "server", "no-such.conf");
         assertOneSentence("no-such.rdb", "import", "no-such.rdb");
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String theirs = Integer.toString(taken.getLocalPort());
-            assertOneSentence("port " + theirs + " (port) is in use", "server", "--port", theirs, "--raft-port", port,
-                    "--dir", directory.toString());
-            assertOneSentence("port " + theirs + " (raft-port, for replication) is in use", "server", "--port", port,
-                    "--raft-port", theirs, "--dir", directory.toString());
-            assertOneSentence("port " + theirs + " (port) is in use", "proxy", file("proxy.conf", "seeds a:1"),
-                    "--port", theirs);
+            assertOneSentence(
+                    "port " + theirs + " (port) is in use",
+                    "server",
+                    "--port",
+                    theirs,
+                    "--raft-port",
+                    port,
+                    "--dir",
+                    directory.toString());
+            assertOneSentence(
+                    "port " + theirs + " (raft-port, for replication) is in use",
+                    "server",
+                    "--port",
+                    port,
+                    "--raft-port",
+                    theirs,
+                    "--dir",
+                    directory.toString());
+            assertOneSentence(
+                    "port " + theirs + " (port) is in use", "proxy", file("proxy.conf", "seeds a:1"), "--port", theirs);
         }
     }
 
@@ -103,8 +126,14 @@ class FailureTest {
         String own = "127.0.0.1:" + Ports.free();
         assertOneSentence("(did you mean 'balsa migrate abort'?)", "migrate", "abrot", "--to", own);
         assertOneSentence("(did you mean 'balsa migrate verify'?)", "migrate", "verfy", "redis://" + own, "--to", own);
-        assertOneSentence("unknown option --dryrun (did you mean '--dry-run'?); see 'balsa cluster remove --help'",
-                "cluster", "remove", "db4", "--dryrun", "--addr", own);
+        assertOneSentence(
+                "unknown option --dryrun (did you mean '--dry-run'?); see 'balsa cluster remove --help'",
+                "cluster",
+                "remove",
+                "db4",
+                "--dryrun",
+                "--addr",
+                own);
         assertOneSentence("unknown command 'xyzzy'; see 'balsa help'", "xyzzy");
     }
 

@@ -34,9 +34,10 @@ class FeedCommandTest {
     @Test
     void a_reader_that_was_away_goes_on_where_it_was() throws Exception {
         int clusterPort = Ports.free();
-        LocalNode node = LocalNode.start(directory, "--groups", "2", "--feed-max-bytes", "2mb", "--cluster-port",
-                Integer.toString(clusterPort));
-        try (RespClient client = node.connect(); RespClient reader = node.connect()) {
+        LocalNode node = LocalNode.start(
+                directory, "--groups", "2", "--feed-max-bytes", "2mb", "--cluster-port", Integer.toString(clusterPort));
+        try (RespClient client = node.connect();
+                RespClient reader = node.connect()) {
             Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
                 ask(client, "INCR", "{0}n");
                 return ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "0").contains("{0}n");
@@ -56,14 +57,14 @@ class FeedCommandTest {
             ask(client, "SADD", "{0}s", "x");
             ask(client, "SPOP", "{0}s");
             ask(client, "FLUSHALL");
-            Thread second =
-                    follow(new String[] {"feed", "--addr", "127.0.0.1:" + clusterPort, "--state", command[4]});
+            Thread second = follow(new String[] {"feed", "--addr", "127.0.0.1:" + clusterPort, "--state", command[4]});
             await("\"command\":[\"DEL\",\"{0}s\"]");
             await("\"command\":[\"FLUSHALL\"],\"slots\":\"8192-16383\"}");
             second.interrupt();
             second.join();
             assertThat(out.toString()).contains("{\"feed\":\"balsa:feed:{0}\",\"id\":");
-            assertThat(Files.readAllLines(directory.resolve("state"))).hasSize(2)
+            assertThat(Files.readAllLines(directory.resolve("state")))
+                    .hasSize(2)
                     .allMatch(line -> line.matches("balsa:feed:\\{[0-9]} [0-9]+-[0-9]+"));
             assertThat(out.toString().split("\"SADD\"", -1)).hasSize(2);
             assertFollowsMigration(client, command);
@@ -71,11 +72,15 @@ class FeedCommandTest {
             ask(client, "CONFIG", "SET", "feed-max-bytes", "1");
             Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
                 ask(client, "SET", "a", "1");
-                return ask(client, "XREAD", "STREAMS", "balsa:feed:group:1", "1-0").contains("are no longer retained");
+                return ask(client, "XREAD", "STREAMS", "balsa:feed:group:1", "1-0")
+                        .contains("are no longer retained");
             });
-            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:1", "0")).contains("no longer retained");
-            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:7", "0")).contains("TRYAGAIN");
-            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:x", "0")).contains("invalid feed key");
+            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:1", "0"))
+                    .contains("no longer retained");
+            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:7", "0"))
+                    .contains("TRYAGAIN");
+            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:x", "0"))
+                    .contains("invalid feed key");
 
             reader.send(words("XREAD", "BLOCK", "0", "STREAMS", "balsa:feed:group:0", "$"));
             ask(client, "CONFIG", "SET", "feed-max-bytes", "0");
@@ -97,9 +102,13 @@ class FeedCommandTest {
             for (int i = 0; i < 500; i++) {
                 ask(client, "SET", "key" + i, "x".repeat(i % 20 == 0 ? 700 : i % 90));
             }
-            List<Integer> kept = Pattern.compile("key(\\d+)").matcher(ask(client, read)).results()
-                    .map(found -> Integer.valueOf(found.group(1))).toList();
-            assertThat(kept).hasSizeBetween(30, 150)
+            List<Integer> kept = Pattern.compile("key(\\d+)")
+                    .matcher(ask(client, read))
+                    .results()
+                    .map(found -> Integer.valueOf(found.group(1)))
+                    .toList();
+            assertThat(kept)
+                    .hasSizeBetween(30, 150)
                     .isEqualTo(IntStream.range(500 - kept.size(), 500).boxed().toList());
         } finally {
             node.stop();
@@ -110,8 +119,10 @@ class FeedCommandTest {
     private void assertFollowsMigration(RespClient client, String[] feed) throws Exception {
         ask(client, "SET", "{2}moved", "before");
         follow("cluster", "move", "5649", "--to", "1", feed[1], feed[2]).join();
-        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(
-                () -> ask(client, "XREAD", "STREAMS", "balsa:feed:group:1", "0").contains("ARRIVED"));
+        Awaitility.await()
+                .atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> ask(client, "XREAD", "STREAMS", "balsa:feed:group:1", "0")
+                        .contains("ARRIVED"));
         ask(client, "SET", "{2}moved", "after");
         assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "1-0")).contains("slots have moved");
         Thread consumer = follow(feed);
@@ -119,11 +130,15 @@ class FeedCommandTest {
         await("\"{2}moved\",\"after\"");
         consumer.interrupt();
         consumer.join();
-        assertThat(out.toString()).containsSubsequence("\"before\"", "\"after\"").doesNotContain("ARRIVED");
+        assertThat(out.toString())
+                .containsSubsequence("\"before\"", "\"after\"")
+                .doesNotContain("ARRIVED");
     }
 
     private static byte[][] words(String... words) {
-        return Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.US_ASCII)).toArray(byte[][]::new);
+        return Arrays.stream(words)
+                .map(word -> word.getBytes(StandardCharsets.US_ASCII))
+                .toArray(byte[][]::new);
     }
 
     private Thread follow(String... command) {
@@ -138,6 +153,8 @@ class FeedCommandTest {
     }
 
     private void await(String text) {
-        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> out.toString().contains(text));
+        Awaitility.await()
+                .atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> out.toString().contains(text));
     }
 }

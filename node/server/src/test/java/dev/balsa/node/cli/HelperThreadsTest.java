@@ -23,8 +23,12 @@ class HelperThreadsTest {
 
     @Test
     void a_helper_thread_stops_before_the_process_exits() throws Exception {
-        Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
-                "-cp", System.getProperty("java.class.path"), Program.class.getName()).start();
+        Process process = new ProcessBuilder(
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Program.class.getName())
+                .start();
         assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).isEqualTo("the helper has stopped");
         assertThat(process.waitFor()).isZero();
     }

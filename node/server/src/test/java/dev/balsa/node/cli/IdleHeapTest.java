@@ -67,14 +67,17 @@ class IdleHeapTest {
 
     @Test
     void resizesTheHeapOfAServerWithoutAFullCollection() throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow()));
+        List<String> command =
+                new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow()));
         command.addAll(JvmFlags.server());
         command.addAll(List.of("-Xlog:gc", "-cp", System.getProperty("java.class.path"), Releasing.class.getName()));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).as(output).isZero();
-        assertThat(output).containsPattern("Pause Remark \\S+\\(\\d\\d?M\\)").doesNotContain("Pause Full")
+        assertThat(output)
+                .containsPattern("Pause Remark \\S+\\(\\d\\d?M\\)")
+                .doesNotContain("Pause Full")
                 .contains("large again: true", "same options: true", "releasable when large: 0");
     }
 

@@ -57,7 +57,8 @@ class ImportCommandTest {
     @Test
     void large_values_arrive_whole_whenever_the_connection_breaks() throws IOException {
         Path file = largeValues();
-        try (RespClient client = connect(port); BreakingRelay relay = new BreakingRelay(port, new Random(seed))) {
+        try (RespClient client = connect(port);
+                BreakingRelay relay = new BreakingRelay(port, new Random(seed))) {
             int status = run("import", file.toString(), "--addr", "127.0.0.1:" + relay.port());
             assertThat(status).as(out.toString()).isZero();
             assertThat(relay.broken()).isPositive();
@@ -74,7 +75,9 @@ class ImportCommandTest {
             assertThat(ask(client, "HLEN", "hash")).isEqualTo("(integer) " + ELEMENTS);
             assertThat(ask(client, "SCARD", "set")).isEqualTo("(integer) " + ELEMENTS);
             assertThat(ask(client, "XLEN", "stream")).isEqualTo("(integer) " + ELEMENTS);
-            assertThat(ask(client, "XPENDING", "stream", "g")).contains("\"1-5\"").contains("\"alice\"");
+            assertThat(ask(client, "XPENDING", "stream", "g"))
+                    .contains("\"1-5\"")
+                    .contains("\"alice\"");
             assertThat(ask(client, "PEXPIRETIME", "list")).isEqualTo("(integer) 4000000000000");
             assertThat(ask(client, "TTL", "set")).isEqualTo("(integer) -1");
         }
@@ -84,15 +87,18 @@ class ImportCommandTest {
     void what_exists_is_left_alone_and_too_many_databases_change_nothing() throws IOException {
         String address = "127.0.0.1:" + port;
         try (RespClient client = connect(port)) {
-            assertThat(run("import", resource("32-databases.rdb"), "--addr", address)).isEqualTo(2);
+            assertThat(run("import", resource("32-databases.rdb"), "--addr", address))
+                    .isEqualTo(2);
             assertThat(out.toString()).contains("database 31").contains("'databases 32'");
             assertThat(ask(client, "DBSIZE")).isEqualTo("(integer) 0");
 
             ask(client, "SET", "new", "mine");
-            assertThat(run("import", resource("aof-beside-old-dump"), "--addr", address)).isZero();
+            assertThat(run("import", resource("aof-beside-old-dump"), "--addr", address))
+                    .isZero();
             assertThat(out.toString()).contains("imported 1 of 2 keys, 1 already existed");
             assertThat(ask(client, "MGET", "balance", "new")).isEqualTo("[\"250\", \"mine\"]");
-            assertThat(run("import", resource("aof-beside-old-dump"), "--addr", address, "--replace")).isZero();
+            assertThat(run("import", resource("aof-beside-old-dump"), "--addr", address, "--replace"))
+                    .isZero();
             assertThat(ask(client, "MGET", "balance", "new")).isEqualTo("[\"250\", \"y\"]");
         }
         String nobody = "127.0.0.1:" + Ports.free();
@@ -149,7 +155,8 @@ class ImportCommandTest {
 
     private static String resource(String name) {
         try {
-            return Path.of(Objects.requireNonNull(ImportCommandTest.class.getResource("/takeover/" + name)).toURI())
+            return Path.of(Objects.requireNonNull(ImportCommandTest.class.getResource("/takeover/" + name))
+                            .toURI())
                     .toString();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);

@@ -15,11 +15,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads count keyspace hits and misses as redis-server does. */
 @Integration
 class KeyspaceHitsTest {
-    private static final List<String> WRITES = List.of("SET s 1", "RPUSH l a b", "HSET h f v", "SADD m a", "ZADD z 1 a",
-            "XADD x 1-1 f v");
-    private static final List<String> READS = List.of("GET s", "GET no", "MGET s no l", "EXISTS s s no", "STRLEN no",
-            "LLEN l", "LRANGE no 0 -1", "HGET h no", "HGETALL h", "SMEMBERS m", "SINTER m no", "ZSCORE z a", "ZRANGE no 0 -1",
-            "XRANGE x - +", "XLEN no", "TTL s", "TYPE no", "OBJECT ENCODING s", "GETRANGE s 0 0", "DBSIZE", "BITCOUNT no");
+    private static final List<String> WRITES =
+            List.of("SET s 1", "RPUSH l a b", "HSET h f v", "SADD m a", "ZADD z 1 a", "XADD x 1-1 f v");
+    private static final List<String> READS = List.of(
+            "GET s",
+            "GET no",
+            "MGET s no l",
+            "EXISTS s s no",
+            "STRLEN no",
+            "LLEN l",
+            "LRANGE no 0 -1",
+            "HGET h no",
+            "HGETALL h",
+            "SMEMBERS m",
+            "SINTER m no",
+            "ZSCORE z a",
+            "ZRANGE no 0 -1",
+            "XRANGE x - +",
+            "XLEN no",
+            "TTL s",
+            "TYPE no",
+            "OBJECT ENCODING s",
+            "GETRANGE s 0 0",
+            "DBSIZE",
+            "BITCOUNT no");
 
     @TempDir
     private Path root;
@@ -44,6 +63,10 @@ class KeyspaceHitsTest {
     private static List<String> counted(RespClient client, String read) throws IOException {
         client.ask("CONFIG", "RESETSTAT");
         client.ask(read.split(" "));
-        return client.ask("INFO", "stats").toString().lines().filter(line -> line.startsWith("keyspace_")).toList();
+        return client.ask("INFO", "stats")
+                .toString()
+                .lines()
+                .filter(line -> line.startsWith("keyspace_"))
+                .toList();
     }
 }

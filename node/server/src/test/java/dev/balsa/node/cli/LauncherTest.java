@@ -47,7 +47,8 @@ class LauncherTest {
 
     private String shell(Map<String, String> environment, String script) throws Exception {
         Path file = Files.writeString(directory.resolve("script"), script);
-        ProcessBuilder builder = new ProcessBuilder(SHELL.toString(), file.toString()).directory(directory.toFile())
+        ProcessBuilder builder = new ProcessBuilder(SHELL.toString(), file.toString())
+                .directory(directory.toFile())
                 .redirectErrorStream(true);
         builder.environment().keySet().removeAll(List.of("LC_ALL", "LC_CTYPE", "LANG", "HOME", "BALSA_JAVA_OPTS"));
         builder.environment().put("BALSA_JAVA_HOME", directory.resolve("jdk").toString());
@@ -62,21 +63,28 @@ class LauncherTest {
     void names_with_blanks_and_umlauts_work_where_no_language_is_set() throws Exception {
         for (Map<String, String> locale : List.of(Map.<String, String>of(), Map.of("LC_ALL", "C"))) {
             assertThat(shell(locale, "at='my büro'\n" + INSTALL + "\"$at/balsa\" server --dir 'my büro/data'"))
-                    .contains("locale C.UTF-8\n", "<dev.balsa.node.cli.Balsa>\n<server>\n<--dir>\n<my büro/data>\n",
+                    .contains(
+                            "locale C.UTF-8\n",
+                            "<dev.balsa.node.cli.Balsa>\n<server>\n<--dir>\n<my büro/data>\n",
                             "/my büro/node/target/balsa-node-1.jar:");
         }
     }
 
     @Test
     void links_and_cdpath_lead_to_the_same_place() throws Exception {
-        assertThat(shell(Map.of("CDPATH", "elsewhere:."), "at='my place'\n" + INSTALL
-                + "mkdir -p elsewhere/links links && ln -s '../my place/balsa' links/b && ln -s b links/balsa\n"
-                + "links/balsa help")).contains("/my place/node/target/balsa-node-1.jar:").contains("<help>");
+        assertThat(shell(
+                        Map.of("CDPATH", "elsewhere:."),
+                        "at='my place'\n" + INSTALL
+                                + "mkdir -p elsewhere/links links && ln -s '../my place/balsa' links/b && ln -s b links/balsa\n"
+                                + "links/balsa help"))
+                .contains("/my place/node/target/balsa-node-1.jar:")
+                .contains("<help>");
     }
 
     @Test
     void a_place_that_java_cannot_name_is_refused_with_a_reason() throws Exception {
-        assertThat(shell(Map.of(), "at='a:b'\n" + INSTALL + "\"$at/balsa\" help")).contains("takes a colon");
+        assertThat(shell(Map.of(), "at='a:b'\n" + INSTALL + "\"$at/balsa\" help"))
+                .contains("takes a colon");
         assertThat(shell(Map.of(), "at=$(printf 'b\\374ro')\n" + INSTALL + "\"$at/balsa\" help"))
                 .contains("not valid UTF-8");
     }
@@ -84,7 +92,8 @@ class LauncherTest {
     @Test
     void the_flight_recorder_has_a_signal_that_jraft_does_not_take() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self")));
-        assertThat(shell(Map.of(), "at=balsa-1\n" + INSTALL + "\"$at/balsa\" server")).contains("stops threads by 45\n");
+        assertThat(shell(Map.of(), "at=balsa-1\n" + INSTALL + "\"$at/balsa\" server"))
+                .contains("stops threads by 45\n");
     }
 
     @Test
@@ -98,29 +107,40 @@ class LauncherTest {
         String archives = "at=balsa-1\n" + INSTALL + "cd $at/node/target && touch -d '1 hour ago' balsa-node-1.jar && "
                 + "touch server.jsa tool.jsa && touch -d '2 hours ago' node.jsa && cd - >/dev/null && ";
         assertThat(shell(Map.of(), archives + "\"$at/balsa\" server; ls $at/node/target"))
-                .contains("\nserver.jsa\ntool.jsa").doesNotContain("\nnode.jsa");
-        assertThat(shell(Map.of(), "at=balsa-2\n" + INSTALL + "mv jdk $at/runtime && mkdir $at/lib $at/cache\n"
-                + ": > $at/lib/balsa-node-2.jar; echo 2 >$at/version; cd $at/cache\n"
-                + "touch server-1.jsa node-2.jsa; cd - >/dev/null\n"
-                + "\"$at/balsa\" server; ls $at/cache"))
-                .contains("/balsa-2/cache/server-2.jsa>", "\nnode-2.jsa").doesNotContain("\nserver-1.jsa");
+                .contains("\nserver.jsa\ntool.jsa")
+                .doesNotContain("\nnode.jsa");
+        assertThat(shell(
+                        Map.of(),
+                        "at=balsa-2\n" + INSTALL + "mv jdk $at/runtime && mkdir $at/lib $at/cache\n"
+                                + ": > $at/lib/balsa-node-2.jar; echo 2 >$at/version; cd $at/cache\n"
+                                + "touch server-1.jsa node-2.jsa; cd - >/dev/null\n"
+                                + "\"$at/balsa\" server; ls $at/cache"))
+                .contains("/balsa-2/cache/server-2.jsa>", "\nnode-2.jsa")
+                .doesNotContain("\nserver-1.jsa");
     }
 
     @Test
     void what_java_has_learned_by_train_is_used_by_servers_of_that_build() throws Exception {
-        assertThat(shell(Map.of(),
-                "at=balsa-1\n" + INSTALL + "\"$at/balsa\" train; \"$at/balsa\" node; ls $at/node/target"))
+        assertThat(shell(
+                        Map.of(),
+                        "at=balsa-1\n" + INSTALL + "\"$at/balsa\" train; \"$at/balsa\" node; ls $at/node/target"))
                 .contains("<-XX:AOTCache=", "/node/target/server.aot>\n<-XX:+VerifySharedSpaces>\n", "\nserver.aot\n")
                 .doesNotContain(".jsa", ".log");
-        assertThat(shell(Map.of(), "at=balsa-2\n" + INSTALL + "touch -d '1 hour ago' $at/node/target/server.aot\n"
-                + "\"$at/balsa\" node; ls $at/node/target")).contains("server.jsa>").doesNotContain("server.aot");
+        assertThat(shell(
+                        Map.of(),
+                        "at=balsa-2\n" + INSTALL + "touch -d '1 hour ago' $at/node/target/server.aot\n"
+                                + "\"$at/balsa\" node; ls $at/node/target"))
+                .contains("server.jsa>")
+                .doesNotContain("server.aot");
     }
 
     @Test
     void a_package_runs_on_the_runtime_beside_it_and_asks_for_no_java() throws Exception {
-        assertThat(shell(Map.of("BALSA_JAVA_HOME", "/nowhere"), "at=balsa-1\n" + INSTALL
-                + "mv jdk \"$at/runtime\" && mkdir \"$at/lib\" && : > \"$at/lib/balsa-node-2.jar\"\n"
-                + "PATH= \"$at/balsa\" server --port 1\n"))
+        assertThat(shell(
+                        Map.of("BALSA_JAVA_HOME", "/nowhere"),
+                        "at=balsa-1\n" + INSTALL
+                                + "mv jdk \"$at/runtime\" && mkdir \"$at/lib\" && : > \"$at/lib/balsa-node-2.jar\"\n"
+                                + "PATH= \"$at/balsa\" server --port 1\n"))
                 .contains("/balsa-1/lib/server.flags>", "/balsa-1/lib/balsa-node-2.jar:", "<server>\n<--port>\n<1>\n");
     }
 
@@ -140,6 +160,7 @@ class LauncherTest {
     @Test
     void an_unknown_link_is_refused_with_a_remedy_if_readlink_is_missing() throws Exception {
         assertThat(shell(Map.of(), PACKAGE + "ln -s balsa/balsa link; PATH= ./link server; echo status $?"))
-                .contains("add readlink to PATH", "status 1").doesNotContain("<server>");
+                .contains("add readlink to PATH", "status 1")
+                .doesNotContain("<server>");
     }
 }

@@ -15,12 +15,18 @@ public final class LocalServer {
 
     /** Connects as soon as the server responds and has a leader. */
     public static RespClient connect(int port) {
-        return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-            RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS);
-            // Not PING, which a node answers without a leader; its writes would then wait and finally be rejected.
-            client.ask("DBSIZE");
-            return client;
-        }, client -> true);
+        return Awaitility.await()
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS);
+                            // Not PING, which a node answers without a leader; its writes would then wait and finally
+                            // be rejected.
+                            client.ask("DBSIZE");
+                            return client;
+                        },
+                        client -> true);
     }
 
     /** The reply as text; an error begins with a minus sign. */

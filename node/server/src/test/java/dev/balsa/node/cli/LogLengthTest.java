@@ -27,7 +27,8 @@ class LogLengthTest {
             for (int i = 0; i < 30; i++) {
                 assertThat(ask(client, "SET", "k", "x".repeat(100_000))).contains("OK");
             }
-            Awaitility.await().atMost(30, TimeUnit.SECONDS)
+            Awaitility.await()
+                    .atMost(30, TimeUnit.SECONDS)
                     .until(() -> !ask(client, "INFO", "persistence").contains(NEVER));
             node.stop(client);
         }

@@ -22,8 +22,10 @@ class LogSetupTest {
         layout.setContext(context);
         layout.setPattern(LogSetup.LINE);
         layout.start();
-        String logged = layout.doLayout(new LoggingEvent("", context.getLogger("test"), Level.WARN, "peer {}",
-                new IllegalStateException(text), new Object[] {text}));
+        String logged = layout.doLayout(new LoggingEvent(
+                "", context.getLogger("test"), Level.WARN, "peer {}", new IllegalStateException(text), new Object[] {
+                    text
+                }));
         assertThat(logged).contains("peer x", "IllegalStateException").doesNotContain("\033", "\r");
         assertThat(logged.lines().skip(1)).isNotEmpty().allMatch(line -> line.startsWith("\t"));
     }

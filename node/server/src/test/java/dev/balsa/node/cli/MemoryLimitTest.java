@@ -11,7 +11,8 @@ class MemoryLimitTest {
     @Test
     void keys_and_values_get_what_a_container_leaves_them() {
         assertThat(MemoryLimit.directives(0, 1024)).isEmpty();
-        assertThat(MemoryLimit.directives(512, 128)).singleElement()
+        assertThat(MemoryLimit.directives(512, 128))
+                .singleElement()
                 .satisfies(line -> assertThat(line.values()).isEqualTo(List.of("168mb")));
     }
 
@@ -25,7 +26,8 @@ class MemoryLimitTest {
 
     @Test
     void a_container_that_is_too_small_learns_how_much_is_needed() {
-        assertThatThrownBy(() -> MemoryLimit.directives(256, 64)).isInstanceOf(UserError.class)
+        assertThatThrownBy(() -> MemoryLimit.directives(256, 64))
+                .isInstanceOf(UserError.class)
                 .hasMessageContainingAll("256 MB", "needs", "--memory");
     }
 }

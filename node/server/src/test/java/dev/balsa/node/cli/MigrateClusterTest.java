@@ -47,13 +47,16 @@ class MigrateClusterTest {
     @ValueSource(ints = {1, 3})
     void all_masters_move_over_and_one_fails_over_meanwhile(int groups) throws Exception {
         try (RedisCluster redis = RedisCluster.start(directory, 3)) {
-            LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--groups",
-                    "" + groups);
+            LocalNode node =
+                    LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--groups", "" + groups);
             String from = "redis://127.0.0.1:" + redis.port(1);
             String to = "127.0.0.1:" + node.port();
             try (RespClient target = node.connect()) {
                 for (int i = 0; i < 3; i++) {
-                    ask(redis.client(i), "FUNCTION", "LOAD",
+                    ask(
+                            redis.client(i),
+                            "FUNCTION",
+                            "LOAD",
                             "#!lua name=one\nredis.register_function('one', function() return 1 end)");
                 }
                 count(redis);
@@ -73,7 +76,9 @@ class MigrateClusterTest {
                 until(() -> run("migrate", "verify", from, "--to", to) == 0);
                 assertThat(out.toString()).contains("all equal");
                 until(() -> run("migrate", "finish", from, "--to", to) == 0);
-                assertThat(migration.get(SECONDS, TimeUnit.SECONDS)).as(out.toString()).isZero();
+                assertThat(migration.get(SECONDS, TimeUnit.SECONDS))
+                        .as(out.toString())
+                        .isZero();
                 assertThat(redis.run("SET", "late", "1")).contains("NOREPLICAS");
                 assertThat(ask(target, "SET", "late", "1")).contains("OK");
                 assertThat(ask(target, "DBSIZE")).doesNotContain("" + KEYS);
@@ -90,8 +95,14 @@ class MigrateClusterTest {
     void it_stops_when_slots_move_at_the_source_and_then_begins_anew() throws Exception {
         try (RedisCluster redis = RedisCluster.start(directory, 2)) {
             LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")));
-            String[] words = {"migrate", "redis://127.0.0.1:" + redis.port(0), "--to", "127.0.0.1:" + node.port(),
-                "--spool", directory.toString()};
+            String[] words = {
+                "migrate",
+                "redis://127.0.0.1:" + redis.port(0),
+                "--to",
+                "127.0.0.1:" + node.port(),
+                "--spool",
+                directory.toString()
+            };
             try (RespClient target = node.connect()) {
                 redis.run("SET", "foo", "1");
                 var migration = CompletableFuture.supplyAsync(() -> run(words));
@@ -110,7 +121,9 @@ class MigrateClusterTest {
                 until(() -> run("migrate", "finish", words[1], "--to", words[3]) == 0);
                 assertThat(again.get(SECONDS, TimeUnit.SECONDS)).isZero();
                 ask(target, "FLUSHALL");
-                assertThat(run("migrate", words[1], "--to", words[3], "--by", "scan")).as(out.toString()).isZero();
+                assertThat(run("migrate", words[1], "--to", words[3], "--by", "scan"))
+                        .as(out.toString())
+                        .isZero();
                 assertThat(ask(target, "MGET", "foo", "bar")).contains("1", "2");
             } finally {
                 node.stop();

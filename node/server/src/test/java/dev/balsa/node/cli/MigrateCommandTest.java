@@ -69,20 +69,28 @@ class MigrateCommandTest {
     void a_running_redis_moves_over_with_sessions_that_it_keeps_alive(int groups) throws Exception {
         Path redisDirectory = Files.createDirectory(directory.resolve("redis"));
         int clusterPort = Ports.free();
-        try (RedisServer redis = RedisServer.start(redisDirectory); RespClient source = connect(redis.port())) {
-            LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--groups",
-                    "" + groups, "--cluster-port", "" + clusterPort);
+        try (RedisServer redis = RedisServer.start(redisDirectory);
+                RespClient source = connect(redis.port())) {
+            LocalNode node = LocalNode.start(
+                    Files.createDirectory(directory.resolve("balsa")),
+                    "--groups",
+                    "" + groups,
+                    "--cluster-port",
+                    "" + clusterPort);
             String[] fromTo = {"redis://127.0.0.1:" + redis.port(), "--to", "127.0.0.1:" + node.port()};
             try (RespClient target = node.connect()) {
-                ask(source, "FUNCTION", "LOAD",
+                ask(
+                        source,
+                        "FUNCTION",
+                        "LOAD",
                         "#!lua name=one\nredis.register_function('one', function() return 1 end)");
                 ask(source, "RPUSH", "list", "a", "b");
                 renew(source);
                 ask(target, "SET", "foreign", "1");
                 assertThat(run("migrate", fromTo)).isEqualTo(2);
                 assertThat(err.toString()).contains("--replace").doesNotContain("\tat ");
-                var migration = CompletableFuture.supplyAsync(() -> run("migrate", fromTo[0], "--to", fromTo[2],
-                        "--replace", "--spool", directory.toString()));
+                var migration = CompletableFuture.supplyAsync(() ->
+                        run("migrate", fromTo[0], "--to", fromTo[2], "--replace", "--spool", directory.toString()));
                 // The copied sessions would all have expired by now if the target used its own clock.
                 Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
                     renew(source);
@@ -124,8 +132,11 @@ class MigrateCommandTest {
         ProxyConfig config = ProxyConfig.of(List.of("127.0.0.1:" + clusterPort), "127.0.0.1", 0);
         try (Proxy proxy = Proxy.start(config, loops, () -> {})) {
             String[] fromTo = {source, "--to", "127.0.0.1:" + proxy.port()};
-            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS)
-                    .untilAsserted(() -> assertThat(run("migrate", "verify", fromTo)).as("%s", err).isZero());
+            Awaitility.await()
+                    .atMost(SECONDS, TimeUnit.SECONDS)
+                    .untilAsserted(() -> assertThat(run("migrate", "verify", fromTo))
+                            .as("%s", err)
+                            .isZero());
         } finally {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
@@ -142,12 +153,19 @@ class MigrateCommandTest {
     @Test
     void a_password_in_the_address_is_refused_and_not_repeated() {
         String own = "127.0.0.1:" + Ports.free();
-        assertThat(run("migrate", "redis://user:dummy-secret@127.0.0.1:1", "--to", own)).isEqualTo(2);
+        assertThat(run("migrate", "redis://user:dummy-secret@127.0.0.1:1", "--to", own))
+                .isEqualTo(2);
         assertThat(err.toString()).contains("BALSA_SOURCE_PASSWORD").doesNotContain("dummy-secret");
         assertThat(run("migrate", "http://127.0.0.1:1", "--to", own)).isEqualTo(2);
         assertThat(run("migrate", "--to", own)).isEqualTo(2);
-        assertThat(run("migrate", "redis://127.0.0.1:1", "--to", own, "--spool",
-                directory.resolve("none").toString())).isEqualTo(2);
+        assertThat(run(
+                        "migrate",
+                        "redis://127.0.0.1:1",
+                        "--to",
+                        own,
+                        "--spool",
+                        directory.resolve("none").toString()))
+                .isEqualTo(2);
         assertThat(err.toString()).contains("--spool").doesNotContain("\tat ");
     }
 

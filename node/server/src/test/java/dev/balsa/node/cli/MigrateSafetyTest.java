@@ -39,6 +39,7 @@ class MigrateSafetyTest {
 
     @TempDir
     private Path directory;
+
     private LocalNode node;
 
     @BeforeEach
@@ -57,7 +58,12 @@ class MigrateSafetyTest {
                 RedisServer replica = RedisServer.start(folder("replica"), QUICK);
                 RawClient first = RawClient.connect(primary.port());
                 RawClient second = RawClient.connect(replica.port())) {
-            for (String line : List.of("SET a 1", "SET b 1", "PFADD log x", "XADD s 1-1 f v", "XGROUP CREATE s g 0",
+            for (String line : List.of(
+                    "SET a 1",
+                    "SET b 1",
+                    "PFADD log x",
+                    "XADD s 1-1 f v",
+                    "XGROUP CREATE s g 0",
                     "CONFIG SET min-replicas-max-lag 0")) {
                 first.call(line);
             }
@@ -74,8 +80,11 @@ class MigrateSafetyTest {
             for (String line : List.of("CONFIG SET replica-read-only no", "SET a 2", "PEXPIRE b 900000", "SADD c m")) {
                 second.call(line);
             }
-            assertThat(migrate(1, "verify", url(replica))).contains("'a' in database 0: the content of the string",
-                    "'b' in database 0: the expiry time", "'c' in database 0: the set is missing at the target");
+            assertThat(migrate(1, "verify", url(replica)))
+                    .contains(
+                            "'a' in database 0: the content of the string",
+                            "'b' in database 0: the expiry time",
+                            "'c' in database 0: the set is missing at the target");
 
             assertThat(migrate(2, "finish", url(replica))).contains("is a replica", "127.0.0.1:" + primary.port());
             first.call("ACL SETUSER default -config");
@@ -110,19 +119,31 @@ class MigrateSafetyTest {
     void a_failing_copy_is_retried_with_backoff_and_a_signal_names_the_next_step() throws Exception {
         Path removed = folder("removed");
         Path log = directory.resolve("migrate.log");
-        try (RedisServer redis = RedisServer.start(folder("redis"), "--repl-diskless-sync", "no",
-                "--enable-protected-configs", "yes");
+        try (RedisServer redis = RedisServer.start(
+                        folder("redis"), "--repl-diskless-sync", "no", "--enable-protected-configs", "yes");
                 RawClient source = RawClient.connect(redis.port())) {
             // The source can no longer write the RDB file for a full synchronization.
             assertThat(source.call("CONFIG SET dir " + removed)).isEqualTo("+OK");
             Files.delete(removed);
-            Process tool = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
-                    "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Balsa.class.getName(),
-                    "migrate", url(redis), "--to", "127.0.0.1:" + node.port(), "--spool", directory.toString())
-                    .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+            Process tool = new ProcessBuilder(
+                            ProcessHandle.current().info().command().orElseThrow(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Balsa.class.getName(),
+                            "migrate",
+                            url(redis),
+                            "--to",
+                            "127.0.0.1:" + node.port(),
+                            "--spool",
+                            directory.toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
             try {
-                await().atMost(TIMEOUT).untilAsserted(
-                        () -> assertThat(Files.readString(log)).containsSubsequence("retry in 2 s", "retry in 4 s"));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(Files.readString(log)).containsSubsequence("retry in 2 s", "retry in 4 s"));
             } finally {
                 tool.destroy();
             }
@@ -149,12 +170,35 @@ class MigrateSafetyTest {
     void a_source_with_a_private_ca_must_have_the_name_of_its_certificate() throws Exception {
         String certificate = directory.resolve("own.crt").toString();
         String key = directory.resolve("own.key").toString();
-        assertThat(new ProcessBuilder("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", key,
-                "-out", certificate, "-subj", "/CN=own", "-addext", "subjectAltName=IP:127.0.0.1")
-                .start().waitFor()).isZero();
+        assertThat(new ProcessBuilder(
+                                "openssl",
+                                "req",
+                                "-x509",
+                                "-newkey",
+                                "rsa:2048",
+                                "-nodes",
+                                "-keyout",
+                                key,
+                                "-out",
+                                certificate,
+                                "-subj",
+                                "/CN=own",
+                                "-addext",
+                                "subjectAltName=IP:127.0.0.1")
+                        .start()
+                        .waitFor())
+                .isZero();
         int port = Ports.free();
-        try (RedisServer _ = RedisServer.start(folder("redis"), "--tls-port", "" + port, "--tls-cert-file", certificate,
-                "--tls-key-file", key, "--tls-ca-cert-file", certificate)) {
+        try (RedisServer _ = RedisServer.start(
+                folder("redis"),
+                "--tls-port",
+                "" + port,
+                "--tls-cert-file",
+                certificate,
+                "--tls-key-file",
+                key,
+                "--tls-ca-cert-file",
+                certificate)) {
             String[] files = {"--source-cacert=" + certificate, "--source-cert=" + certificate, "--source-key=" + key};
             assertThat(migrate(2, "check", "rediss://127.0.0.1:" + port)).contains("--source-cacert");
             migrate(0, "check", "rediss://127.0.0.1:" + port, files[0], files[1], files[2]);
@@ -174,9 +218,14 @@ class MigrateSafetyTest {
             List<RespReply> settings = ((RespReply.Array) source.ask("CONFIG", "GET", "*")).items();
             for (int i = 0; i < settings.size(); i += 2) {
                 String name = ((RespReply.Bulk) settings.get(i)).text();
-                assertThat(((RespReply.Array) target.ask("CONFIG", "GET", name)).items()).as(name).isNotEmpty();
+                assertThat(((RespReply.Array) target.ask("CONFIG", "GET", name)).items())
+                        .as(name)
+                        .isNotEmpty();
             }
-            String user = ((RespReply.Bulk) ((RespReply.Array) source.ask("ACL", "LIST")).items().getFirst()).text();
+            String user = ((RespReply.Bulk) ((RespReply.Array) source.ask("ACL", "LIST"))
+                            .items()
+                            .getFirst())
+                    .text();
             Path file = Files.writeString(directory.resolve("peer.conf"), user + "\narray-slice-size 4096\n");
             LocalNode.start(folder("second"), "--include", file.toString()).stop();
         }
@@ -185,7 +234,9 @@ class MigrateSafetyTest {
     @Test
     void a_dump_has_the_oldest_version_that_its_current_data_allow() throws Exception {
         try (RawClient client = RawClient.connect(node.port())) {
-            for (String step : List.of("HSETEX h EX 1000 FIELDS 1 f v = REDIS0012", "XADD s IDMP p i * f v = REDIS0014",
+            for (String step : List.of(
+                    "HSETEX h EX 1000 FIELDS 1 f v = REDIS0012",
+                    "XADD s IDMP p i * f v = REDIS0014",
                     "DEL h s = REDIS0010")) {
                 String[] parts = step.split(" = ", 2);
                 client.call(parts[0]);
@@ -215,7 +266,8 @@ class MigrateSafetyTest {
         int from = output.getBuffer().length();
         PrintWriter writer = new PrintWriter(output, true);
         assertThat(Balsa.commandLine().setOut(writer).setErr(writer).execute(line.toArray(String[]::new)))
-                .as("%s%n%s", line, output).isEqualTo(status);
+                .as("%s%n%s", line, output)
+                .isEqualTo(status);
         return output.toString().substring(from);
     }
 }

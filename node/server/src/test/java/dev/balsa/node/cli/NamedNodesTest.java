@@ -37,6 +37,7 @@ final class NamedNodesTest {
     /** A random loopback subnet, to avoid collisions with other test runs. */
     private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
             + ThreadLocalRandom.current().nextInt(1, 255) + ".";
+
     private final int[] hosts = {1, 2, 3};
     private final Process[] nodes = new Process[NAMES.size()];
 
@@ -74,24 +75,38 @@ final class NamedNodesTest {
 
     private void start(int node) throws IOException {
         Path file = directory.resolve("balsa.conf");
-        Files.writeString(file, "cluster-members balsa-0.balsa,balsa-1.balsa,balsa-2.balsa\nport " + port
-                // A slow node must not be considered dead.
-                + "\nelection-timeout-millis 3000\n");
-        nodes[node] = balsa(directory.resolve("log" + node), "node", file.toString(), "--node-name", NAMES.get(node),
-                "--bind", address(node), "--raft-bind", address(node),
-                "--dir", directory.resolve(NAMES.get(node)).toString()).start();
+        Files.writeString(
+                file,
+                "cluster-members balsa-0.balsa,balsa-1.balsa,balsa-2.balsa\nport " + port
+                        // A slow node must not be considered dead.
+                        + "\nelection-timeout-millis 3000\n");
+        nodes[node] = balsa(
+                        directory.resolve("log" + node),
+                        "node",
+                        file.toString(),
+                        "--node-name",
+                        NAMES.get(node),
+                        "--bind",
+                        address(node),
+                        "--raft-bind",
+                        address(node),
+                        "--dir",
+                        directory.resolve(NAMES.get(node)).toString())
+                .start();
     }
 
     /** Returns the output of {@code balsa cluster may-stop}, an alias of {@code ok-to-stop}. */
     private String mayStop(int node, String... more) throws IOException {
         Path log = Files.createTempFile(directory, "may-stop", "");
-        List<String> words = new ArrayList<>(
-                List.of("cluster", "may-stop", NAMES.get(node), "--addr", address(2) + ":" + port));
+        List<String> words =
+                new ArrayList<>(List.of("cluster", "may-stop", NAMES.get(node), "--addr", address(2) + ":" + port));
         words.addAll(List.of(more));
         Process asked = balsa(log, words.toArray(String[]::new)).start();
         int status = asked.onExit().join().exitValue();
         // The tool runs with the flags of a server here, about which the JVM warns.
-        String said = Files.readString(log).replaceFirst("^WARNING: Using incubator.*", "").strip();
+        String said = Files.readString(log)
+                .replaceFirst("^WARNING: Using incubator.*", "")
+                .strip();
         assertThat(status).as(said).isEqualTo(said.equals("yes") ? 0 : 1);
         return said;
     }
@@ -117,11 +132,16 @@ final class NamedNodesTest {
     }
 
     private RespClient connect(int node) {
-        return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-            RespClient client = new RespClient(address(node), port, TIMEOUT_MILLIS);
-            client.ask("DBSIZE");
-            return client;
-        }, client -> true);
+        return Awaitility.await()
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            RespClient client = new RespClient(address(node), port, TIMEOUT_MILLIS);
+                            client.ask("DBSIZE");
+                            return client;
+                        },
+                        client -> true);
     }
 
     @Nightly
@@ -133,7 +153,8 @@ final class NamedNodesTest {
         }
         AtomicBoolean end = new AtomicBoolean();
         AtomicReference<String> trouble = new AtomicReference<>("");
-        try (RespClient client = connect(2); RespClient other = connect(2)) {
+        try (RespClient client = connect(2);
+                RespClient other = connect(2)) {
             Thread load = Thread.ofPlatform().start(() -> {
                 for (long expected = 1; !end.get() && trouble.get().isEmpty(); expected++) {
                     try {
@@ -148,7 +169,8 @@ final class NamedNodesTest {
                 awaitYes(i);
                 assertOnlyOneMayStop(i);
                 nodes[i].destroy();
-                assertThat(nodes[i].waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(nodes[i].waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
                 assertThat(nodes[i].exitValue()).isZero();
                 hosts[i] += 10;
                 writeNames();

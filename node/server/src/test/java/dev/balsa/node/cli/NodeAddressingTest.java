@@ -34,24 +34,37 @@ final class NodeAddressingTest {
     }
 
     private static ClusterMap map(ClusterMap.Node... nodes) {
-        return new ClusterMap(1, List.of(nodes), List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16_383)),
-                Stream.of(nodes).map(ClusterMap.Node::id).toList())));
+        return new ClusterMap(
+                1,
+                List.of(nodes),
+                List.of(new ClusterMap.Group(
+                        0,
+                        List.of(new SlotRange(0, 16_383)),
+                        Stream.of(nodes).map(ClusterMap.Node::id).toList())));
     }
 
     private static ClusterMap hosts(int count) {
-        return map(IntStream.rangeClosed(1, count).mapToObj(i -> node(i, "db" + i, 6379))
+        return map(IntStream.rangeClosed(1, count)
+                .mapToObj(i -> node(i, "db" + i, 6379))
                 .toArray(ClusterMap.Node[]::new));
     }
 
     private static ClusterReport report(ClusterMap map, Map<String, Object> status) {
-        return new ClusterReport(map,
-                map.nodes().stream().map(node -> new ClusterReport.Answer(node, new NodeReport(status), "")).toList());
+        return new ClusterReport(
+                map,
+                map.nodes().stream()
+                        .map(node -> new ClusterReport.Answer(node, new NodeReport(status), ""))
+                        .toList());
     }
 
     @Test
     void every_displayed_name_addresses_its_node() {
-        ClusterMap map = map(node(1, "db1", 6379), node(2, "db2", 6379), node(3, "db2", 6380),
-                node(4, "00000001", 6379), node(5, "10.0.0.1", 6379));
+        ClusterMap map = map(
+                node(1, "db1", 6379),
+                node(2, "db2", 6379),
+                node(3, "db2", 6380),
+                node(4, "00000001", 6379),
+                node(5, "10.0.0.1", 6379));
         ClusterReport report = report(map, Map.of());
 
         assertThat(map.nodes().stream().map(map::name))
@@ -78,7 +91,8 @@ final class NodeAddressingTest {
                 }
                 String any = map.nodes().get(random.nextInt(map.nodes().size())).id();
                 ClusterMap changed = map.nodes().size() < 3 || random.nextBoolean()
-                        ? map.with(node(id, "db" + id, 6379)) : map.without(any);
+                        ? map.with(node(id, "db" + id, 6379))
+                        : map.without(any);
                 StartMap.keep(directory, ClusterMapCodec.decode(ClusterMapCodec.encode(changed.next())));
                 map = Objects.requireNonNull(StartMap.kept(directory));
                 assertThat(map.stableNumbers()).isEqualTo(changed.stableNumbers());
@@ -89,7 +103,8 @@ final class NodeAddressingTest {
     @Test
     void a_number_is_accepted_unless_it_may_have_shifted() {
         ClusterMap map = hosts(4);
-        ClusterMap after = Placement.left(map, map.nodes().get(2).id(), PlacementPolicy.Spread.ALL, Map.of()).next();
+        ClusterMap after = Placement.left(map, map.nodes().get(2).id(), PlacementPolicy.Spread.ALL, Map.of())
+                .next();
         ClusterMap ofOlderRelease = new ClusterMap(2, map.nodes(), map.groups());
 
         assertThat(report(after, Map.of()).node("2").host()).isEqualTo("db2");
@@ -100,8 +115,9 @@ final class NodeAddressingTest {
 
     @Test
     void the_name_of_a_removed_node_does_not_fall_to_a_similar_one() {
-        ClusterReport report = report(map(node(1, "db1.east", 6379)), Map.of("removed-nodes",
-                List.of(Map.of("id", "gone", "host", "db1", "port", 6379L))));
+        ClusterReport report = report(
+                map(node(1, "db1.east", 6379)),
+                Map.of("removed-nodes", List.of(Map.of("id", "gone", "host", "db1", "port", 6379L))));
 
         assertThat(Objects.requireNonNull(report.removed("db1")).id()).isEqualTo("gone");
         assertThatThrownBy(() -> report.node("db1")).hasMessageContaining("since it was removed");
@@ -112,7 +128,8 @@ final class NodeAddressingTest {
     void a_removal_that_leaves_no_failure_tolerance_warns() {
         String first = hosts(1).nodes().getFirst().id();
 
-        assertThat(MembershipChanges.toleranceWarning(report(hosts(4), Map.of()), hosts(4).without(first))).isNull();
+        assertThat(MembershipChanges.toleranceWarning(report(hosts(4), Map.of()), hosts(4).without(first)))
+                .isNull();
         assertThat(MembershipChanges.toleranceWarning(report(hosts(3), Map.of()), hosts(3).without(first)))
                 .startsWith("warning: afterwards, one more failure stops group 0");
     }

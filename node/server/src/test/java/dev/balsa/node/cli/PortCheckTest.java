@@ -64,7 +64,9 @@ class PortCheckTest {
             Files.writeString(directory.resolve("node2/node-id"), "1".repeat(40));
         }
         try (UpFiles files = UpFiles.open(options(7000, directory))) {
-            assertThat(files.configs().getFirst().clientPort()).as("one that has data moves").isEqualTo(7001);
+            assertThat(files.configs().getFirst().clientPort())
+                    .as("one that has data moves")
+                    .isEqualTo(7001);
         }
         Files.delete(directory.resolve("node1/node.conf"));
         assertThatThrownBy(() -> UpFiles.open(options(8000, directory))).hasMessageContaining("node.conf is missing");

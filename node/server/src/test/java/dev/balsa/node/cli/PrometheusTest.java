@@ -51,7 +51,9 @@ class PrometheusTest {
             "redis_cluster_state == 1",
             "max by (group) (balsa_follower_lag_entries)",
             "histogram_quantile(0.99, sum by (le) (balsa_command_seconds_bucket))",
-            "balsa_fsync_seconds_count > 0", "balsa_commit_seconds_count > 0", "balsa_read_round_seconds_count > 0",
+            "balsa_fsync_seconds_count > 0",
+            "balsa_commit_seconds_count > 0",
+            "balsa_read_round_seconds_count > 0",
             "balsa_disk_free_bytes > balsa_disk_reserve_bytes");
 
     @TempDir
@@ -70,13 +72,23 @@ class PrometheusTest {
             ports.add(Ports.free());
             clusterPorts.add(Ports.free());
             httpPorts.add(Ports.free());
-            members.addAll(List.of("--cluster-node", Integer.toString(i).repeat(40), "127.0.0.1", "" + ports.getLast(),
-                    "" + clusterPorts.getLast(), "" + Ports.free()));
+            members.addAll(List.of(
+                    "--cluster-node",
+                    Integer.toString(i).repeat(40),
+                    "127.0.0.1",
+                    "" + ports.getLast(),
+                    "" + clusterPorts.getLast(),
+                    "" + Ports.free()));
         }
         for (int i = 1; i <= 3; i++) {
             List<String> arguments = new ArrayList<>(members);
-            arguments.addAll(List.of("--node-id", Integer.toString(i).repeat(40),
-                    "--dir", root.resolve("n" + i).toString(), "--http-port", "" + httpPorts.get(i - 1)));
+            arguments.addAll(List.of(
+                    "--node-id",
+                    Integer.toString(i).repeat(40),
+                    "--dir",
+                    root.resolve("n" + i).toString(),
+                    "--http-port",
+                    "" + httpPorts.get(i - 1)));
             NodeConfig config = NodeConfig.load(null, arguments);
             nodes.add(CompletableFuture.supplyAsync(() -> LocalNode.run(config), Thread::startVirtualThread));
         }
@@ -93,8 +105,8 @@ class PrometheusTest {
     private void stop(int node) throws Exception {
         if (!nodes.get(node).isDone()) {
             try (RespClient admin = new RespClient("127.0.0.1", ports.get(node), 20_000)) {
-                admin.send("SHUTDOWN".getBytes(StandardCharsets.US_ASCII),
-                        "NOSAVE".getBytes(StandardCharsets.US_ASCII));
+                admin.send(
+                        "SHUTDOWN".getBytes(StandardCharsets.US_ASCII), "NOSAVE".getBytes(StandardCharsets.US_ASCII));
             }
             nodes.get(node).get(60, TimeUnit.SECONDS);
         }
@@ -107,7 +119,8 @@ class PrometheusTest {
     /** Returns the status and the body. */
     private String get(int port, String path) throws IOException, InterruptedException {
         HttpResponse<String> answer = client.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                        .build(),
                 HttpResponse.BodyHandlers.ofString());
         return answer.statusCode() + " " + answer.body().strip();
     }
@@ -146,10 +159,10 @@ class PrometheusTest {
     private void metricsAreThoseRecorded(RespClient leader, int http) throws Exception {
         ask(leader, "GET");
         // The leader's view of the other nodes may lag briefly.
-        await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->
-                RecordedMetrics.check("info", RecordedMetrics.info(info(leader, "everything"))));
-        await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->
-                RecordedMetrics.check("metrics", RecordedMetrics.metrics(get(http, "/metrics"))));
+        await().atMost(Duration.ofSeconds(15))
+                .untilAsserted(() -> RecordedMetrics.check("info", RecordedMetrics.info(info(leader, "everything"))));
+        await().atMost(Duration.ofSeconds(15))
+                .untilAsserted(() -> RecordedMetrics.check("metrics", RecordedMetrics.metrics(get(http, "/metrics"))));
         ask(leader, "HELLO", "3");
         RecordedMetrics.check("status", RecordedMetrics.reply(leader.ask("BALSA", "STATUS")));
     }
@@ -161,17 +174,24 @@ class PrometheusTest {
     private void scrape() throws Exception {
         assertThat(lint(get(httpPorts.getFirst(), "/metrics"))).isEmpty();
         int port = Ports.free();
-        String targets = httpPorts.stream().map(http -> "'127.0.0.1:" + http + "'").collect(Collectors.joining(", "));
+        String targets =
+                httpPorts.stream().map(http -> "'127.0.0.1:" + http + "'").collect(Collectors.joining(", "));
         Path config = Files.writeString(root.resolve("prometheus.yml"), """
                 global: {scrape_interval: 1s}
                 scrape_configs: [{job_name: balsa, static_configs: [{targets: [%s]}]}]
                 """.formatted(targets));
-        Process prometheus = new ProcessBuilder(Prerequisites.program("prometheus"), "--config.file=" + config,
-                "--storage.tsdb.path=" + root.resolve("tsdb"), "--web.listen-address=127.0.0.1:" + port)
-                .redirectErrorStream(true).redirectOutput(root.resolve("prometheus.log").toFile()).start();
+        Process prometheus = new ProcessBuilder(
+                        Prerequisites.program("prometheus"),
+                        "--config.file=" + config,
+                        "--storage.tsdb.path=" + root.resolve("tsdb"),
+                        "--web.listen-address=127.0.0.1:" + port)
+                .redirectErrorStream(true)
+                .redirectOutput(root.resolve("prometheus.log").toFile())
+                .start();
         try {
             await().until(() -> query(port, "sum(up) == 3"));
-            for (String expression : Stream.concat(EXPRESSIONS.stream(), ofPanels().stream()).toList()) {
+            for (String expression :
+                    Stream.concat(EXPRESSIONS.stream(), ofPanels().stream()).toList()) {
                 await().alias(expression).until(() -> query(port, expression));
             }
         } finally {
@@ -183,8 +203,13 @@ class PrometheusTest {
     /** Returns the queries of the panels in Balsa's dashboard, as Grafana would send them. */
     private static List<String> ofPanels() throws IOException {
         Pattern one = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
-        List<String> found = one.matcher(Files.readString(DASHBOARD)).results().map(expr -> expr.group(1)
-                .replace("\\\"", "\"").replace("$job", ".*").replace("$__rate_interval", "10s")).toList();
+        List<String> found = one.matcher(Files.readString(DASHBOARD))
+                .results()
+                .map(expr -> expr.group(1)
+                        .replace("\\\"", "\"")
+                        .replace("$job", ".*")
+                        .replace("$__rate_interval", "10s"))
+                .toList();
         assertThat(found).hasSizeGreaterThan(20).noneMatch(expression -> expression.contains("$"));
         return found;
     }
@@ -197,11 +222,15 @@ class PrometheusTest {
 
     /** Returns promtool's findings for Balsa's own metrics; the Redis metrics keep their established names. */
     private String lint(String metrics) throws Exception {
-        Path ours = Files.writeString(root.resolve("metrics"), metrics.lines()
-                .filter(line -> line.matches("(# (HELP|TYPE) )?balsa_.*"))
-                .collect(Collectors.joining("\n", "", "\n")));
+        Path ours = Files.writeString(
+                root.resolve("metrics"),
+                metrics.lines()
+                        .filter(line -> line.matches("(# (HELP|TYPE) )?balsa_.*"))
+                        .collect(Collectors.joining("\n", "", "\n")));
         Process promtool = new ProcessBuilder(Prerequisites.program("promtool"), "check", "metrics")
-                .redirectErrorStream(true).redirectInput(ours.toFile()).start();
+                .redirectErrorStream(true)
+                .redirectInput(ours.toFile())
+                .start();
         String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(said).isZero();
         return said;

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 final class RecordedMetrics {
     private static final Path FILES = Path.of("src/test/resources/figures");
     /** Fields whose text differs between machines. */
-    private static final Set<String> TEXTS = Set.of("redis_build_id", "os", "multiplexing_api", "executable",
-            "config_file", "balsa_version", "java_version");
+    private static final Set<String> TEXTS = Set.of(
+            "redis_build_id", "os", "multiplexing_api", "executable", "config_file", "balsa_version", "java_version");
+
     private static final Pattern HASH = Pattern.compile("\\b[0-9a-f]{40}\\b");
     private static final Pattern WHOLE = Pattern.compile("(?<![.\\w])-?\\d+");
     private static final Pattern DIGIT = Pattern.compile("(?<!\\w)\\d|(?<=\\.\\d{0,6})\\d");
@@ -33,7 +34,8 @@ final class RecordedMetrics {
             Files.createDirectories(FILES);
             Files.writeString(recorded, found);
         }
-        assertThat(found).as("%s, which -Dbalsa.figures.rewrite=true writes anew", recorded)
+        assertThat(found)
+                .as("%s, which -Dbalsa.figures.rewrite=true writes anew", recorded)
                 .isEqualTo(Files.readString(recorded));
     }
 
@@ -43,8 +45,9 @@ final class RecordedMetrics {
         String last = "";
         for (String line : text.lines().toList()) {
             int colon = line.indexOf(':');
-            String shown = colon < 0 ? line : each(line.substring(0, colon)) + ":"
-                    + value(line.substring(0, colon), line.substring(colon + 1));
+            String shown = colon < 0
+                    ? line
+                    : each(line.substring(0, colon)) + ":" + value(line.substring(0, colon), line.substring(colon + 1));
             if (!shown.equals(last)) {
                 lines.append(shown).append('\n');
             }
@@ -63,15 +66,19 @@ final class RecordedMetrics {
             return "text";
         }
         String words = HASH.matcher(value).replaceAll("hash");
-        return name.endsWith("_human") ? "human"
+        return name.endsWith("_human")
+                ? "human"
                 : DIGIT.matcher(WHOLE.matcher(words).replaceAll("0")).replaceAll("0");
     }
 
     /** Returns the Prometheus output without values, except for the kinds of memory. */
     static String metrics(String answer) {
-        return answer.substring(answer.indexOf('#')).lines()
-                .map(line -> line.startsWith("#") ? line
-                        : LABEL.matcher(line.substring(0, line.lastIndexOf(' '))).replaceAll(""))
+        return answer.substring(answer.indexOf('#'))
+                .lines()
+                .map(line -> line.startsWith("#")
+                        ? line
+                        : LABEL.matcher(line.substring(0, line.lastIndexOf(' ')))
+                                .replaceAll(""))
                 .distinct()
                 .collect(Collectors.joining("\n", "", "\n"));
     }

@@ -43,8 +43,15 @@ final class RedisCluster implements AutoCloseable {
         int first = 0;
         for (int i = 0; i <= masters; i++) {
             int bus = Ports.free();
-            servers.add(RedisServer.start(Files.createDirectories(directory.resolve("redis" + i)), "--cluster-enabled",
-                    "yes", "--cluster-port", "" + bus, "--cluster-node-timeout", "10000", "--repl-diskless-sync-delay",
+            servers.add(RedisServer.start(
+                    Files.createDirectories(directory.resolve("redis" + i)),
+                    "--cluster-enabled",
+                    "yes",
+                    "--cluster-port",
+                    "" + bus,
+                    "--cluster-node-timeout",
+                    "10000",
+                    "--repl-diskless-sync-delay",
                     "0"));
             clients.add(connect(port(i)));
             ask(clients.get(i), "CLUSTER", "SET-CONFIG-EPOCH", "" + (i + 1));

@@ -28,10 +28,21 @@ class RedisHabitsTest {
 
     @Test
     void a_running_server_is_set_up_as_redis_is() throws Exception {
-        Files.writeString(directory.resolve("users.acl"),
-                "user default on nopass ~* &* +@all\nuser alice on >a ~* +get\n");
-        LocalNode node = LocalNode.start(directory, "--unixsocket", "redis.sock", "--unixsocketperm", "770",
-                "--aclfile", "users.acl", "--maxmemory", "100mb", "--enable-debug-command", "yes", "--port",
+        Files.writeString(
+                directory.resolve("users.acl"), "user default on nopass ~* &* +@all\nuser alice on >a ~* +get\n");
+        LocalNode node = LocalNode.start(
+                directory,
+                "--unixsocket",
+                "redis.sock",
+                "--unixsocketperm",
+                "770",
+                "--aclfile",
+                "users.acl",
+                "--maxmemory",
+                "100mb",
+                "--enable-debug-command",
+                "yes",
+                "--port",
                 Integer.toString(Ports.free()));
         try (RespClient client = node.connect()) {
             scripts(client);
@@ -51,14 +62,19 @@ class RedisHabitsTest {
         assertThat(ask(client, "CONFIG", "SET", "maxmemory", "1")).isEqualTo("OK");
         assertThat(ask(client, "SET", "k", "v")).startsWith("-OOM ");
         assertThat(ask(client, "CONFIG", "SET", "maxmemory", "100mb")).isEqualTo("OK");
-        assertThat(ask(client, "EVAL", "redis.call('SET', 'k', redis.call('INFO', 'server')) return {"
-                + "string.match(redis.call('GET', 'k'), 'redis_mode:%a+'), redis.call('PUBSUB', 'NUMSUB', 'c')[2], "
-                + "redis.call('COMMAND', 'INFO', 'get')[1][2], redis.call('LASTSAVE') > 0}", "0"))
+        assertThat(ask(
+                        client,
+                        "EVAL",
+                        "redis.call('SET', 'k', redis.call('INFO', 'server')) return {"
+                                + "string.match(redis.call('GET', 'k'), 'redis_mode:%a+'), redis.call('PUBSUB', 'NUMSUB', 'c')[2], "
+                                + "redis.call('COMMAND', 'INFO', 'get')[1][2], redis.call('LASTSAVE') > 0}",
+                        "0"))
                 .isEqualTo("[\"redis_mode:standalone\", (integer) 0, (integer) 2, (integer) 1]");
         assertThat(ask(client, "CONFIG", "RESETSTAT")).isEqualTo("OK");
         ask(client, "EVAL", "redis.pcall('SELECT', 99) redis.pcall('CONFIG', 'GET', 'a') redis.call('INCR', 'k')", "0");
         assertThat(ask(client, "INFO", "errorstats")).contains("errorstat_ERR:count=3");
-        assertThat(ask(client, "INFO", "commandstats")).contains("cmdstat_config|get:calls=0,")
+        assertThat(ask(client, "INFO", "commandstats"))
+                .contains("cmdstat_config|get:calls=0,")
                 .contains("rejected_calls=1,failed_calls=0");
         assertThat(ask(client, "EVAL", "redis.setresp(3) return redis.call('DEBUG', 'PROTOCOL', 'attrib')", "0"))
                 .isEqualTo("\"Some real reply following the attribute\"");
@@ -69,7 +85,8 @@ class RedisHabitsTest {
 
     private void socket(RespClient client) throws IOException {
         Path file = directory.resolve("redis.sock");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rwxrwx---");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rwxrwx---");
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
             channel.write(ByteBuffer.wrap("PING\r\n".getBytes(StandardCharsets.US_ASCII)));
             ByteBuffer reply = ByteBuffer.allocate(7);
@@ -77,13 +94,16 @@ class RedisHabitsTest {
                 // Read until the reply is complete.
             }
             assertThat(new String(reply.array(), StandardCharsets.US_ASCII)).isEqualTo("+PONG\r\n");
-            assertThat(ask(client, "CLIENT", "LIST")).contains("addr=" + file + ":0 ").contains(" flags=U ");
+            assertThat(ask(client, "CLIENT", "LIST"))
+                    .contains("addr=" + file + ":0 ")
+                    .contains(" flags=U ");
         }
     }
 
     private static void port(RespClient client) throws IOException {
         int another = Ports.free();
-        assertThat(ask(client, "CONFIG", "SET", "port", Integer.toString(another))).isEqualTo("OK");
+        assertThat(ask(client, "CONFIG", "SET", "port", Integer.toString(another)))
+                .isEqualTo("OK");
         LocalServer.connect(another).close();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ask(client, "CONFIG", "SET", "timeout", "5", "port", Integer.toString(taken.getLocalPort())))
@@ -94,8 +114,21 @@ class RedisHabitsTest {
     }
 
     private static void settings(RespClient client) throws IOException {
-        assertThat(ask(client, "CONFIG", "SET", "hz", "100", "lua-time-limit", "10", "repl-backlog-size", "100mb",
-                "list-compress-depth", "1", "maxmemory-clients", "10%")).isEqualTo("OK");
+        assertThat(ask(
+                        client,
+                        "CONFIG",
+                        "SET",
+                        "hz",
+                        "100",
+                        "lua-time-limit",
+                        "10",
+                        "repl-backlog-size",
+                        "100mb",
+                        "list-compress-depth",
+                        "1",
+                        "maxmemory-clients",
+                        "10%"))
+                .isEqualTo("OK");
         assertThat(ask(client, "CONFIG", "GET", "maxmemory-clients")).isEqualTo("[\"maxmemory-clients\", \"10%\"]");
     }
 

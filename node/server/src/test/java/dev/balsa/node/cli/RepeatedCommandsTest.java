@@ -63,8 +63,10 @@ class RepeatedCommandsTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
-    private final List<ClusterMap.Node> members = IntStream.rangeClosed(1, NODES).mapToObj(i -> new ClusterMap.Node(
-            Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free())).toList();
+    private final List<ClusterMap.Node> members = IntStream.rangeClosed(1, NODES)
+            .mapToObj(i -> new ClusterMap.Node(
+                    Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
+            .toList();
     private final List<LocalNode> nodes = new ArrayList<>();
 
     private record Run(int status, String output) {}
@@ -74,8 +76,15 @@ class RepeatedCommandsTest {
         Set<String> all = new TreeSet<>(OFFLINE);
         STEPS.forEach(step -> all.add(step.split(" ", -1)[0]));
 
-        assertThat(Objects.requireNonNull(Balsa.commandLine().getSubcommands().get("cluster")).getSubcommands()
-                .values().stream().map(CommandLine::getCommandName)).isNotEmpty().isSubsetOf(all);
+        assertThat(
+                        Objects.requireNonNull(
+                                        Balsa.commandLine().getSubcommands().get("cluster"))
+                                .getSubcommands()
+                                .values()
+                                .stream()
+                                .map(CommandLine::getCommandName))
+                .isNotEmpty()
+                .isSubsetOf(all);
     }
 
     @Test
@@ -101,10 +110,24 @@ class RepeatedCommandsTest {
     }
 
     private void start(ClusterMap.Node self) {
-        List<String> options = new ArrayList<>(List.of("--node-id", self.id(), "--port", "" + self.port(),
-                "--raft-port", "" + self.raftPort(), "--election-timeout-millis", "3000", "--warm-up", "no"));
-        members.forEach(node -> options.addAll(List.of("--cluster-node", node.id(), node.host(), "" + node.port(),
-                "" + node.clusterPort(), "" + node.raftPort())));
+        List<String> options = new ArrayList<>(List.of(
+                "--node-id",
+                self.id(),
+                "--port",
+                "" + self.port(),
+                "--raft-port",
+                "" + self.raftPort(),
+                "--election-timeout-millis",
+                "3000",
+                "--warm-up",
+                "no"));
+        members.forEach(node -> options.addAll(List.of(
+                "--cluster-node",
+                node.id(),
+                node.host(),
+                "" + node.port(),
+                "" + node.clusterPort(),
+                "" + node.raftPort())));
         nodes.add(LocalNode.start(directory.resolve(self.id()), options.toArray(String[]::new)));
     }
 
@@ -140,24 +163,33 @@ class RepeatedCommandsTest {
     }
 
     private String succeed(String step) {
-        return await().atMost(TIMEOUT).until(() -> cluster(step), run -> run.status() == 0).output();
+        return await().atMost(TIMEOUT)
+                .until(() -> cluster(step), run -> run.status() == 0)
+                .output();
     }
 
     private void onlyOneOfTwoRacingRemovalsIsAccepted() {
         List<CompletableFuture<Run>> racing = Stream.of("remove #3", "remove #4")
-                .map(step -> CompletableFuture.supplyAsync(() -> cluster(step), Thread::startVirtualThread)).toList();
+                .map(step -> CompletableFuture.supplyAsync(() -> cluster(step), Thread::startVirtualThread))
+                .toList();
 
         assertThat(racing.stream().map(run -> run.join().output()))
-                .satisfiesExactlyInAnyOrder(said -> assertThat(said).contains("was removed"),
+                .satisfiesExactlyInAnyOrder(
+                        said -> assertThat(said).contains("was removed"),
                         said -> assertThat(said).contains("cannot be removed now"));
     }
 
     /** Two nodes lack a group now. */
     private void everyAddressServesABackup() throws IOException {
         EventLoopGroup loops = RespServer.newLoops(1);
-        try (Proxy proxy = Proxy.start(ProxyConfig.read(List.of("--seeds", members.getFirst().clusterAddress(),
-                "--bind", "127.0.0.1", "--port", "0")), loops, () -> {})) {
-            for (int port : Stream.concat(Stream.of(proxy.port()), nodes.stream().map(LocalNode::port)).toList()) {
+        try (Proxy proxy = Proxy.start(
+                ProxyConfig.read(
+                        List.of("--seeds", members.getFirst().clusterAddress(), "--bind", "127.0.0.1", "--port", "0")),
+                loops,
+                () -> {})) {
+            for (int port : Stream.concat(
+                            Stream.of(proxy.port()), nodes.stream().map(LocalNode::port))
+                    .toList()) {
                 Run run = balsa("backup", "now", directory.resolve("to" + port).toString(), "--addr", ":" + port);
                 assertThat(run.status()).as("%s", run).isZero();
             }
@@ -175,6 +207,9 @@ class RepeatedCommandsTest {
         // The controllers drop the entries of removed nodes, and replace their replicas, a little later.
         List<String> ids = map.nodes().stream().map(ClusterMap.Node::id).toList();
         return ids + " " + map.groups().stream().map(ClusterMap.Group::slots).toList() + " " + spec.desired() + " "
-                + spec.policy().about(ids, map.groups().stream().map(ClusterMap.Group::id).toList());
+                + spec.policy()
+                        .about(
+                                ids,
+                                map.groups().stream().map(ClusterMap.Group::id).toList());
     }
 }

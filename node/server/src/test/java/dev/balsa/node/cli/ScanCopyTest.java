@@ -42,11 +42,26 @@ class ScanCopyTest {
                 CommandLine line = Balsa.commandLine();
                 line.setOut(new PrintWriter(out, true));
                 line.setErr(new PrintWriter(out, true));
-                assertThat(line.execute("migrate", "redis://127.0.0.1:" + redis.port(), "--to",
-                        "127.0.0.1:" + node.port(), "--by", "scan")).as(out::toString).isZero();
+                assertThat(line.execute(
+                                "migrate",
+                                "redis://127.0.0.1:" + redis.port(),
+                                "--to",
+                                "127.0.0.1:" + node.port(),
+                                "--by",
+                                "scan"))
+                        .as(out::toString)
+                        .isZero();
                 writer.join();
-                assertThat(line.execute("migrate", "redis://127.0.0.1:" + redis.port(), "--to",
-                        "127.0.0.1:" + node.port(), "--by", "scan", "--replace")).as(out::toString).isZero();
+                assertThat(line.execute(
+                                "migrate",
+                                "redis://127.0.0.1:" + redis.port(),
+                                "--to",
+                                "127.0.0.1:" + node.port(),
+                                "--by",
+                                "scan",
+                                "--replace"))
+                        .as(out::toString)
+                        .isZero();
                 assertThat(ask(target, "DBSIZE")).contains("" + (KEYS / 2 + 1));
                 assertThat(ask(target, "GET", "k2")).contains("changed");
                 assertThat(ask(target, "PTTL", "h")).matches(".*[0-9]{6}.*");

@@ -26,12 +26,14 @@ class ServiceNoticesTest {
         Socket systemd = Socket.newSocketDomainDgram();
         try {
             systemd.bind(new DomainSocketAddress(address));
-            int status = ServiceNotices.follow(serving -> {
-                assertThat(read(systemd)).startsWith("STATUS=starting");
-                serving.run();
-                assertThat(read(systemd)).contains("READY=1\n");
-                return 3;
-            }, address);
+            int status = ServiceNotices.follow(
+                    serving -> {
+                        assertThat(read(systemd)).startsWith("STATUS=starting");
+                        serving.run();
+                        assertThat(read(systemd)).contains("READY=1\n");
+                        return 3;
+                    },
+                    address);
             assertThat(status).isEqualTo(3);
         } finally {
             systemd.close();
@@ -40,15 +42,19 @@ class ServiceNoticesTest {
 
     @Test
     void a_socket_that_nobody_reads_stops_no_start() throws Exception {
-        assertThat(ServiceNotices.follow(serving -> {
-            serving.run();
-            return 0;
-        }, directory.resolve("gone").toString())).isZero();
+        assertThat(ServiceNotices.follow(
+                        serving -> {
+                            serving.run();
+                            return 0;
+                        },
+                        directory.resolve("gone").toString()))
+                .isZero();
     }
 
     private static String read(Socket socket) {
         ByteBuffer buffer = ByteBuffer.allocateDirect(1024);
-        var from = Awaitility.await().atMost(Duration.ofSeconds(30))
+        var from = Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
                 .until(() -> socket.recvFromDomainSocket(buffer, 0, buffer.capacity()), Objects::nonNull);
         byte[] text = new byte[from.receivedAmount()];
         buffer.get(0, text);

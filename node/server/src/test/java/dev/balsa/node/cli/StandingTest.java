@@ -23,7 +23,8 @@ final class StandingTest {
     @Test
     void a_group_that_one_node_alone_has_is_not_left_to_nobody() {
         ClusterReport all = report(3, 0, 0);
-        ClusterMap.Group alone = new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
+        ClusterMap.Group alone =
+                new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
         ClusterReport report = new ClusterReport(new ClusterMap(1, NODES, List.of(alone)), all.answers());
         assertThat(ReplicaHealth.objection(report, NODES.get(0))).contains("no replica on another node");
         assertThat(ReplicaHealth.objection(report, NODES.get(1))).isNull();
@@ -34,14 +35,14 @@ final class StandingTest {
         List<ClusterMap.Node> nodes = NODES.subList(0, members);
         List<Object> followers = new ArrayList<>();
         for (int i = 0; i < lags.length; i++) {
-            followers.add(Map.of(
-                    "id", NODES.get(i + 1).id(), "lag", Math.max(0, lags[i]), "alive", lags[i] < 0 ? 0L : 1L));
+            followers.add(
+                    Map.of("id", NODES.get(i + 1).id(), "lag", Math.max(0, lags[i]), "alive", lags[i] < 0 ? 0L : 1L));
         }
-        NodeReport leader = new NodeReport(Map.of("groups", List.of(
-                Map.of("id", 2L, "role", "leader", "term", 7L, "followers", followers))));
+        NodeReport leader = new NodeReport(
+                Map.of("groups", List.of(Map.of("id", 2L, "role", "leader", "term", 7L, "followers", followers))));
         List<String> ids = nodes.stream().map(ClusterMap.Node::id).toList();
-        ClusterMap map = new ClusterMap(1, nodes, List.of(
-                new ClusterMap.Group(2, List.of(new SlotRange(0, 16_383)), ids)));
+        ClusterMap map =
+                new ClusterMap(1, nodes, List.of(new ClusterMap.Group(2, List.of(new SlotRange(0, 16_383)), ids)));
         List<ClusterReport.Answer> answers = new ArrayList<>();
         for (ClusterMap.Node node : nodes) {
             answers.add(new ClusterReport.Answer(node, node.equals(NODES.getFirst()) ? leader : null, ""));

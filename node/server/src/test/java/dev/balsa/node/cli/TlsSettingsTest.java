@@ -62,7 +62,15 @@ class TlsSettingsTest {
                     ask(client, "CONFIG", "SET", "tls-cert-file", file("node.crt")),
                     ask(client, "CONFIG", "SET", "tls-port", "" + first),
                     ask(client, "CONFIG", "GET", "tls-port"),
-                    ask(client, "CONFIG", "SET", "tls-port", "" + first, "tls-key-file", file("node.key"), "tls-ca-cert-file",
+                    ask(
+                            client,
+                            "CONFIG",
+                            "SET",
+                            "tls-port",
+                            "" + first,
+                            "tls-key-file",
+                            file("node.key"),
+                            "tls-ca-cert-file",
                             file("ca.crt")),
                     served(first),
                     ask(client, "CONFIG", "SET", "tls-key-file", file("other.key")),
@@ -103,9 +111,15 @@ class TlsSettingsTest {
         for (List<String> wrong : List.of(
                 List.of("tls-port", "No tls-cert-file configured!"),
                 List.of("tls-cluster", "No tls-cert-file configured!"))) {
-            NodeConfig config = NodeConfig.load(null, List.of("--dir", root.toString(), "--" + wrong.getFirst(),
-                    wrong.getFirst().equals("tls-port") ? "1234" : "yes"));
-            assertThatThrownBy(() -> NodeMain.run(config)).isInstanceOf(ConfigFile.ConfigException.class)
+            NodeConfig config = NodeConfig.load(
+                    null,
+                    List.of(
+                            "--dir",
+                            root.toString(),
+                            "--" + wrong.getFirst(),
+                            wrong.getFirst().equals("tls-port") ? "1234" : "yes"));
+            assertThatThrownBy(() -> NodeMain.run(config))
+                    .isInstanceOf(ConfigFile.ConfigException.class)
                     .hasMessage("Failed to configure TLS: " + wrong.getLast());
         }
     }

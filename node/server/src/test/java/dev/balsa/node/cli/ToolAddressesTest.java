@@ -36,6 +36,7 @@ class ToolAddressesTest {
 
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;
+
     private static LocalNode node;
     private static RespClient client;
 
@@ -44,15 +45,34 @@ class ToolAddressesTest {
         CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
         Files.writeString(directory.resolve("ca.crt"), authority.certificate());
         authority.issue(directory, "node", List.of("127.0.0.1"));
-        node = LocalNode.start(directory.resolve("data"), "--groups", "2", "--cluster-port", "" + CLUSTER_PORT,
-                "--http-port", "" + HTTP_PORT, "--requirepass", PASSWORD,
-                "--tls-port", "" + TLS_PORT, "--tls-cert-file", file("node.crt"), "--tls-key-file", file("node.key"),
-                "--tls-ca-cert-file", file("ca.crt"));
-        client = await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
-            RespClient opened = RespClient.open(at(node.port()), new ConnectOptions("", PASSWORD, null), 20_000);
-            opened.ask("MSET", "a", "1", "b", "2");
-            return opened;
-        }, _ -> true);
+        node = LocalNode.start(
+                directory.resolve("data"),
+                "--groups",
+                "2",
+                "--cluster-port",
+                "" + CLUSTER_PORT,
+                "--http-port",
+                "" + HTTP_PORT,
+                "--requirepass",
+                PASSWORD,
+                "--tls-port",
+                "" + TLS_PORT,
+                "--tls-cert-file",
+                file("node.crt"),
+                "--tls-key-file",
+                file("node.key"),
+                "--tls-ca-cert-file",
+                file("ca.crt"));
+        client = await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            RespClient opened =
+                                    RespClient.open(at(node.port()), new ConnectOptions("", PASSWORD, null), 20_000);
+                            opened.ask("MSET", "a", "1", "b", "2");
+                            return opened;
+                        },
+                        _ -> true);
     }
 
     @AfterAll
@@ -76,7 +96,9 @@ class ToolAddressesTest {
     private static String balsa(boolean succeeds, String... words) {
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
-        assertThat(Balsa.commandLine().setOut(out).setErr(out).execute(words) == 0).as("%s", said).isEqualTo(succeeds);
+        assertThat(Balsa.commandLine().setOut(out).setErr(out).execute(words) == 0)
+                .as("%s", said)
+                .isEqualTo(succeeds);
         return said.toString();
     }
 
@@ -95,23 +117,46 @@ class ToolAddressesTest {
 
     @Test
     void a_rediss_url_needs_no_tls_option() {
-        assertThat(balsa(true, "migrate", "abort", "--to", url(TLS_PORT).replace("redis:", "rediss:"),
-                "--cacert", file("ca.crt"), "--cert", file("node.crt"), "--key", file("node.key")))
+        assertThat(balsa(
+                        true,
+                        "migrate",
+                        "abort",
+                        "--to",
+                        url(TLS_PORT).replace("redis:", "rediss:"),
+                        "--cacert",
+                        file("ca.crt"),
+                        "--cert",
+                        file("node.crt"),
+                        "--key",
+                        file("node.key")))
                 .contains("has no migration");
     }
 
     @Test
     void the_local_configuration_supplies_the_address_the_password_and_the_tls_files() throws Exception {
-        Path conf = Files.write(directory.resolve("local.conf"), List.of("port 0", "tls-port " + TLS_PORT,
-                "requirepass " + PASSWORD, "tls-cert-file " + file("node.crt"), "tls-key-file " + file("node.key"),
-                "tls-ca-cert-file " + file("ca.crt")));
-        ProcessBuilder tool = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
-                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Balsa.class.getName(),
-                "migrate", "abort").redirectErrorStream(true);
+        Path conf = Files.write(
+                directory.resolve("local.conf"),
+                List.of(
+                        "port 0",
+                        "tls-port " + TLS_PORT,
+                        "requirepass " + PASSWORD,
+                        "tls-cert-file " + file("node.crt"),
+                        "tls-key-file " + file("node.key"),
+                        "tls-ca-cert-file " + file("ca.crt")));
+        ProcessBuilder tool = new ProcessBuilder(
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Balsa.class.getName(),
+                        "migrate",
+                        "abort")
+                .redirectErrorStream(true);
         tool.environment().keySet().removeAll(List.of("BALSA_ADDR", "BALSA_PASSWORD", "REDISCLI_AUTH"));
         tool.environment().put("BALSA_CONFIG_FILE", conf.toString());
         Process process = tool.start();
-        assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8)
+        assertThat(process.getInputStream())
+                .asString(StandardCharsets.UTF_8)
                 .contains(at(TLS_PORT) + " has no migration");
         assertThat(process.waitFor()).isZero();
     }
@@ -132,8 +177,11 @@ class ToolAddressesTest {
     }
 
     private static String failure(List<String> tool, String address, String... options) {
-        return balsa(false, Stream.of(tool, List.of("--addr", address), List.of(options)).flatMap(List::stream)
-                .toArray(String[]::new));
+        return balsa(
+                false,
+                Stream.of(tool, List.of("--addr", address), List.of(options))
+                        .flatMap(List::stream)
+                        .toArray(String[]::new));
     }
 
     @Test
@@ -141,6 +189,7 @@ class ToolAddressesTest {
         NodeConfig config = NodeConfig.load(null, List.of("--dir", file("joining"), "--cluster-secret", "other"));
 
         assertThatThrownBy(() -> ClusterReport.ask(at(CLUSTER_PORT), ConnectOptions.link(config)))
-                .hasMessageContaining("cluster-secret is not accepted").hasMessageNotContaining("WRONGPASS");
+                .hasMessageContaining("cluster-secret is not accepted")
+                .hasMessageNotContaining("WRONGPASS");
     }
 }

@@ -29,14 +29,38 @@ class TransactionScriptsTest {
             List.of("MULTI", "PUBLISH ch", "EXEC"),
             List.of("MULTI", "SPUBLISH ch x", "SET k 2", "EXEC", "GET k"),
             List.of("MULTI", "EXEC"),
-            List.of("MULTI", "PING", "ECHO a", "SELECT 1", "SET k 3", "SELECT 0", "GET k", "SELECT 99", "EXEC", "GET k"),
+            List.of(
+                    "MULTI",
+                    "PING",
+                    "ECHO a",
+                    "SELECT 1",
+                    "SET k 3",
+                    "SELECT 0",
+                    "GET k",
+                    "SELECT 99",
+                    "EXEC",
+                    "GET k"),
             List.of("MULTI", "SELECT 1", "EXEC", "GET k"),
-            List.of("MULTI", "CONFIG GET maxclients", "CONFIG SET maxclients 5000", "CONFIG GET maxclients",
-                    "CONFIG SET maxclients x", "EXEC", "CONFIG SET maxclients 4000"),
+            List.of(
+                    "MULTI",
+                    "CONFIG GET maxclients",
+                    "CONFIG SET maxclients 5000",
+                    "CONFIG GET maxclients",
+                    "CONFIG SET maxclients x",
+                    "EXEC",
+                    "CONFIG SET maxclients 4000"),
             List.of("MULTI", "CLIENT SETNAME n", "CLIENT GETNAME", "CLIENT NO-EVICT on", "CLIENT NOSUCH", "EXEC"),
             List.of("MULTI", "CLIENT SETNAME n", "CLIENT GETNAME", "EXEC", "CLIENT GETNAME"),
-            List.of("MULTI", "ACL WHOAMI", "ACL SETUSER t on >p ~a* &* +@all", "AUTH t p", "ACL WHOAMI", "EXEC",
-                    "ACL WHOAMI", "SET k 1", "SET a 1"),
+            List.of(
+                    "MULTI",
+                    "ACL WHOAMI",
+                    "ACL SETUSER t on >p ~a* &* +@all",
+                    "AUTH t p",
+                    "ACL WHOAMI",
+                    "EXEC",
+                    "ACL WHOAMI",
+                    "SET k 1",
+                    "SET a 1"),
             List.of("MULTI", "SET k 5", "AUTH t p", "SET k 6", "GET a", "EXEC", "GET k", "GET a"),
             List.of("MULTI", "AUTH t wrong", "SET k 7", "EXEC", "GET k"),
             List.of("MULTI", "AUTH x", "EXEC"),
@@ -48,8 +72,19 @@ class TransactionScriptsTest {
             List.of("HELLO 3", "MULTI", "PUBLISH a none", "SUBSCRIBE a", "EXEC"),
             List.of("SSUBSCRIBE a", "PING", "SUNSUBSCRIBE", "MULTI", "SPUBLISH a hi", "EXEC"),
             List.of("MULTI", "MONITOR", "EXEC", "PING"),
-            List.of("MULTI", "CLIENT TRACKING ON NOLOOP", "GET k", "CLIENT TRACKINGINFO", "SET k 4", "EXEC", "CLIENT GETREDIR",
-                    "MULTI", "CLIENT TRACKING OFF", "CLIENT TRACKING ON FOO", "EXEC", "CLIENT GETREDIR"),
+            List.of(
+                    "MULTI",
+                    "CLIENT TRACKING ON NOLOOP",
+                    "GET k",
+                    "CLIENT TRACKINGINFO",
+                    "SET k 4",
+                    "EXEC",
+                    "CLIENT GETREDIR",
+                    "MULTI",
+                    "CLIENT TRACKING OFF",
+                    "CLIENT TRACKING ON FOO",
+                    "EXEC",
+                    "CLIENT GETREDIR"),
             List.of("MULTI", "CLIENT UNBLOCK 99999", "CLIENT UNBLOCK x", "EXEC", "PING"),
             List.of("MULTI", "WAIT 0 0", "WAIT 5 0", "EXEC"),
             List.of("MULTI", "PUBSUB NUMSUB a b", "PUBSUB CHANNELS", "SLOWLOG RESET", "SLOWLOG LEN", "EXEC"),
@@ -78,8 +113,11 @@ class TransactionScriptsTest {
             }
             // A client's own message: 7.0 sends it before the reply to PUBLISH, 7.2 after all replies.
             List<String> script = List.of("MULTI", "SUBSCRIBE a", "PUBLISH a hi", "EXEC", "!", "PING");
-            assertThat(play(script, node.port())).endsWith("EXEC: [[\"subscribe\", \"a\", (integer) 1], (integer) 1]",
-                    "!: [\"message\", \"a\", \"hi\"]", "PING: [\"pong\", \"\"]");
+            assertThat(play(script, node.port()))
+                    .endsWith(
+                            "EXEC: [[\"subscribe\", \"a\", (integer) 1], (integer) 1]",
+                            "!: [\"message\", \"a\", \"hi\"]",
+                            "PING: [\"pong\", \"\"]");
             node.stop();
         }
     }
@@ -107,12 +145,12 @@ class TransactionScriptsTest {
 
     /** Masks the fields that necessarily differ between two servers, and converts texts to those of 7.2. */
     private static String comparable(String reply) {
-        return reply
-                .replaceAll("\"version\"[,:] \"[0-9.]+\"", "version")
+        return reply.replaceAll("\"version\"[,:] \"[0-9.]+\"", "version")
                 .replaceAll("\"id\"[,:] \\(integer\\) [0-9]+", "id")
                 .replaceAll("\"modules\"[,:] \\[(.\"name\"[^]]*\\[\\].(, )?)*\\]", "modules")
                 .replace("this user has no permissions to run", "User t has no permissions to run")
-                .replaceAll("NOPERM this user has no permissions to access one of the keys used as arguments",
+                .replaceAll(
+                        "NOPERM this user has no permissions to access one of the keys used as arguments",
                         "NOPERM No permissions to access a key");
     }
 }

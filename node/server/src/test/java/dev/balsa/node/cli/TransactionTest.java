@@ -37,8 +37,16 @@ class TransactionTest {
         Random random = new Random(seed);
         try (RedisServer redis = RedisServer.start(root)) {
             // Small limits: large sets, lists and hashes are watched too.
-            LocalNode node = LocalNode.start(root, "--set-max-listpack-entries", "3", "--zset-max-listpack-entries", "3",
-                    "--hash-max-listpack-entries", "3", "--list-max-listpack-size", "3");
+            LocalNode node = LocalNode.start(
+                    root,
+                    "--set-max-listpack-entries",
+                    "3",
+                    "--zset-max-listpack-entries",
+                    "3",
+                    "--hash-max-listpack-entries",
+                    "3",
+                    "--list-max-listpack-size",
+                    "3");
             for (int i = 0; i < CONNECTIONS; i++) {
                 ours.add(node.connect());
                 theirs.add(connect(redis.port()));
@@ -49,7 +57,8 @@ class TransactionTest {
                 String[] words = command(random).split(" ");
                 String reply = ask(ours.get(connection), words);
                 String expected = ask(theirs.get(connection), words);
-                assertThat(reply).as("seed %d, step %d, connection %d: %s", seed, step, connection, List.of(words))
+                assertThat(reply)
+                        .as("seed %d, step %d, connection %d: %s", seed, step, connection, List.of(words))
                         .isEqualTo(expected);
                 aborted += words[0].equals("EXEC") && reply.contains("nil") ? 1 : 0;
             }
@@ -84,7 +93,8 @@ class TransactionTest {
             case 29 -> "HDEL h f" + value;
             case 30 -> "DEL " + key;
             case 31 -> "PERSIST " + key;
-            case 32 -> "EXPIREAT " + key + " " + (9_000_000_000L + random.nextInt(100)) + (random.nextBoolean() ? " GT" : "");
+            case 32 ->
+                "EXPIREAT " + key + " " + (9_000_000_000L + random.nextInt(100)) + (random.nextBoolean() ? " GT" : "");
             case 33 -> random.nextInt(3) > 0 ? "EXISTS " + key : "RENAME a b";
             case 34 -> "GET a";
             case 35 -> random.nextBoolean() ? "LRANGE l 0 -1" : "ZRANGE z 0 -1";

@@ -68,11 +68,18 @@ final class UpFilesTest {
         for (int again = 0; again < 2; again++) {
             try (UpFiles files = UpFiles.open(five)) {
                 assertThat(files.configs()).hasSize(5);
-                assertThat(files.configs().subList(0, 3)).extracting(NodeConfig::nodeId).isEqualTo(ids);
+                assertThat(files.configs().subList(0, 3))
+                        .extracting(NodeConfig::nodeId)
+                        .isEqualTo(ids);
                 NodeConfig last = files.configs().getLast();
-                assertThat(last.members()).hasSize(5).last().extracting(node -> node.id()).isEqualTo(last.nodeId());
+                assertThat(last.members())
+                        .hasSize(5)
+                        .last()
+                        .extracting(node -> node.id())
+                        .isEqualTo(last.nodeId());
                 assertThat(List.of(last.port(), last.clusterPort())).containsExactly(7005, 7105);
-                assertThat(last.clusterSecret()).isEqualTo(files.configs().getFirst().clusterSecret());
+                assertThat(last.clusterSecret())
+                        .isEqualTo(files.configs().getFirst().clusterSecret());
                 assertThat(last.value("maxmemory")).isEqualTo("104857600");
             }
         }
@@ -89,7 +96,9 @@ final class UpFilesTest {
         // The first node's configuration is written last.
         Files.write(directory.resolve("node1/node.conf"), first);
         try (UpFiles files = UpFiles.open(at(8000))) {
-            assertThat(files.configs()).extracting(NodeConfig::raftPort).containsExactly(raftPort(1), raftPort(2), raftPort(3));
+            assertThat(files.configs())
+                    .extracting(NodeConfig::raftPort)
+                    .containsExactly(raftPort(1), raftPort(2), raftPort(3));
         }
     }
 
@@ -99,12 +108,16 @@ final class UpFilesTest {
         UpFiles.open(at(7000)).close();
         try (UpFiles files = UpFiles.open(unsaid)) {
             // No node has started in this directory.
-            assertThat(files.configs().getFirst().groups()).isEqualTo(files.options().groups()).isEqualTo(1);
+            assertThat(files.configs().getFirst().groups())
+                    .isEqualTo(files.options().groups())
+                    .isEqualTo(1);
         }
         UpFiles.open(at(7000).withGroups(3)).close();
         begun();
         try (UpFiles files = UpFiles.open(unsaid)) {
-            assertThat(files.configs().getFirst().groups()).isEqualTo(files.options().groups()).isEqualTo(3);
+            assertThat(files.configs().getFirst().groups())
+                    .isEqualTo(files.options().groups())
+                    .isEqualTo(3);
         }
         assertThatThrownBy(() -> UpFiles.open(at(7000))).hasMessageContaining("--groups 3");
     }

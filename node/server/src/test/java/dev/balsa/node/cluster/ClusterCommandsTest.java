@@ -25,17 +25,36 @@ class ClusterCommandsTest {
             NodeConfig.load(
                     null,
                     List.of(
-                            "--node-id", A, "--groups", "3",
-                            "--cluster-node", A, "10.0.0.1", "6379", "6380", "16379",
-                            "--cluster-node", B, "10.0.0.2", "6379", "6380", "16379",
-                            "--cluster-node", C, "10.0.0.3", "6379", "6380", "16379")),
+                            "--node-id",
+                            A,
+                            "--groups",
+                            "3",
+                            "--cluster-node",
+                            A,
+                            "10.0.0.1",
+                            "6379",
+                            "6380",
+                            "16379",
+                            "--cluster-node",
+                            B,
+                            "10.0.0.2",
+                            "6379",
+                            "6380",
+                            "16379",
+                            "--cluster-node",
+                            C,
+                            "10.0.0.3",
+                            "6379",
+                            "6380",
+                            "16379")),
             A);
     private final LeaderTable leaders = new LeaderTable(map);
     private final ClusterCommands commands = new ClusterCommands(new View());
 
     @Test
     void three_groups_share_the_slots_as_redis_cli_would() {
-        assertThat(map.groups()).extracting(group -> group.slots().getFirst())
+        assertThat(map.groups())
+                .extracting(group -> group.slots().getFirst())
                 .containsExactly(new SlotRange(0, 5460), new SlotRange(5461, 10_922), new SlotRange(10_923, 16_383));
         for (int groups = 1; groups <= 64; groups++) {
             int next = 0;
@@ -54,24 +73,36 @@ class ClusterCommandsTest {
         RespReply.Array slots = (RespReply.Array) reply(2, commands::slots);
         assertThat(slots.items()).hasSize(3);
         String first = slots.items().getFirst().toString();
-        assertThat(first).contains("(integer) 0").contains("(integer) 5460").contains("6380").doesNotContain("16379");
+        assertThat(first)
+                .contains("(integer) 0")
+                .contains("(integer) 5460")
+                .contains("6380")
+                .doesNotContain("16379");
         assertThat(first.indexOf(B)).isPositive();
     }
 
     /** Returns the nodes that CLUSTER SLOTS lists for each range, master first. */
     private List<String> slots() {
-        return ((RespReply.Array) reply(2, commands::slots)).items().stream()
-                .map(range -> Pattern.compile("([abc]){40}").matcher(range.toString()).results()
-                        .map(id -> id.group(1)).collect(Collectors.joining()))
-                .toList();
+        return ((RespReply.Array) reply(2, commands::slots))
+                .items().stream()
+                        .map(range -> Pattern.compile("([abc]){40}")
+                                .matcher(range.toString())
+                                .results()
+                                .map(id -> id.group(1))
+                                .collect(Collectors.joining()))
+                        .toList();
     }
 
     /** Returns the same for CLUSTER SHARDS. */
     private List<String> shards() {
-        return ((RespReply.Array) reply(3, commands::shards)).items().stream()
-                .map(shard -> Pattern.compile("([abc]){40}").matcher(shard.toString()).results()
-                        .map(id -> id.group(1)).collect(Collectors.joining()))
-                .toList();
+        return ((RespReply.Array) reply(3, commands::shards))
+                .items().stream()
+                        .map(shard -> Pattern.compile("([abc]){40}")
+                                .matcher(shard.toString())
+                                .results()
+                                .map(id -> id.group(1))
+                                .collect(Collectors.joining()))
+                        .toList();
     }
 
     @Test
@@ -97,10 +128,11 @@ class ClusterCommandsTest {
     void every_slot_has_a_master_and_the_node_names_itself_also_without_leaders_and_while_nodes_leave() {
         leaders.onLeader(1, 3, "10.0.0.2:16379");
         leaders.take(map.without(A).without(B).next());
-        assertThat(((RespReply.Verbatim) reply(3, commands::nodes)).text().lines()).containsExactlyInAnyOrder(
-                A + " 10.0.0.1:6380@16379 myself,master - 0 0 0 connected",
-                B + " 10.0.0.2:6380@16379 master - 0 0 3 connected 5461-10922",
-                C + " 10.0.0.3:6380@16379 master - 0 0 0 connected 0-5460 10923-16383");
+        assertThat(((RespReply.Verbatim) reply(3, commands::nodes)).text().lines())
+                .containsExactlyInAnyOrder(
+                        A + " 10.0.0.1:6380@16379 myself,master - 0 0 0 connected",
+                        B + " 10.0.0.2:6380@16379 master - 0 0 3 connected 5461-10922",
+                        C + " 10.0.0.3:6380@16379 master - 0 0 0 connected 0-5460 10923-16383");
     }
 
     @Test
@@ -109,20 +141,24 @@ class ClusterCommandsTest {
         leaders.onLeader(1, 4, "10.0.0.1:16379");
         leaders.onLeader(2, 4, "10.0.0.2:16379");
         RespReply.Verbatim nodes = (RespReply.Verbatim) reply(3, commands::nodes);
-        assertThat(nodes.text().lines()).containsExactly(
-                A + " 10.0.0.1:6380@16379 myself,master - 0 0 4 connected 0-5460 5461-10922",
-                B + " 10.0.0.2:6380@16379 master - 0 0 4 connected 10923-16383",
-                C + " 10.0.0.3:6380@16379 slave " + A + " 0 0 0 connected");
+        assertThat(nodes.text().lines())
+                .containsExactly(
+                        A + " 10.0.0.1:6380@16379 myself,master - 0 0 4 connected 0-5460 5461-10922",
+                        B + " 10.0.0.2:6380@16379 master - 0 0 4 connected 10923-16383",
+                        C + " 10.0.0.3:6380@16379 slave " + A + " 0 0 0 connected");
     }
 
     @Test
     void the_state_is_ok_only_when_every_group_is_led() {
         leaders.onLeader(0, 3, "10.0.0.1:16379");
         leaders.onLeader(1, 4, "10.0.0.1:16379");
-        assertThat(reply(3, commands::info).toString()).contains("cluster_state:fail")
+        assertThat(reply(3, commands::info).toString())
+                .contains("cluster_state:fail")
                 .contains("cluster_slots_ok:10923");
         leaders.onLeader(2, 4, "10.0.0.2:16379");
-        assertThat(reply(3, commands::info).toString()).contains("cluster_state:ok").contains("cluster_size:2");
+        assertThat(reply(3, commands::info).toString())
+                .contains("cluster_state:ok")
+                .contains("cluster_size:2");
     }
 
     @Test
@@ -149,7 +185,8 @@ class ClusterCommandsTest {
         assertThat(reply(2, out -> commands.replicas(out, B)).toString())
                 .contains("The specified node is not a master");
         assertThat(reply(2, out -> commands.replicas(out, "x")).toString()).contains("Unknown node x");
-        assertThat(((RespReply.Array) reply(2, out -> commands.replicas(out, A))).items()).hasSize(2);
+        assertThat(((RespReply.Array) reply(2, out -> commands.replicas(out, A))).items())
+                .hasSize(2);
     }
 
     private static RespReply reply(int protocol, Consumer<RespWriter> command) {
@@ -162,7 +199,9 @@ class ClusterCommandsTest {
     void shards_name_the_port_for_tls_as_redis_does() {
         assertThat(reply(3, commands::shards).toString()).contains("\"port\"").doesNotContain("tls-port");
         tls = true;
-        assertThat(reply(3, commands::shards).toString()).contains("\"tls-port\"").doesNotContain("\"port\"");
+        assertThat(reply(3, commands::shards).toString())
+                .contains("\"tls-port\"")
+                .doesNotContain("\"port\"");
     }
 
     private final class View implements TopologyView {

@@ -38,18 +38,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Integration
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessMatrixTest {
-    private static final List<CommandEntry> ROWS =
-            new CommandIndex(Commands.TABLE.all().stream().map(Command::spec).toList()).entries().stream()
-                    .filter(row -> row.spec().subcommands().isEmpty() || row.spec().accepts(1)).toList();
+    private static final List<CommandEntry> ROWS = new CommandIndex(
+                    Commands.TABLE.all().stream().map(Command::spec).toList())
+            .entries().stream()
+                    .filter(row ->
+                            row.spec().subcommands().isEmpty() || row.spec().accepts(1))
+                    .toList();
     private static final String DENIED = "(?s).*(NOPERM|ACL failure|insufficient ACL).*";
     private static final String SCRIPT = "EVAL \"return redis.pcall(unpack(ARGV))\" 0 ";
     /** Requests for the rows without a usable syntax. A % marks each name that the ACL protects. */
-    private static final List<String> REQUESTS = List.of("publish %c m", "spublish %c m", "subscribe %c %d",
-            "ssubscribe %c", "psubscribe %[^#]*", "sort %k STORE %l", "sort_ro %k", "migrate h 1 %k 0 1",
-            "restore-asking %k 0 v", "debug object %k", "debug sdslen %k", "debug digest-value %k %l",
-            "pfdebug GETREG %k", "ft.search %alias *", "ft.aggregate %index *", "ft.tagvals %index t", "ft.info %alias",
-            "ft.create new PREFIX 2 %a %b SCHEMA t TAG", "ft.alter %index SCHEMA ADD u TAG", "ft.aliasadd a %index",
-            "ft.aliasupdate %alias %index", "ft.aliasdel %alias", "ft.dropindex %alias DD");
+    private static final List<String> REQUESTS = List.of(
+            "publish %c m",
+            "spublish %c m",
+            "subscribe %c %d",
+            "ssubscribe %c",
+            "psubscribe %[^#]*",
+            "sort %k STORE %l",
+            "sort_ro %k",
+            "migrate h 1 %k 0 1",
+            "restore-asking %k 0 v",
+            "debug object %k",
+            "debug sdslen %k",
+            "debug digest-value %k %l",
+            "pfdebug GETREG %k",
+            "ft.search %alias *",
+            "ft.aggregate %index *",
+            "ft.tagvals %index t",
+            "ft.info %alias",
+            "ft.create new PREFIX 2 %a %b SCHEMA t TAG",
+            "ft.alter %index SCHEMA ADD u TAG",
+            "ft.aliasadd a %index",
+            "ft.aliasupdate %alias %index",
+            "ft.aliasdel %alias",
+            "ft.dropindex %alias DD");
 
     private final List<RawClient> clients = new ArrayList<>();
     private LocalNode node;
@@ -72,8 +93,9 @@ class AccessMatrixTest {
     void fill() throws IOException {
         run(admin, "FLUSHALL");
         for (String owner : List.of("", "#")) {
-            for (String line : List.of("FT.CREATE %index PREFIX 1 %doc: SCHEMA t TAG", "FT.ALIASADD %alias %index",
-                    "HSET %doc:1 t a", "HSET %doc:2 t b", "HSET %doc:3 t c")) {
+            for (String line : List.of(
+                    "FT.CREATE %index PREFIX 1 %doc: SCHEMA t TAG",
+                    "FT.ALIASADD %alias %index", "HSET %doc:1 t a", "HSET %doc:2 t b", "HSET %doc:3 t c")) {
                 run(admin, line.replace("%", owner));
             }
         }
@@ -119,7 +141,9 @@ class AccessMatrixTest {
         while (words.size() < Math.abs(row.spec().arity())) {
             words.add("1");
         }
-        return REQUESTS.stream().filter(line -> line.startsWith(row.name().replace('|', ' ') + " ")).findFirst()
+        return REQUESTS.stream()
+                .filter(line -> line.startsWith(row.name().replace('|', ' ') + " "))
+                .findFirst()
                 .orElse(String.join(" ", words));
     }
 
@@ -143,7 +167,8 @@ class AccessMatrixTest {
 
     @Test
     void a_row_without_protected_names_is_listed_and_needs_only_the_permission_for_the_command() throws IOException {
-        List<CommandEntry> rows = ROWS.stream().filter(row -> !request(row).contains("%")).toList();
+        List<CommandEntry> rows =
+                ROWS.stream().filter(row -> !request(row).contains("%")).toList();
         List<String> usable = new ArrayList<>();
         for (CommandEntry row : rows) {
             if (!row.spec().has(CommandFlag.NO_AUTH)) {
@@ -159,10 +184,12 @@ class AccessMatrixTest {
             }
             disconnect();
         }
-        assertThat(usable).as("rows that no pattern limits; review a new one, and add it to the file")
+        assertThat(usable)
+                .as("rows that no pattern limits; review a new one, and add it to the file")
                 .containsExactlyInAnyOrderElementsOf(
                         Files.readAllLines(Path.of("src/test/resources/commands-without-patterns.txt")).stream()
-                                .filter(line -> !line.startsWith("#")).flatMap(line -> Stream.of(line.split(" ", -1)))
+                                .filter(line -> !line.startsWith("#"))
+                                .flatMap(line -> Stream.of(line.split(" ", -1)))
                                 .toList());
     }
 
@@ -190,9 +217,11 @@ class AccessMatrixTest {
         for (int at = request.indexOf('%'); at >= 0; at = request.indexOf('%', at + 1)) {
             String outside = (request.substring(0, at) + "#" + request.substring(at)).replace("%", "");
             all.assertThat(call(app(), outside)).as(outside).matches(DENIED);
-            all.assertThat(call(app(), SCRIPT + outside)).as("script: %s", outside)
+            all.assertThat(call(app(), SCRIPT + outside))
+                    .as("script: %s", outside)
                     .matches(DENIED + "|.*not allowed from script.*");
-            all.assertThat(inTransaction(outside)).as("MULTI: %s", outside)
+            all.assertThat(inTransaction(outside))
+                    .as("MULTI: %s", outside)
                     .matches(DENIED + "|.*not allowed inside a transaction.*");
         }
         String inside = request.replace("%", "");
@@ -221,13 +250,18 @@ class AccessMatrixTest {
     @Test
     void exec_uses_the_permissions_of_its_own_time_also_for_keys_that_a_request_does_not_name() throws IOException {
         run(admin, "RPUSH list 1");
-        for (String request : List.of("SORT list GET #doc:*->t", "FT.SEARCH #index *", "FT.DROPINDEX #index",
-                SCRIPT + "HGETALL #doc:1", "BALSA AT * BALSA SLOW")) {
+        for (String request : List.of(
+                "SORT list GET #doc:*->t",
+                "FT.SEARCH #index *",
+                "FT.DROPINDEX #index",
+                SCRIPT + "HGETALL #doc:1",
+                "BALSA AT * BALSA SLOW")) {
             grant("~* &* +@all");
             RawClient client = app("MULTI");
             String queued = call(client, request);
             grant("~[^#]* +@all");
-            assertThat(queued + call(client, "EXEC")).as(request)
+            assertThat(queued + call(client, "EXEC"))
+                    .as(request)
                     .matches(DENIED + "|.*not allowed inside a transaction.*");
         }
     }
@@ -258,7 +292,8 @@ class AccessMatrixTest {
             if (!row.spec().has(CommandFlag.BLOCKING) || !request(row).contains("%")) {
                 continue;
             }
-            String request = request(row).replace("%", "")
+            String request = request(row)
+                    .replace("%", "")
                     .replace("STREAMS k 1", "BLOCK 0 STREAMS s " + (row.spec().isWrite() ? ">" : "$"))
                     .replaceAll(" 1$|(?<=mpop) 1", " 0");
             RawClient restricted = blocked(request);
@@ -278,14 +313,22 @@ class AccessMatrixTest {
         RawClient client = app();
         String id = client.call("CLIENT ID").substring(1);
         client.send(request.split(" ", -1));
-        await(request).atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(5))
+        await(request)
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(5))
                 .until(() -> admin.call("CLIENT LIST ID " + id).contains("flags=b"));
         return client;
     }
 
     @ParameterizedTest
-    @CsvSource({"SUBSCRIBE c, resetchannels", "PSUBSCRIBE c*, resetchannels", "SSUBSCRIBE c, resetchannels",
-        "MONITOR, -monitor", "PSYNC ? -1, -psync", "SYNC, resetkeys"})
+    @CsvSource({
+        "SUBSCRIBE c, resetchannels",
+        "PSUBSCRIBE c*, resetchannels",
+        "SSUBSCRIBE c, resetchannels",
+        "MONITOR, -monitor",
+        "PSYNC ? -1, -psync",
+        "SYNC, resetkeys"
+    })
     void a_stream_ends_with_the_permission_or_the_user(String request, String rule) throws IOException {
         for (String revocation : List.of("ACL SETUSER app " + rule, "ACL DELUSER app")) {
             grant("~* &* +@all");
@@ -294,7 +337,9 @@ class AccessMatrixTest {
             InputStream in = client.socket().getInputStream();
             assertThat(in.read()).isNotIn(-1, (int) '-');
             run(admin, revocation);
-            await(revocation).atMost(Duration.ofSeconds(20)).pollInterval(Duration.ofMillis(1))
+            await(revocation)
+                    .atMost(Duration.ofSeconds(20))
+                    .pollInterval(Duration.ofMillis(1))
                     .until(() -> in.read(new byte[1 << 16]) < 0);
         }
     }

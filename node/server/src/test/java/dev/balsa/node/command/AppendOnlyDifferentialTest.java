@@ -64,21 +64,27 @@ class AppendOnlyDifferentialTest {
     private static void awaitRewrite(RedisConnection redis) {
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
             String info = ((Reply.Bulk) redis.call("INFO", "persistence")).bytes();
-            return info.contains("aof_rewrite_in_progress:0") && info.contains("aof_rewrite_scheduled:0")
+            return info.contains("aof_rewrite_in_progress:0")
+                    && info.contains("aof_rewrite_scheduled:0")
                     && info.contains("aof_enabled:1");
         });
     }
 
     private void send(RedisConnection redis, RandomCommands commands) throws IOException {
-        redis.call("FUNCTION", "LOAD", "REPLACE", "#!lua name=l\nredis.register_function('f', function(keys) "
-                + "redis.call('INCR', keys[1]) return redis.call('TIME') end)");
+        redis.call(
+                "FUNCTION",
+                "LOAD",
+                "REPLACE",
+                "#!lua name=l\nredis.register_function('f', function(keys) "
+                        + "redis.call('INCR', keys[1]) return redis.call('TIME') end)");
         for (int i = 0; i < REQUESTS; i++) {
             List<String> request = commands.next();
             for (List<String> before : Differences.consumersFor(request)) {
                 redis.call(before);
             }
             // Redis 7.2 truncates the index of LSET to 32 bits, whereas Balsa and Redis 7.0 reject it.
-            boolean longIndex = request.getFirst().equalsIgnoreCase("LSET") && request.size() == 4
+            boolean longIndex = request.getFirst().equalsIgnoreCase("LSET")
+                    && request.size() == 4
                     && request.get(2).length() > 9;
             if (!longIndex) {
                 redis.call(request);
@@ -90,9 +96,13 @@ class AppendOnlyDifferentialTest {
                 redis.call("SPOP", "picked from");
                 redis.call("EXEC");
                 redis.call("FCALL", "f", "1", "by a function");
-                redis.call("EVAL", "redis.call('SET', KEYS[1], ARGV[1], 'EX', 9000) "
+                redis.call(
+                        "EVAL",
+                        "redis.call('SET', KEYS[1], ARGV[1], 'EX', 9000) "
                                 + "return redis.call('ZADD', 'z', 1, KEYS[1])",
-                        "1", "by a script", "" + i);
+                        "1",
+                        "by a script",
+                        "" + i);
             }
         }
     }

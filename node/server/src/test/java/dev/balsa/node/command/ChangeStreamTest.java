@@ -41,12 +41,23 @@ class ChangeStreamTest {
     private static final List<String> ODD_WORDS = List.of("soon", "", "-1", "0", "01-1", "1.5", "9223372036854775807");
 
     /** Commands added after Redis 7.2. Random requests rarely match their syntax. */
-    private static final List<String> NEWER_WRITES = List.of("HSETEX hash# PX ~ FIELDS 2 ? 1 ? 2",
-            "HSETEX hash# FNX EX ~ FIELDS 1 ? 1", "HSETEX hash# KEEPTTL FIELDS 1 ? 3", "HGETEX hash# PX ~ FIELDS 2 ? ?",
-            "HGETEX hash# PERSIST FIELDS 1 ?", "HGETDEL hash# FIELDS 1 ?", "HPEXPIRE hash# ~ FIELDS 2 ? ?",
-            "HEXPIRE hash# ~ GT FIELDS 1 ?", "HPEXPIREAT hash# ~ FIELDS 1 ?", "HPERSIST hash# FIELDS 1 ?",
-            "XACKDEL stream# ? IDS 1 1-#", "XACKDEL stream# ? DELREF IDS 1 1-#", "XDELEX stream# IDS 1 1-#",
-            "XDELEX stream# ACKED IDS 1 1-#", "SET string# ? IFNE ? PX ~", "DELEX string# IFEQ ?",
+    private static final List<String> NEWER_WRITES = List.of(
+            "HSETEX hash# PX ~ FIELDS 2 ? 1 ? 2",
+            "HSETEX hash# FNX EX ~ FIELDS 1 ? 1",
+            "HSETEX hash# KEEPTTL FIELDS 1 ? 3",
+            "HGETEX hash# PX ~ FIELDS 2 ? ?",
+            "HGETEX hash# PERSIST FIELDS 1 ?",
+            "HGETDEL hash# FIELDS 1 ?",
+            "HPEXPIRE hash# ~ FIELDS 2 ? ?",
+            "HEXPIRE hash# ~ GT FIELDS 1 ?",
+            "HPEXPIREAT hash# ~ FIELDS 1 ?",
+            "HPERSIST hash# FIELDS 1 ?",
+            "XACKDEL stream# ? IDS 1 1-#",
+            "XACKDEL stream# ? DELREF IDS 1 1-#",
+            "XDELEX stream# IDS 1 1-#",
+            "XDELEX stream# ACKED IDS 1 1-#",
+            "SET string# ? IFNE ? PX ~",
+            "DELEX string# IFEQ ?",
             "MSETEX 2 string# ? string# ? PX ~");
 
     private final long seed = Seed.of(ChangeStreamTest.class);
@@ -61,7 +72,8 @@ class ChangeStreamTest {
         for (int round = 0; round < ROUNDS; round++) {
             // The clock of the replay is ahead of the stream or behind it.
             long start = round % 2 == 0 ? 1_700_000_000_000L : 4_000_000_000_000L;
-            try (EngineServer origin = new EngineServer(start); EngineServer copy = new EngineServer(start)) {
+            try (EngineServer origin = new EngineServer(start);
+                    EngineServer copy = new EngineServer(start)) {
                 Path file = Files.write(directory.resolve(round + ".aof"), run(origin, round, false));
                 RedisData.at(file).load(copy.keyspace(), new RedisData.Listener() {
                     @Override
@@ -75,7 +87,8 @@ class ChangeStreamTest {
                 for (long later : List.of(0L, 3_000L, DAY_MILLIS)) {
                     origin.now(start + REQUESTS + later);
                     copy.now(start + REQUESTS + later);
-                    assertThat(contents(copy, true)).as("seed %d, round %d", seed, round)
+                    assertThat(contents(copy, true))
+                            .as("seed %d, round %d", seed, round)
                             .isEqualTo(contents(origin, true));
                 }
             }
@@ -96,7 +109,8 @@ class ChangeStreamTest {
                     origin.now(System.currentTimeMillis());
                     // Redis replaces a delivery time that is in the future.
                     boolean past = round % 2 == 0;
-                    assertThat(contents(redis, past)).as("seed %d, round %d", seed, round)
+                    assertThat(contents(redis, past))
+                            .as("seed %d, round %d", seed, round)
                             .isEqualTo(contents(origin, past));
                 }
             }
@@ -116,12 +130,29 @@ class ChangeStreamTest {
             if (i % 10 == 0) {
                 // Random field names alone would rarely hit a field that is about to expire.
                 String key = "hash" + i / 10 % 4;
-                engine.call("HSETEX", key, "PX", "" + (1 + i % 97), "FIELDS", "2", "a", "50",
-                        "" + (char) ('b' + i % 7), "1");
+                engine.call(
+                        "HSETEX",
+                        key,
+                        "PX",
+                        "" + (1 + i % 97),
+                        "FIELDS",
+                        "2",
+                        "a",
+                        "50",
+                        "" + (char) ('b' + i % 7),
+                        "1");
                 engine.call("HINCRBY", "hash" + i / 30 % 4, "a", "1");
                 engine.call("XGROUP", "CREATE", "stream" + i / 10 % 4, "" + (char) ('a' + i % 12), "0", "MKSTREAM");
-                engine.call("XREADGROUP", "GROUP", "" + (char) ('a' + i % 12), "c", "COUNT", "2", "STREAMS",
-                        "stream" + i / 10 % 4, i % 70 == 0 ? "0" : ">");
+                engine.call(
+                        "XREADGROUP",
+                        "GROUP",
+                        "" + (char) ('a' + i % 12),
+                        "c",
+                        "COUNT",
+                        "2",
+                        "STREAMS",
+                        "stream" + i / 10 % 4,
+                        i % 70 == 0 ? "0" : ">");
             }
             List<String> request = new ArrayList<>(nextWrite());
             if (forRedis && request.getFirst().matches("v.*|.*[.].*")) {
@@ -146,7 +177,8 @@ class ChangeStreamTest {
             return PeerCommands.template(random);
         }
         if (random.nextInt(5) == 0) {
-            String line = Pattern.compile("[#~?]").matcher(NEWER_WRITES.get(random.nextInt(NEWER_WRITES.size())))
+            String line = Pattern.compile("[#~?]")
+                    .matcher(NEWER_WRITES.get(random.nextInt(NEWER_WRITES.size())))
                     .replaceAll(hole -> switch (hole.group()) {
                         case "#" -> "" + random.nextInt(4);
                         case "~" -> "" + (1 + random.nextInt(200));
@@ -157,8 +189,11 @@ class ChangeStreamTest {
         while (true) {
             List<String> request = requests.next();
             var command = Commands.TABLE.find(Args.of(request.toArray(String[]::new)));
-            if (command != null && command.spec().isWrite() && !command.spec().keySpecs().isEmpty()
-                    && !command.runsScript() && !request.getFirst().equalsIgnoreCase("balsa")) {
+            if (command != null
+                    && command.spec().isWrite()
+                    && !command.spec().keySpecs().isEmpty()
+                    && !command.runsScript()
+                    && !request.getFirst().equalsIgnoreCase("balsa")) {
                 return request;
             }
         }
@@ -172,7 +207,8 @@ class ChangeStreamTest {
                 String type = server.call("TYPE", key).shown();
                 // Redis lists a hash until an access finds all of its fields expired.
                 if (!type.equals("hash") || !texts(server.call("HKEYS", key)).isEmpty()) {
-                    all.put(database + " " + key,
+                    all.put(
+                            database + " " + key,
                             server.call("PEXPIRETIME", key).shown() + " " + value(server, key, type)
                                     + (deliveries && type.equals("stream") ? deliveries(server, key) : ""));
                 }
@@ -183,11 +219,14 @@ class ChangeStreamTest {
 
     private static String value(Server server, String key, String type) throws IOException {
         if (type.equals("stream")) {
-            StringBuilder text = new StringBuilder(server.call("XRANGE", key, "-", "+").shown());
+            StringBuilder text =
+                    new StringBuilder(server.call("XRANGE", key, "-", "+").shown());
             for (Reply group : ((Reply.Elements) server.call("XINFO", "GROUPS", key)).items()) {
                 List<Reply> fields = ((Reply.Elements) group).items();
-                text.append(fields.get(1).shown()).append(fields.get(7).shown())
-                        .append(server.call("XPENDING", key, ((Reply.Bulk) fields.get(1)).bytes()).shown());
+                text.append(fields.get(1).shown())
+                        .append(fields.get(7).shown())
+                        .append(server.call("XPENDING", key, ((Reply.Bulk) fields.get(1)).bytes())
+                                .shown());
             }
             return text.toString();
         }
@@ -201,19 +240,23 @@ class ChangeStreamTest {
     /** Returns the owner, the delivery time and the delivery count of each pending entry. */
     private static List<String> deliveries(Server server, String key) throws IOException {
         Reply groups = field(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"), "groups");
-        return ((Reply.Elements) groups).items().stream().map(group -> field(group, "pending").shown()).toList();
+        return ((Reply.Elements) groups)
+                .items().stream().map(group -> field(group, "pending").shown()).toList();
     }
 
     private static Reply field(Reply map, String name) {
         List<Reply> items = ((Reply.Elements) map).items();
         return items.get(IntStream.range(0, items.size())
-                .filter(i -> items.get(i) instanceof Reply.Bulk bulk && bulk.bytes().equals(name))
-                .findFirst().orElseThrow() + 1);
+                        .filter(i -> items.get(i) instanceof Reply.Bulk bulk
+                                && bulk.bytes().equals(name))
+                        .findFirst()
+                        .orElseThrow()
+                + 1);
     }
 
     private static Set<String> texts(Reply list) {
-        return new TreeSet<>(((Reply.Elements) list).items().stream()
-                .map(item -> ((Reply.Bulk) item).bytes()).toList());
+        return new TreeSet<>(((Reply.Elements) list)
+                .items().stream().map(item -> ((Reply.Bulk) item).bytes()).toList());
     }
 
     /** A Redis replica keeps a key whose expiry time has passed until its master deletes the key. */
@@ -225,7 +268,9 @@ class ChangeStreamTest {
                     engine.call("SET", "k", "v");
                     RecordedStream stream = new RecordedStream(engine);
                     engine.call(command, "k", "" + time);
-                    assertThat(stream.bytes()).asString(StandardCharsets.ISO_8859_1).as("%s %d", command, time)
+                    assertThat(stream.bytes())
+                            .asString(StandardCharsets.ISO_8859_1)
+                            .as("%s %d", command, time)
                             .endsWith("DEL\r\n$1\r\nk\r\n");
                 }
             }
@@ -270,8 +315,11 @@ class ChangeStreamTest {
             engine.call("XGROUP", "CREATE", "s", "g", "0", "MKSTREAM");
             RecordedStream stream = new RecordedStream(engine);
             engine.call(request.split(" ", -1));
-            return new String(stream.bytes(), StandardCharsets.ISO_8859_1).replaceAll("[*$]\\d+\r\n", "")
-                    .replace("\r\n", " ").replace("SELECT 0", "").strip();
+            return new String(stream.bytes(), StandardCharsets.ISO_8859_1)
+                    .replaceAll("[*$]\\d+\r\n", "")
+                    .replace("\r\n", " ")
+                    .replace("SELECT 0", "")
+                    .strip();
         }
     }
 
@@ -289,7 +337,10 @@ class ChangeStreamTest {
                     }
                 }
                 int before = stream.length();
-                int allowed = 300 + 10 * (request.toString().length() + engine.call(request).shown().length());
+                int allowed = 300
+                        + 10
+                                * (request.toString().length()
+                                        + engine.call(request).shown().length());
                 // Older Redis replicas lack these operations or order ties differently, so the result is replicated.
                 boolean storesResult = request.toString()
                         .matches("(?is).(bitop, (diff|andor|one).*|z.*aggregate, count.*|sort.* by,.*alpha.*store.*)");
@@ -304,7 +355,10 @@ class ChangeStreamTest {
     private static void fillLargeValues(EngineServer engine) throws IOException {
         List<String> values = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            values.add(i < 12 ? "" + (char) ('a' + i) : Integer.toHexString(i * 0x9e3779b9).repeat(12));
+            values.add(
+                    i < 12
+                            ? "" + (char) ('a' + i)
+                            : Integer.toHexString(i * 0x9e3779b9).repeat(12));
         }
         engine.call("SET", "large string", String.join("", values));
         for (String value : values) {

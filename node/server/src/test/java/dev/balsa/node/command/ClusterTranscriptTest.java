@@ -45,13 +45,15 @@ class ClusterTranscriptTest {
     @Nightly
     @Test
     void transcripts_are_the_same_through_a_node_that_does_not_lead() throws IOException {
-        assertThat(cluster.underOneLeader(UpCluster::follower, follower -> played(follower, "balsa-"))).isEmpty();
+        assertThat(cluster.underOneLeader(UpCluster::follower, follower -> played(follower, "balsa-")))
+                .isEmpty();
     }
 
     @Nightly
     @Test
     void transcripts_are_the_same_at_the_port_of_the_node_that_leads() throws IOException {
-        assertThat(cluster.underOneLeader(UpCluster::node, node -> played(node, "balsa-"))).isEmpty();
+        assertThat(cluster.underOneLeader(UpCluster::node, node -> played(node, "balsa-")))
+                .isEmpty();
     }
 
     /** @param but the name prefixes of the transcripts to skip on this port */

@@ -24,10 +24,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 class EffectsOnPeersTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 10_000);
     /** Forms that Balsa accepts as Redis 7.2 does, and that random requests seldom produce. */
-    private static final List<String> LENIENT = List.of("RPUSH,l,a,b,a", "LREM,l,-9223372036854775808,a",
-            "ZADD,z,0,a,1,b,2,c,3,d,4,e", "ZRANGESTORE,y,z, 3,,BYSCORE,REV,LIMIT,1,2", "ZRANGESTORE,y,z, 9,9,BYSCORE",
-            "ZREMRANGEBYSCORE,z,( 1, 3", "ZREMRANGEBYSCORE,z, 9,9", "ZREMRANGEBYSCORE,missing, 1,2",
-            "RPUSH,n,,1", "SORT,n", "ZADD,m,0,f,1,h,2,d,3,0,4,l", "ZRANGESTORE,y,m,(c,+,BYLEX",
+    private static final List<String> LENIENT = List.of(
+            "RPUSH,l,a,b,a",
+            "LREM,l,-9223372036854775808,a",
+            "ZADD,z,0,a,1,b,2,c,3,d,4,e",
+            "ZRANGESTORE,y,z, 3,,BYSCORE,REV,LIMIT,1,2",
+            "ZRANGESTORE,y,z, 9,9,BYSCORE",
+            "ZREMRANGEBYSCORE,z,( 1, 3",
+            "ZREMRANGEBYSCORE,z, 9,9",
+            "ZREMRANGEBYSCORE,missing, 1,2",
+            "RPUSH,n,,1",
+            "SORT,n",
+            "ZADD,m,0,f,1,h,2,d,3,0,4,l",
+            "ZRANGESTORE,y,m,(c,+,BYLEX",
             "ZREMRANGEBYLEX,m,-,[a");
 
     private final long seed = Seed.of(EffectsOnPeersTest.class);
@@ -58,8 +67,8 @@ class EffectsOnPeersTest {
         engine.call(request);
         List<String> problems = new ArrayList<>();
         for (InputStream effects = new ByteArrayInputStream(stream.bytes()); effects.available() > 0; ) {
-            List<String> effect = ((Reply.Elements) Reply.read(effects)).items().stream()
-                    .map(word -> ((Reply.Bulk) word).bytes()).toList();
+            List<String> effect = ((Reply.Elements) Reply.read(effects))
+                    .items().stream().map(word -> ((Reply.Bulk) word).bytes()).toList();
             String reply = peer.call(effect).shown();
             if (reply.contains("(error)")) {
                 problems.add(effect + " got " + reply);
@@ -81,6 +90,8 @@ class EffectsOnPeersTest {
 
     private static String value(Server server, String key) throws IOException {
         String expiry = server.call("PEXPIRETIME", key).shown();
-        return expiry.endsWith("-2") ? "missing" : expiry + " " + Payload.content(server, key).replaceAll("\\s+", " ");
+        return expiry.endsWith("-2")
+                ? "missing"
+                : expiry + " " + Payload.content(server, key).replaceAll("\\s+", " ");
     }
 }

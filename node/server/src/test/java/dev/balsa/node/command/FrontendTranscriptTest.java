@@ -34,7 +34,8 @@ class FrontendTranscriptTest {
         try (UpCluster cluster = new UpCluster(directory)) {
             List<UpCluster.Port> ports = List.of(UpCluster::frontend, UpCluster::follower, UpCluster::node);
             for (UpCluster.Port port : ports) {
-                assertThat(cluster.underOneLeader(port, connection -> played(connection, false))).isEmpty();
+                assertThat(cluster.underOneLeader(port, connection -> played(connection, false)))
+                        .isEmpty();
             }
         }
     }

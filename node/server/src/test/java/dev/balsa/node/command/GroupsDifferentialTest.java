@@ -49,7 +49,8 @@ class GroupsDifferentialTest {
     void keys_of_several_groups_are_used_as_on_one_server() throws Exception {
         RedisServer.require();
         LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
-        try (RedisConnection redis = new RedisConnection(); RespConnection ours = new RespConnection(node.port())) {
+        try (RedisConnection redis = new RedisConnection();
+                RespConnection ours = new RespConnection(node.port())) {
             RandomCommands commands = new RandomCommands(seed, DifferentialTest.payloads(redis));
             for (int i = 0; i < REQUESTS; i++) {
                 int protocol = 2 + i / 100 % 2;
@@ -74,7 +75,9 @@ class GroupsDifferentialTest {
         String name = request.getFirst().toUpperCase(Locale.ROOT);
         boolean newer = name.matches("Z(REV)?RANK") && request.size() > 3;
         // In a transaction, Redis would have executed the command before Balsa's rejection is known.
-        boolean overflows = name.matches("LSET|RESTORE") && request.size() > 2 && request.get(2).length() > 9;
+        boolean overflows = name.matches("LSET|RESTORE")
+                && request.size() > 2
+                && request.get(2).length() > 9;
         return LEFT_OUT.contains(name) || newer || overflows ? next(commands) : request;
     }
 
@@ -95,11 +98,20 @@ class GroupsDifferentialTest {
         String shown = our.shown().lines().limit(3).toList().toString();
         done.add(String.join(" ", request.stream().map(Reply::quoted).toList()) + "  " + shown);
         if (!differences.allow(request, our, their)) {
-            List<String> words = request.stream().skip(1).filter(word -> !word.matches("-?[0-9.]*")).toList();
+            List<String> words = request.stream()
+                    .skip(1)
+                    .filter(word -> !word.matches("-?[0-9.]*"))
+                    .toList();
             List<String> sharing = done.stream()
-                    .filter(line -> words.stream().anyMatch(word -> line.contains(Reply.quoted(word)))).toList();
-            fail("seed %d, request %d\n%s\nours   %s\ntheirs %s\nbefore, on the same keys:\n%s", seed, done.size(),
-                    request, our.shown(), their.shown(),
+                    .filter(line -> words.stream().anyMatch(word -> line.contains(Reply.quoted(word))))
+                    .toList();
+            fail(
+                    "seed %d, request %d\n%s\nours   %s\ntheirs %s\nbefore, on the same keys:\n%s",
+                    seed,
+                    done.size(),
+                    request,
+                    our.shown(),
+                    their.shown(),
                     String.join("\n", sharing.subList(Math.max(0, sharing.size() - SHOWN), sharing.size())));
         }
     }
@@ -134,8 +146,10 @@ class GroupsDifferentialTest {
         }
         Reply our = ours.call("EXEC");
         Reply their = redis.call("EXEC");
-        if (our instanceof Reply.Elements ran && their instanceof Reply.Elements same
-                && ran.items().size() == same.items().size() && ran.items().size() == queued.size()) {
+        if (our instanceof Reply.Elements ran
+                && their instanceof Reply.Elements same
+                && ran.items().size() == same.items().size()
+                && ran.items().size() == queued.size()) {
             for (int i = 0; i < queued.size(); i++) {
                 if (!Differences.refusedHere(queued.get(i), ran.items().get(i))) {
                     compare(queued.get(i), ran.items().get(i), same.items().get(i));
@@ -155,7 +169,9 @@ class GroupsDifferentialTest {
         Args words = Args.of(request.toArray(String[]::new));
         Command command = Commands.TABLE.find(words);
         List<String> keys = new ArrayList<>();
-        if (command == null || !command.spec().accepts(words.count()) || command.spec().mayWait(words)
+        if (command == null
+                || !command.spec().accepts(words.count())
+                || command.spec().mayWait(words)
                 || NOT_IN_SCRIPTS.contains(command.word())
                 || SpecTable.keys(command.spec(), words, at -> keys.add(words.text(at))) < 0) {
             compare(request, request, ours, redis);

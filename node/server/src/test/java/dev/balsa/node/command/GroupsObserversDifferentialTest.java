@@ -37,17 +37,49 @@ class GroupsObserversDifferentialTest {
     private static final int STEPS = Integer.getInteger("balsa.requests", 300);
     private static final String SCRIPT = "return redis.pcall(unpack(ARGV))";
     /** The letter of a type stands for one of its keys, which are in different groups; {@code *} for any key. */
-    private static final Map<String, List<String>> KEYS = Map.of("K", inEachGroup("k"), "L", inEachGroup("l"),
-            "S", inEachGroup("s"), "Z", inEachGroup("z"));
+    private static final Map<String, List<String>> KEYS =
+            Map.of("K", inEachGroup("k"), "L", inEachGroup("l"), "S", inEachGroup("s"), "Z", inEachGroup("z"));
+
     private static final List<String> TYPES = List.of("K", "L", "S", "Z");
-    private static final List<String> WRITES = List.of("SET K v", "APPEND K x", "MSET K 1 K 2 K 3", "MSETNX K 1 K 2",
-            "DEL * * *", "UNLINK * *", "MGET K K", "EXISTS * *", "RENAME K K", "RENAMENX K K", "COPY K K REPLACE",
-            "EXPIRE * 100000", "PERSIST *", "BITOP OR K K K", "RPUSH L a", "LPUSH L b c", "LMOVE L L LEFT RIGHT",
-            "LMPOP 2 L L LEFT", "RENAME L L", "SORT L ALPHA STORE L", "SADD S a", "SADD S b", "SMOVE S S a",
-            "SUNIONSTORE S S S", "SINTERSTORE S S S", "SINTERCARD 2 S S", "ZADD Z 1 a", "ZUNIONSTORE Z 2 Z Z",
-            "ZRANGESTORE Z Z 0 0", "ZMPOP 2 Z Z MIN", "COPY Z Z");
-    private static final List<String> BLOCKING = List.of("BLPOP L L 0", "BRPOP L 0", "BLMOVE L L RIGHT LEFT 0",
-            "BLMPOP 0 2 L L LEFT", "BZPOPMIN Z Z 0", "BZMPOP 0 2 Z Z MAX");
+    private static final List<String> WRITES = List.of(
+            "SET K v",
+            "APPEND K x",
+            "MSET K 1 K 2 K 3",
+            "MSETNX K 1 K 2",
+            "DEL * * *",
+            "UNLINK * *",
+            "MGET K K",
+            "EXISTS * *",
+            "RENAME K K",
+            "RENAMENX K K",
+            "COPY K K REPLACE",
+            "EXPIRE * 100000",
+            "PERSIST *",
+            "BITOP OR K K K",
+            "RPUSH L a",
+            "LPUSH L b c",
+            "LMOVE L L LEFT RIGHT",
+            "LMPOP 2 L L LEFT",
+            "RENAME L L",
+            "SORT L ALPHA STORE L",
+            "SADD S a",
+            "SADD S b",
+            "SMOVE S S a",
+            "SUNIONSTORE S S S",
+            "SINTERSTORE S S S",
+            "SINTERCARD 2 S S",
+            "ZADD Z 1 a",
+            "ZUNIONSTORE Z 2 Z Z",
+            "ZRANGESTORE Z Z 0 0",
+            "ZMPOP 2 Z Z MIN",
+            "COPY Z Z");
+    private static final List<String> BLOCKING = List.of(
+            "BLPOP L L 0",
+            "BRPOP L 0",
+            "BLMOVE L L RIGHT LEFT 0",
+            "BLMPOP 0 2 L L LEFT",
+            "BZPOPMIN Z Z 0",
+            "BZMPOP 0 2 Z Z MAX");
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -62,12 +94,14 @@ class GroupsObserversDifferentialTest {
     void other_clients_observe_the_same_as_on_one_server() throws Exception {
         RedisServer.require();
         LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
-        try (RedisConnection redis = new RedisConnection(); Clients theirs = new Clients(redis.port());
+        try (RedisConnection redis = new RedisConnection();
+                Clients theirs = new Clients(redis.port());
                 Clients ours = new Clients(node.port())) {
             for (int i = 0; i < STEPS; i++) {
                 Step step = next();
                 Map<String, Object> expected = theirs.observe(step, null);
-                assertThat(ours.observe(step, expected.containsKey("served"))).as("seed %d, %d: %s", seed, i, step)
+                assertThat(ours.observe(step, expected.containsKey("served")))
+                        .as("seed %d, %d: %s", seed, i, step)
                         .isEqualTo(expected);
             }
         }
@@ -75,8 +109,12 @@ class GroupsObserversDifferentialTest {
     }
 
     private static List<String> inEachGroup(String prefix) {
-        return IntStream.range(0, 3).mapToObj(group -> IntStream.range(0, 100).mapToObj(i -> prefix + i)
-                .filter(key -> Slots.slot(Args.of(key), 0) * 3 / Slots.COUNT == group).findFirst().orElseThrow())
+        return IntStream.range(0, 3)
+                .mapToObj(group -> IntStream.range(0, 100)
+                        .mapToObj(i -> prefix + i)
+                        .filter(key -> Slots.slot(Args.of(key), 0) * 3 / Slots.COUNT == group)
+                        .findFirst()
+                        .orElseThrow())
                 .toList();
     }
 
@@ -86,20 +124,26 @@ class GroupsObserversDifferentialTest {
             requests.addFirst(List.of("MULTI"));
             requests.addAll(List.of(write(), List.of("EXEC")));
         }
-        return new Step(fill("WATCH * * *"), fill("EXISTS * * *"),
-                random.nextInt(3) == 0 ? fill(pick(BLOCKING)) : List.of(), requests);
+        return new Step(
+                fill("WATCH * * *"),
+                fill("EXISTS * * *"),
+                random.nextInt(3) == 0 ? fill(pick(BLOCKING)) : List.of(),
+                requests);
     }
 
     /** Returns a command, or a script that runs it and declares one arbitrary key. */
     private List<String> write() {
         List<String> command = fill(pick(WRITES));
-        return random.nextInt(3) > 0 ? command
-                : Stream.concat(Stream.of("EVAL", SCRIPT, "1", key("*")), command.stream()).toList();
+        return random.nextInt(3) > 0
+                ? command
+                : Stream.concat(Stream.of("EVAL", SCRIPT, "1", key("*")), command.stream())
+                        .toList();
     }
 
     private List<String> fill(String template) {
         List<String> words = Stream.of(template.split(" ", -1))
-                .map(word -> word.equals("*") || KEYS.containsKey(word) ? key(word) : word).toList();
+                .map(word -> word.equals("*") || KEYS.containsKey(word) ? key(word) : word)
+                .toList();
         // Rotating a list of one element counts as a change only in Redis.
         return template.contains("LMOVE") && words.get(1).equals(words.get(2)) ? fill(template) : words;
     }
@@ -173,8 +217,10 @@ class GroupsObserversDifferentialTest {
 
         /** Returns false if the command has replied without blocking. */
         private boolean block(List<String> command) throws IOException {
-            boolean empty = writer.call(Stream.concat(Stream.of("EXISTS"), command.stream()
-                    .limit(command.getFirst().equals("BLMOVE") ? 2 : command.size())).toList())
+            boolean empty = writer.call(Stream.concat(
+                                    Stream.of("EXISTS"),
+                                    command.stream().limit(command.getFirst().equals("BLMOVE") ? 2 : command.size()))
+                            .toList())
                     .equals(new Reply.Whole(0));
             blocker.send(command);
             if (empty) {
@@ -198,7 +244,8 @@ class GroupsObserversDifferentialTest {
             Map<String, List<String>> events = new TreeMap<>();
             while (!events.containsKey("end")) {
                 List<Reply> message = ((Reply.Elements) subscriber.receive()).items();
-                events.computeIfAbsent(text(message.get(2)), _ -> new ArrayList<>()).add(text(message.get(3)));
+                events.computeIfAbsent(text(message.get(2)), _ -> new ArrayList<>())
+                        .add(text(message.get(3)));
             }
             return events;
         }

@@ -43,11 +43,19 @@ class HotValueMigrationTest {
                 }
             }
         };
-        LocalNode node = LocalNode.start(directory, "--groups", "2", "--cluster-port", Integer.toString(Ports.free()),
-                "--move-bytes-per-second-max", "5mb");
+        LocalNode node = LocalNode.start(
+                directory,
+                "--groups",
+                "2",
+                "--cluster-port",
+                Integer.toString(Ports.free()),
+                "--move-bytes-per-second-max",
+                "5mb");
         Logger log = (Logger) LoggerFactory.getLogger("dev.balsa.node.reshard");
         try (RespConnection client = new RespConnection(node.port())) {
-            String incompressible = new Random(1).ints(VALUE_BYTES, 'a', 'z').mapToObj(Character::toString)
+            String incompressible = new Random(1)
+                    .ints(VALUE_BYTES, 'a', 'z')
+                    .mapToObj(Character::toString)
                     .collect(Collectors.joining());
             assertThat(client.call("SET", "b", incompressible).shown()).isEqualTo("OK");
             reports.start();
@@ -62,7 +70,8 @@ class HotValueMigrationTest {
             }
 
             assertThat(move.get()).contains("done");
-            assertThat(client.call("GETRANGE", "b", "0", Integer.toString(changes - 1)).shown())
+            assertThat(client.call("GETRANGE", "b", "0", Integer.toString(changes - 1))
+                            .shown())
                     .contains("-".repeat(changes));
             await().until(sentBytes::isDone);
             assertThat(sentBytes.get() / VALUE_BYTES).as("copies").isBetween(1L, 6L);

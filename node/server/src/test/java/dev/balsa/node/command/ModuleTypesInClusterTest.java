@@ -31,9 +31,11 @@ class ModuleTypesInClusterTest {
     void three_groups_reply_like_one_engine_directly_in_transactions_and_in_scripts() throws Exception {
         LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
         RandomRequests requests = RandomRequests.ofModules(seed);
-        try (EngineServer one = new EngineServer(1); RespConnection three = new RespConnection(node.port())) {
+        try (EngineServer one = new EngineServer(1);
+                RespConnection three = new RespConnection(node.port())) {
             for (int i = 0; i < REQUESTS; i++) {
-                List<List<String>> unit = i % 4 == 0 ? List.of(valid(requests), valid(requests), valid(requests))
+                List<List<String>> unit = i % 4 == 0
+                        ? List.of(valid(requests), valid(requests), valid(requests))
                         : List.of(i % 4 == 1 ? inScript(valid(requests)) : valid(requests));
                 List<Reply> expected = new ArrayList<>();
                 List<Reply> actual = new ArrayList<>(run(three, unit));
@@ -48,7 +50,9 @@ class ModuleTypesInClusterTest {
             }
             for (Reply key : ((Reply.Elements) one.call("KEYS", "*")).items()) {
                 String name = ((Reply.Bulk) key).bytes();
-                assertThat(three.call("DUMP", name)).as("seed %d: %s", seed, name).isEqualTo(one.call("DUMP", name));
+                assertThat(three.call("DUMP", name))
+                        .as("seed %d: %s", seed, name)
+                        .isEqualTo(one.call("DUMP", name));
             }
         }
         node.stop();
@@ -58,12 +62,15 @@ class ModuleTypesInClusterTest {
     private static List<Reply> candidates(EngineServer server, List<String> request) throws IOException {
         int at = request.indexOf("vrandmember");
         return at >= 0 && server.call("VRANGE", request.get(at + 1), "-", "+") instanceof Reply.Elements all
-                ? all.items() : List.of();
+                ? all.items()
+                : List.of();
     }
 
     private static Reply masked(Reply reply, List<Reply> candidates) {
         return reply instanceof Reply.Elements(char type, List<Reply> items)
-                ? new Reply.Elements(type, items.stream().map(item -> masked(item, candidates)).toList())
+                ? new Reply.Elements(
+                        type,
+                        items.stream().map(item -> masked(item, candidates)).toList())
                 : candidates.contains(reply) ? new Reply.Status("any element") : reply;
     }
 
@@ -71,8 +78,12 @@ class ModuleTypesInClusterTest {
         List<String> request = requests.next();
         Args args = Args.of(request.toArray(String[]::new));
         Command command = Commands.TABLE.find(args);
-        return command != null && command.spec().accepts(args.count()) && !request.contains("DB")
-                && !command.isServedElsewhere() ? request : valid(requests);
+        return command != null
+                        && command.spec().accepts(args.count())
+                        && !request.contains("DB")
+                        && !command.isServedElsewhere()
+                ? request
+                : valid(requests);
     }
 
     /**
@@ -98,7 +109,7 @@ class ModuleTypesInClusterTest {
             server.call(request);
         }
         Reply reply = server.call("EXEC");
-        return reply instanceof Reply.Elements(_, List<Reply> replies) ? replies : List.of(reply);
+        return reply instanceof Reply.Elements(var _, List<Reply> replies) ? replies : List.of(reply);
     }
 
     @Test
@@ -109,7 +120,9 @@ class ModuleTypesInClusterTest {
             for (String request : List.of("HELLO 2", "MODULE LIST", "INFO modules")) {
                 assertThat(client.call(Transcript.split(request)).shown()).contains("ReJSON", "bf", "80800");
             }
-            assertThat(client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "bf").shown()).contains("topk.add")
+            assertThat(client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "bf")
+                            .shown())
+                    .contains("topk.add")
                     .doesNotContain("json");
             subscriber.call("SUBSCRIBE", "__keyevent@0__:json.set");
             client.call("JSON.SET", "doc", "$", "[1]");

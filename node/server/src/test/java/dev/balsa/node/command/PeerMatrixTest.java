@@ -49,8 +49,8 @@ class PeerMatrixTest {
     @CsvSource({"REDIS_7_2, 1", "REDIS_8_8, 1", "VALKEY_9_1, 3"})
     void data_move_in_three_ways_and_back(Reference peer, String groups) throws Exception {
         Path files = Files.createDirectory(directory.resolve("peer"));
-        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--groups", groups,
-                "--appendfsync", "no");
+        LocalNode node = LocalNode.start(
+                Files.createDirectory(directory.resolve("balsa")), "--groups", groups, "--appendfsync", "no");
         try (RedisServer server = RedisServer.start(peer, files, QUICK);
                 RespConnection source = new RespConnection(server.port());
                 RespConnection balsa = new RespConnection(node.port())) {
@@ -58,8 +58,11 @@ class PeerMatrixTest {
             String to = "127.0.0.1:" + node.port();
             boolean fieldTtls = peer != Reference.REDIS_7_2;
             PeerCommands writes = new PeerCommands(source, seed, PeerMatrixTest::isLoad);
-            source.call("FUNCTION", "LOAD", "#!lua name=one\n" + (peer == Reference.VALKEY_9_1 ? "server" : "redis")
-                    + ".register_function('one', function() return 1 end)");
+            source.call(
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=one\n" + (peer == Reference.VALKEY_9_1 ? "server" : "redis")
+                            + ".register_function('one', function() return 1 end)");
             send(source, writes::next);
             source.call("SAVE");
             run(0, "import", files.resolve("dump.rdb").toString(), "--addr", to);
@@ -95,15 +98,17 @@ class PeerMatrixTest {
     @ParameterizedTest
     @CsvSource({"REDIS_7_0, auto", "REDIS_8_8, redis-8.8"})
     void a_follower_receives_what_its_dialect_has(Reference peer, String dialect) throws Exception {
-        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--repl-dialect", dialect,
-                "--appendfsync", "no");
+        LocalNode node = LocalNode.start(
+                Files.createDirectory(directory.resolve("balsa")), "--repl-dialect", dialect, "--appendfsync", "no");
         try (RedisServer server = RedisServer.start(peer, Files.createDirectory(directory.resolve("peer")));
                 RespConnection follower = new RespConnection(server.port());
                 RespConnection balsa = new RespConnection(node.port())) {
             boolean complete = peer == Reference.REDIS_8_8;
             follow(balsa, node.port(), follower, new PeerCommands(follower, seed, PeerMatrixTest::isLoad), complete);
             String info = balsa.call("INFO", "replication").shown();
-            assertThat(info.contains("without=field-ttls+xnack-and-idmp")).as(info).isEqualTo(!complete);
+            assertThat(info.contains("without=field-ttls+xnack-and-idmp"))
+                    .as(info)
+                    .isEqualTo(!complete);
         } finally {
             node.stop();
         }
@@ -127,7 +132,8 @@ class PeerMatrixTest {
             // A string and a hash with a template, as Redis 8.10 replicates them: version 15, without a checksum.
             for (String value : List.of("\0\1v", "\37\1\1\1f\1v")) {
                 String payload = value + "\17" + "\0".repeat(9);
-                assertThat(balsa.call("RESTORE", phase + value, "0", payload).shown()).isEqualTo("OK");
+                assertThat(balsa.call("RESTORE", phase + value, "0", payload).shown())
+                        .isEqualTo("OK");
             }
             // Each group has its own order.
             List<String> marks = List.of("{a}" + phase, "{b}" + phase, "{c}" + phase);
@@ -135,8 +141,9 @@ class PeerMatrixTest {
                 balsa.call("SET", mark, "1");
             }
             follower.call("REPLICAOF", "127.0.0.1", "" + port);
-            await().atMost(TIMEOUT).until(() -> follower.call("EXISTS", marks.get(0), marks.get(1), marks.get(2))
-                    .equals(new Reply.Whole(3)));
+            await().atMost(TIMEOUT)
+                    .until(() -> follower.call("EXISTS", marks.get(0), marks.get(1), marks.get(2))
+                            .equals(new Reply.Whole(3)));
             assertSame("follower, " + phase, balsa, follower, fieldTtls);
             if (phase.equals("stream")) {
                 follower.call("CLIENT", "KILL", "TYPE", "master");
@@ -154,13 +161,15 @@ class PeerMatrixTest {
             String to = "127.0.0.1:" + node.port();
             balsa.call("SET", "own", "1");
             source.call("ARSET", "numbers", "0", "a");
-            assertThat(run(2, "migrate", "check", "redis://" + address, "--to", to)).contains("'numbers'", "array");
+            assertThat(run(2, "migrate", "check", "redis://" + address, "--to", to))
+                    .contains("'numbers'", "array");
             assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace", "--by", "scan"))
                     .contains("'numbers'");
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:0");
             // If the user may not run SCAN, the check happens during the full synchronization.
             source.call("ACL", "SETUSER", "default", "-scan");
-            assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace")).contains("'numbers' is a");
+            assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace"))
+                    .contains("'numbers' is a");
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:1");
             assertThat(balsa.call("KEYS", "*").shown()).isEqualTo("1) \"own\"");
             assertThat(balsa.call("SET", "own", "2").shown()).isEqualTo("OK");
@@ -179,7 +188,8 @@ class PeerMatrixTest {
                     for (String name : texts(other.call("COMMAND", "LIST"))) {
                         // Redis lists the commands of vector sets in upper case.
                         if (!served.contains(name.toLowerCase(Locale.ROOT))) {
-                            assertThat(balsa.call(name.split("[|]", -1)).shown()).matches(".*ERR unknown .*[.] Use .+");
+                            assertThat(balsa.call(name.split("[|]", -1)).shown())
+                                    .matches(".*ERR unknown .*[.] Use .+");
                         }
                     }
                 }
@@ -203,7 +213,8 @@ class PeerMatrixTest {
     private String run(int status, String... words) {
         int from = output.getBuffer().length();
         PrintWriter writer = new PrintWriter(output, true);
-        assertThat(Balsa.commandLine().setOut(writer).setErr(writer).execute(words)).as("seed %d%n%s", seed, output)
+        assertThat(Balsa.commandLine().setOut(writer).setErr(writer).execute(words))
+                .as("seed %d%n%s", seed, output)
                 .isEqualTo(status);
         return output.toString().substring(from);
     }
@@ -212,13 +223,20 @@ class PeerMatrixTest {
         Set<String> expected = contents(from, fieldTtls);
         Set<String> actual = contents(to, fieldTtls);
         assertThat(expected).hasSizeGreaterThan(10);
-        assertThat(actual).as("%s, seed %d", way, seed).filteredOn(line -> !expected.contains(line)).isEmpty();
-        assertThat(expected).as("%s, seed %d", way, seed).filteredOn(line -> !actual.contains(line)).isEmpty();
+        assertThat(actual)
+                .as("%s, seed %d", way, seed)
+                .filteredOn(line -> !expected.contains(line))
+                .isEmpty();
+        assertThat(expected)
+                .as("%s, seed %d", way, seed)
+                .filteredOn(line -> !actual.contains(line))
+                .isEmpty();
     }
 
     /** Reads everything with ordinary commands: one line for each key, field, entry and consumer group. */
     private static Set<String> contents(Server server, boolean fieldTtls) throws IOException {
-        Set<String> lines = new TreeSet<>(Set.of(server.call("FUNCTION", "LIST").shown().contains("one") + " library"));
+        Set<String> lines =
+                new TreeSet<>(Set.of(server.call("FUNCTION", "LIST").shown().contains("one") + " library"));
         for (int database = 15; database >= 0; database--) {
             server.call("SELECT", "" + database);
             for (String key : texts(server.call("KEYS", "*"))) {
@@ -229,9 +247,10 @@ class PeerMatrixTest {
                 if (type.equals("stream")) {
                     stream(server, key).forEach(line -> lines.add(name + line.replaceAll("\\s+", " ")));
                 }
-                for (String field : fieldTtls && type.equals("hash") ? texts(server.call("HKEYS", key))
-                        : List.<String>of()) {
-                    Reply time = items(server.call("HPEXPIRETIME", key, "FIELDS", "1", field)).getFirst();
+                for (String field :
+                        fieldTtls && type.equals("hash") ? texts(server.call("HKEYS", key)) : List.<String>of()) {
+                    Reply time = items(server.call("HPEXPIRETIME", key, "FIELDS", "1", field))
+                            .getFirst();
                     lines.add(name + field + " " + Math.min(((Reply.Whole) time).value(), FIELD_EXPIRY_MAX));
                 }
             }
@@ -242,7 +261,8 @@ class PeerMatrixTest {
     private static List<String> stream(Server server, String key) throws IOException {
         List<String> lines = new ArrayList<>();
         items(server.call("XRANGE", key, "-", "+")).forEach(entry -> lines.add(entry.shown()));
-        lines.add(field(server.call("XINFO", "STREAM", key), "last-generated-id").shown());
+        lines.add(
+                field(server.call("XINFO", "STREAM", key), "last-generated-id").shown());
         for (Reply group : items(server.call("XINFO", "GROUPS", key))) {
             String name = ((Reply.Bulk) field(group, "name")).bytes();
             lines.add("group " + name + field(group, "last-delivered-id").shown());
@@ -250,7 +270,8 @@ class PeerMatrixTest {
                 String id = ((Reply.Bulk) items(pending).getFirst()).bytes();
                 // An older Redis replica keeps the consumer of a released entry that was already deleted.
                 boolean exists = !items(server.call("XRANGE", key, id, id)).isEmpty();
-                lines.add("pending " + name + " " + id + (exists ? items(pending).get(1).shown() : ""));
+                lines.add("pending " + name + " " + id
+                        + (exists ? items(pending).get(1).shown() : ""));
             }
         }
         return lines;

@@ -48,18 +48,49 @@ class Redis8SessionDifferentialTest {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final String END = "end of session";
     /** Random arguments would stop the server, suspend it or connect it to another one; three commands are slow. */
-    private static final List<String> FIXED = List.of("shutdown ABORT", "shutdown x", "failover ABORT", "failover x",
-            "debug x", "psync a", "sync a", "replconf listening-port 1", "replconf x", "client pause 0",
-            "client pause x", "client pause -1", "client reply ON", "client reply x", "monitor x", "pfselftest",
-            "memory purge", "cluster failover x", "cluster meet a", "cluster forget a", "cluster reset x");
+    private static final List<String> FIXED = List.of(
+            "shutdown ABORT",
+            "shutdown x",
+            "failover ABORT",
+            "failover x",
+            "debug x",
+            "psync a",
+            "sync a",
+            "replconf listening-port 1",
+            "replconf x",
+            "client pause 0",
+            "client pause x",
+            "client pause -1",
+            "client reply ON",
+            "client reply x",
+            "monitor x",
+            "pfselftest",
+            "memory purge",
+            "cluster failover x",
+            "cluster meet a",
+            "cluster forget a",
+            "cluster reset x");
+
     private static final List<List<String>> SCRIPTS = List.of(
             List.of("eval", "return {KEYS[1], ARGV[1], 1.5, true, false}", "1", "a", "b"),
             List.of("eval_ro", "return redis.pcall('SET', KEYS[1], 1)", "1", "a"),
             List.of("evalsha", "930269f31393d0be681588b6ab08dccee7d6bb67", "0"),
             List.of("function", "load", "#!lua name=a\nredis.register_function('a', function(k, v) return v end)"));
-    private static final List<String> PRELUDES = List.of("PING", "PING", "PING", "MULTI", "SUBSCRIBE a",
-            "PSUBSCRIBE a*", "SSUBSCRIBE a", "SELECT 1", "WATCH string0", "CLIENT TRACKING ON OPTIN",
-            "CLIENT SETNAME a", "SET string0 a", "ACL SETUSER a on nopass ~a* +get", "SCRIPT LOAD return(1)");
+    private static final List<String> PRELUDES = List.of(
+            "PING",
+            "PING",
+            "PING",
+            "MULTI",
+            "SUBSCRIBE a",
+            "PSUBSCRIBE a*",
+            "SSUBSCRIBE a",
+            "SELECT 1",
+            "WATCH string0",
+            "CLIENT TRACKING ON OPTIN",
+            "CLIENT SETNAME a",
+            "SET string0 a",
+            "ACL SETUSER a on nopass ~a* +get",
+            "SCRIPT LOAD return(1)");
     /** These replies describe the server itself, so only their types are compared. */
     private static final String SELF_DESCRIBING = ".*help|acl.(cat|genpass|log)|client.(id|info|kill|list)|hello"
             + "|command.(count|docs|info|list)|config.get|function.dump|lastsave|latency.*|lolwut|memory.*|slowlog.*"
@@ -77,8 +108,12 @@ class Redis8SessionDifferentialTest {
     @Test
     void sessions_get_the_replies_of_redis() throws Exception {
         int clusterPort = Ports.free();
-        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--cluster-port",
-                "" + clusterPort, "--enable-debug-command", "yes");
+        LocalNode node = LocalNode.start(
+                Files.createDirectory(directory.resolve("balsa")),
+                "--cluster-port",
+                "" + clusterPort,
+                "--enable-debug-command",
+                "yes");
         try (RespConnection balsa = new RespConnection(node.port());
                 RedisConnection newer = new RedisConnection(Reference.REDIS_8_8);
                 RedisConnection older = new RedisConnection();
@@ -87,20 +122,28 @@ class Redis8SessionDifferentialTest {
             await().atMost(Duration.ofMinutes(1)).until(() -> balsa.call("DBSIZE") instanceof Reply.Whole);
             Servers plain = new Servers(node.port(), newer.port(), older.port());
             Servers cluster = new Servers(clusterPort, newerCluster.port(), olderCluster.port());
-            List<List<String>> fixed = FIXED.stream().map(line -> List.of(line.split(" ", -1))).toList();
+            List<List<String>> fixed =
+                    FIXED.stream().map(line -> List.of(line.split(" ", -1))).toList();
             Set<String> fixedNames =
                     fixed.stream().map(Redis8SessionDifferentialTest::name).collect(Collectors.toSet());
-            PeerCommands commands = new PeerCommands(newer, seed, spec -> !Redis8DifferentialTest.covers(spec)
-                    && isServed(spec.name()) && !fixedNames.contains(spec.name()));
-            Set<String> unsent = new TreeSet<>(commands.specs().stream().map(CommandSpec::name).toList());
+            PeerCommands commands = new PeerCommands(
+                    newer,
+                    seed,
+                    spec -> !Redis8DifferentialTest.covers(spec)
+                            && isServed(spec.name())
+                            && !fixedNames.contains(spec.name()));
+            Set<String> unsent = new TreeSet<>(
+                    commands.specs().stream().map(CommandSpec::name).toList());
             Random random = new Random(seed);
             for (int i = 0; i < SESSIONS || !unsent.isEmpty(); i++) {
                 boolean isFixed = i < 2 * fixed.size();
-                List<String> request = isFixed ? fixed.get(i / 2)
+                List<String> request = isFixed
+                        ? fixed.get(i / 2)
                         : random.nextInt(20) == 0 ? SCRIPTS.get(random.nextInt(SCRIPTS.size())) : commands.fromSyntax();
                 boolean ofCluster = request.getFirst().matches("cluster|asking|readonly|readwrite");
                 // WAIT blocks outside a transaction.
-                String prelude = request.getFirst().startsWith("wait") ? "MULTI"
+                String prelude = request.getFirst().startsWith("wait")
+                        ? "MULTI"
                         : isFixed || ofCluster ? "PING" : PRELUDES.get(random.nextInt(PRELUDES.size()));
                 compare(ofCluster ? cluster : plain, 2 + i % 2, prelude, request);
                 unsent.remove(name(request));
@@ -112,8 +155,13 @@ class Redis8SessionDifferentialTest {
     }
 
     private RedisServer cluster(Reference reference) throws IOException {
-        RedisServer server = RedisServer.start(reference, Files.createDirectory(directory.resolve(reference.name())),
-                "--cluster-enabled", "yes", "--cluster-port", "" + Ports.free());
+        RedisServer server = RedisServer.start(
+                reference,
+                Files.createDirectory(directory.resolve(reference.name())),
+                "--cluster-enabled",
+                "yes",
+                "--cluster-port",
+                "" + Ports.free());
         try (RespConnection connection = new RespConnection(server.port())) {
             connection.call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         }
@@ -123,7 +171,9 @@ class Redis8SessionDifferentialTest {
     /** The commands of modules are compared in transcripts. */
     private static boolean isServed(String name) {
         Command command = Commands.TABLE.find(Args.of(name.split("[|]", -1)));
-        return command != null && command.refusal() == null && BuiltInModule.of(command.spec()).isEmpty();
+        return command != null
+                && command.refusal() == null
+                && BuiltInModule.of(command.spec()).isEmpty();
     }
 
     private static String name(List<String> request) {
@@ -142,9 +192,16 @@ class Redis8SessionDifferentialTest {
         List<String> parsed = request.stream().map(word -> asParsed(name, word)).toList();
         String expected = parsed.equals(request) ? newer : session(ports.newer(), protocol, prelude, parsed);
         if (!our.equals(expected) && !isListed(name, prelude, parsed, our, expected)) {
-            unexplained.putIfAbsent(name + our.contains("(error)") + newer.contains("(error)"),
-                    String.format(Locale.ROOT, "%n%s; %.90s in RESP%d%n  ours   %.200s%n  theirs %.200s", prelude,
-                            request, protocol, our, newer));
+            unexplained.putIfAbsent(
+                    name + our.contains("(error)") + newer.contains("(error)"),
+                    String.format(
+                            Locale.ROOT,
+                            "%n%s; %.90s in RESP%d%n  ours   %.200s%n  theirs %.200s",
+                            prelude,
+                            request,
+                            protocol,
+                            our,
+                            newer));
         }
     }
 
@@ -166,19 +223,23 @@ class Redis8SessionDifferentialTest {
             // Redis omits this error while other replies are waiting to be sent.
             case "auth", "hello" -> our.contains("WRONGPASS") && !their.contains("(error)");
             // The log is always on, and a negative number of replicas counts as 0, as it does for WAIT.
-            case "waitaof" -> their.contains("appendonly is disabled") || their.contains("out of range")
-                    && (!accepted || request.get(2).startsWith("-"));
+            case "waitaof" ->
+                their.contains("appendonly is disabled")
+                        || their.contains("out of range")
+                                && (!accepted || request.get(2).startsWith("-"));
             // The texts of these errors differ.
             case "cluster|migration", "cluster|count-failure-reports", "cluster|replicas", "cluster|slaves" ->
-                    !accepted && their.contains("(error)");
+                !accepted && their.contains("(error)");
             // The Lua compiler names a zero byte in its error.
-            case "eval", "eval_ro", "script|load" -> our.replace(" near 'char(0)'", "").equals(their);
+            case "eval", "eval_ro", "script|load" ->
+                our.replace(" near 'char(0)'", "").equals(their);
             // The error names the alternative.
             case "cluster|reset" -> our.contains("balsa cluster remove");
             case "acl|load", "acl|save" -> our.contains("not configured to use an ACL file");
             // Redis has one child process, and may schedule or reject an operation that Balsa starts.
-            case "bgsave", "bgrewriteaof", "save" -> their.matches("(?s).*(scheduled|started|progress|child).*")
-                    && (accepted || our.contains("progress")) || our.contains("progress");
+            case "bgsave", "bgrewriteaof", "save" ->
+                their.matches("(?s).*(scheduled|started|progress|child).*") && (accepted || our.contains("progress"))
+                        || our.contains("progress");
             // The pipelined RESET may end the tracking before the invalidation is sent.
             case "flushall", "flushdb" -> prelude.contains("TRACKING") && accepted;
             // Forms that Redis rejects: Valkey's filters, any argument, a subscription in a transaction.
@@ -188,8 +249,8 @@ class Redis8SessionDifferentialTest {
             // Client IDs and cursors are server-specific.
             case "client|tracking" -> request.contains("REDIRECT") && (our + their).contains("does not exist");
             case "client|kill", "client|unblock" -> request.stream().anyMatch(word -> word.matches("[0-9]+"));
-            case "scan" -> accepted && (!request.get(1).equals("0")
-                    || request.contains("COUNT") && !their.contains("(error)"));
+            case "scan" ->
+                accepted && (!request.get(1).equals("0") || request.contains("COUNT") && !their.contains("(error)"));
             default -> false;
         };
     }
@@ -212,10 +273,16 @@ class Redis8SessionDifferentialTest {
             Reply.read(in);
             Reply.read(in);
             for (Reply reply = Reply.read(in); !reply.equals(new Reply.Bulk(END)); reply = Reply.read(in)) {
-                Reply result = prelude.equals("MULTI") && reply instanceof Reply.Elements all
-                        && all.items().size() == 1 ? all.items().getFirst() : reply;
-                replies.append(typesOnly && !(result instanceof Reply.Failure) ? result.getClass().getSimpleName()
-                        : result.shown().replaceAll("\\s+", " ")).append("; ");
+                Reply result = prelude.equals("MULTI")
+                                && reply instanceof Reply.Elements all
+                                && all.items().size() == 1
+                        ? all.items().getFirst()
+                        : reply;
+                replies.append(
+                                typesOnly && !(result instanceof Reply.Failure)
+                                        ? result.getClass().getSimpleName()
+                                        : result.shown().replaceAll("\\s+", " "))
+                        .append("; ");
             }
         } catch (EOFException | SocketException e) {
             replies.append("closed");

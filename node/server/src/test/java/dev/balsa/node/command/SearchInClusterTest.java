@@ -34,7 +34,9 @@ class SearchInClusterTest {
 
     private static void assertSame(EngineServer one, RespConnection three) throws IOException {
         for (String query : QUERIES) {
-            assertThat(three.call(Transcript.split(query))).as(query).isEqualTo(one.call(Transcript.split(query)))
+            assertThat(three.call(Transcript.split(query)))
+                    .as(query)
+                    .isEqualTo(one.call(Transcript.split(query)))
                     .isInstanceOf(Reply.Elements.class);
         }
     }
@@ -51,10 +53,19 @@ class SearchInClusterTest {
         try (EngineServer one = new EngineServer(1)) {
             try (RespConnection three = new RespConnection(node.port())) {
                 for (int i = 0; i < 200; i++) {
-                    List<String> request = i == 100 ? Transcript.split(CREATE)
-                            : List.of("HSET", "d:" + i, "n", "" + i % 90,
-                            "g", "g" + i % 5, "t", "running ".repeat(i % 4) + "walk ".repeat(i % 3), "v",
-                            "A" + (char) (i % 99));
+                    List<String> request = i == 100
+                            ? Transcript.split(CREATE)
+                            : List.of(
+                                    "HSET",
+                                    "d:" + i,
+                                    "n",
+                                    "" + i % 90,
+                                    "g",
+                                    "g" + i % 5,
+                                    "t",
+                                    "running ".repeat(i % 4) + "walk ".repeat(i % 3),
+                                    "v",
+                                    "A" + (char) (i % 99));
                     assertThat(three.call(request)).isEqualTo(one.call(request));
                 }
                 assertSame(one, three);
@@ -64,7 +75,8 @@ class SearchInClusterTest {
                 assertThat(call(three, "SAVE")).isEqualTo("OK");
             }
             node.stop();
-            Files.copy(directory.resolve("a/dump.rdb"),
+            Files.copy(
+                    directory.resolve("a/dump.rdb"),
                     Files.createDirectory(directory.resolve("b")).resolve("dump.rdb"));
             for (String name : List.of("a", "b")) {
                 node = LocalNode.start(directory.resolve(name), "--groups", "3", "--cluster-port", clusterPort);
@@ -85,13 +97,24 @@ class SearchInClusterTest {
     private void checkMigration(EngineServer one, int source) throws Exception {
         LocalNode target = LocalNode.start(directory.resolve("c"));
         try (RespConnection client = new RespConnection(target.port())) {
-            assertThat(Tool.run("migrate", "redis://127.0.0.1:" + source, "--by", "scan", "--to",
-                    "127.0.0.1:" + target.port()))
+            assertThat(Tool.run(
+                            "migrate",
+                            "redis://127.0.0.1:" + source,
+                            "--by",
+                            "scan",
+                            "--to",
+                            "127.0.0.1:" + target.port()))
                     .contains("being built");
             assertSame(one, client);
-            for (String request : List.of("MULTI", "FT.CREATE j PREFIX 1 e: SCHEMA t TEXT", "HSET e:1 t tea",
-                    "FT.SEARCH j tea NOCONTENT", "FT.DROPINDEX j DD")) {
-                assertThat(call(client, request)).as("with one group: " + request).isIn("OK", "QUEUED");
+            for (String request : List.of(
+                    "MULTI",
+                    "FT.CREATE j PREFIX 1 e: SCHEMA t TEXT",
+                    "HSET e:1 t tea",
+                    "FT.SEARCH j tea NOCONTENT",
+                    "FT.DROPINDEX j DD")) {
+                assertThat(call(client, request))
+                        .as("with one group: " + request)
+                        .isIn("OK", "QUEUED");
             }
             assertThat(call(client, "EXEC")).contains("e:1", "DD is not supported");
             assertThat(call(client, "FT.SEARCH j tea")).contains("e:1");
@@ -103,19 +126,21 @@ class SearchInClusterTest {
     private static void checkLongSearch(RespConnection client) throws IOException {
         call(client, "FT.CREATE many SCHEMA n NUMERIC");
         client.call("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1] .. i, 'n', i) end", "1", "{a}");
-        assertThat(call(client, "FT.AGGREGATE many * GROUPBY 0 REDUCE SUM 1 @n")).contains("200010000");
+        assertThat(call(client, "FT.AGGREGATE many * GROUPBY 0 REDUCE SUM 1 @n"))
+                .contains("200010000");
     }
 
     private static void checkCursorsRightsAndDropping(RespConnection client) throws IOException {
-        List<Reply> first = ((Reply.Elements) client.call(Transcript.split("FT.AGGREGATE i * WITHCURSOR COUNT 150")))
-                .items();
+        List<Reply> first =
+                ((Reply.Elements) client.call(Transcript.split("FT.AGGREGATE i * WITHCURSOR COUNT 150"))).items();
         String read = "FT.CURSOR READ i " + ((Reply.Whole) first.getLast()).value();
         List<Reply> second = ((Reply.Elements) client.call(Transcript.split(read))).items();
         assertThat(((Reply.Elements) second.getFirst()).items()).hasSize(1 + 49);
         assertThat(second.getLast()).isEqualTo(new Reply.Whole(0));
         assertThat(call(client, read)).contains("Cursor not found");
         call(client, "FT.AGGREGATE i * WITHCURSOR COUNT 199");
-        assertThat(call(client, "FT.INFO i")).as("a full page keeps its cursor")
+        assertThat(call(client, "FT.INFO i"))
+                .as("a full page keeps its cursor")
                 .containsPattern("global_total\\s+4\\) \\(integer\\) 1\\b");
         assertThat(call(client, "INFO search")).contains("search_number_of_indexes:1");
 
@@ -125,7 +150,11 @@ class SearchInClusterTest {
         call(client, "ACL SETUSER narrow on nopass ~d:1* +@all");
         call(client, "ACL SETUSER reader on nopass %R~d* +@all");
         call(client, "AUTH narrow any");
-        for (String request : List.of("FT.SEARCH i *", "FT.INFO i", "FT.DROPINDEX i", "FT.CREATE j SCHEMA n NUMERIC",
+        for (String request : List.of(
+                "FT.SEARCH i *",
+                "FT.INFO i",
+                "FT.DROPINDEX i",
+                "FT.CREATE j SCHEMA n NUMERIC",
                 "EVAL \"return redis.call('FT.SEARCH', 'i', '*')\" 0")) {
             assertThat(call(client, request)).as(request).contains("required permissions");
         }

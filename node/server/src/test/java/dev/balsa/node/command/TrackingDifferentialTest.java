@@ -29,19 +29,56 @@ class TrackingDifferentialTest {
     private static final int CONNECTIONS = 6;
     /** A RESP2 connection subscribed to the invalidation channel; the others redirect to it. */
     private static final int LISTENER = 5;
+
     private static final int STEPS = Integer.getInteger("balsa.requests", 6_000);
     private static final String[] KEYS = {"a", "a1", "a2", "b", "b1", "c", "l", "h"};
     private static final String[] PREFIXES = {"a", "a1", "b", "c", "x"};
-    private static final String[] READS = {"GET K", "MGET K K K", "EXISTS K K", "STRLEN K", "TYPE K", "SISMEMBER s m",
-            "LRANGE l 0 -1",
-        "LLEN l", "HGETALL h", "HGET h f", "BITCOUNT K", "EVAL return(redis.call('get',KEYS[1])) 1 b1",
-                "GETRANGE K 0 1", "DBSIZE", "SMEMBERS s"};
-    private static final String[] WRITES = {"SET K v", "MSET K v K v K v", "DEL K K", "UNLINK K", "INCR K",
-            "APPEND K x",
-        "EXPIRE K 1000", "PERSIST K", "RENAME K K", "COPY K K REPLACE", "RPUSH l x", "LPOP l", "LTRIM l 0 -2",
-                "HSET h f V",
-        "HDEL h f", "SETNX K v", "GETSET K v", "GETDEL K", "SET K v GET", "LSET l 0 x", "SETRANGE K 1 x", "TOUCH K",
-        "SADD s m", "SREM s m", "GETEX K EX 1000", "SORT l ALPHA STORE l2", "LMOVE l l2 LEFT RIGHT"};
+    private static final String[] READS = {
+        "GET K",
+        "MGET K K K",
+        "EXISTS K K",
+        "STRLEN K",
+        "TYPE K",
+        "SISMEMBER s m",
+        "LRANGE l 0 -1",
+        "LLEN l",
+        "HGETALL h",
+        "HGET h f",
+        "BITCOUNT K",
+        "EVAL return(redis.call('get',KEYS[1])) 1 b1",
+        "GETRANGE K 0 1",
+        "DBSIZE",
+        "SMEMBERS s"
+    };
+    private static final String[] WRITES = {
+        "SET K v",
+        "MSET K v K v K v",
+        "DEL K K",
+        "UNLINK K",
+        "INCR K",
+        "APPEND K x",
+        "EXPIRE K 1000",
+        "PERSIST K",
+        "RENAME K K",
+        "COPY K K REPLACE",
+        "RPUSH l x",
+        "LPOP l",
+        "LTRIM l 0 -2",
+        "HSET h f V",
+        "HDEL h f",
+        "SETNX K v",
+        "GETSET K v",
+        "GETDEL K",
+        "SET K v GET",
+        "LSET l 0 x",
+        "SETRANGE K 1 x",
+        "TOUCH K",
+        "SADD s m",
+        "SREM s m",
+        "GETEX K EX 1000",
+        "SORT l ALPHA STORE l2",
+        "LMOVE l l2 LEFT RIGHT"
+    };
     private static final String[] MODES = {"BCAST", "OPTIN", "OPTOUT", "NOLOOP"};
 
     private final List<RespConnection> ours = new ArrayList<>();
@@ -66,8 +103,9 @@ class TrackingDifferentialTest {
             ours.add(new RespConnection(node.port()));
             theirs.add(new RespConnection(redis.port()));
         }
-        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> ours.getFirst().call("SET", "up", "1"),
-                reply -> reply.equals(new Reply.Status("OK")));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> ours.getFirst().call("SET", "up", "1"), reply -> reply.equals(new Reply.Status("OK")));
         ours.getFirst().call("FLUSHALL");
         firstOfOurs = ((Reply.Whole) ours.getFirst().call("CLIENT", "ID")).value();
         firstOfTheirs = ((Reply.Whole) theirs.getFirst().call("CLIENT", "ID")).value();
@@ -95,7 +133,8 @@ class TrackingDifferentialTest {
         for (int step = 0; step < STEPS; step++) {
             int connection = random.nextInt(LISTENER);
             List<List<String>> requests = step(connection);
-            boolean ends = requests.getFirst().contains("OFF") || requests.getFirst().contains("RESET");
+            boolean ends =
+                    requests.getFirst().contains("OFF") || requests.getFirst().contains("RESET");
             told += connection == 0 && ends ? 0 : compare(connection, requests);
         }
         System.out.println(told + " invalidations in " + STEPS + " steps");
@@ -112,8 +151,15 @@ class TrackingDifferentialTest {
             reader.send(List.of("GET", key));
         }
         reader.send(List.of("PING", "end"));
-        assertThat(until(reader, "end")).containsExactlyInAnyOrder("Nil[type=_]", "Nil[type=_]", "Nil[type=_]",
-                "Nil[type=_]", "Nil[type=_]", invalidated("k1"), invalidated("k2"));
+        assertThat(until(reader, "end"))
+                .containsExactlyInAnyOrder(
+                        "Nil[type=_]",
+                        "Nil[type=_]",
+                        "Nil[type=_]",
+                        "Nil[type=_]",
+                        "Nil[type=_]",
+                        invalidated("k1"),
+                        invalidated("k2"));
         assertThat(ours.get(0).call("INFO", "stats").toString())
                 .contains("tracking_total_keys:3", "tracking_total_items:3");
         assertThat(ours.get(0).call("INFO", "clients").toString()).contains("tracking_clients:1");
@@ -147,12 +193,13 @@ class TrackingDifferentialTest {
             reader.call("CLIENT", "TRACKING", "ON", "REDIRECT", "" + gone);
             reader.call("GET", "k");
             server.get(2).close();
-            Awaitility.await().until(() -> !server.get(0).call("CLIENT", "LIST").toString()
-                    .contains("id=" + gone + " "));
+            Awaitility.await()
+                    .until(() ->
+                            !server.get(0).call("CLIENT", "LIST").toString().contains("id=" + gone + " "));
             server.get(0).call("SET", "k", "1");
             assertThat(reader.receive().toString())
-                    .isEqualTo("Elements[type=>, items=[Bulk[bytes=tracking-redir-broken], Whole[value=" + gone
-                            + "]]]");
+                    .isEqualTo(
+                            "Elements[type=>, items=[Bulk[bytes=tracking-redir-broken], Whole[value=" + gone + "]]]");
             assertThat(reader.call("CLIENT", "TRACKINGINFO").toString()).contains("broken_redirect");
             assertThat(server.get(0).call("CLIENT", "LIST").toString()).contains("flags=tR ");
         }
@@ -172,8 +219,9 @@ class TrackingDifferentialTest {
         reader.send(List.of("PING", "end"));
         String kept = "nothing";
         for (Reply reply = reader.receive(); !reply.toString().contains("=end]"); reply = reader.receive()) {
-            kept = reply instanceof Reply.Bulk(String value) ? value : reply instanceof Reply.Elements ? "nothing"
-                    : kept;
+            kept = reply instanceof Reply.Bulk(String value)
+                    ? value
+                    : reply instanceof Reply.Elements ? "nothing" : kept;
         }
         for (int i = 0; i < 200; i++) {
             ours.get(2).receive();
@@ -224,14 +272,16 @@ class TrackingDifferentialTest {
             case 18, 19, 20 -> one(tracking());
             case 21 -> one("CLIENT " + (random.nextBoolean() ? "TRACKINGINFO" : "GETREDIR"));
             case 22 -> random.nextInt(4) == 0 ? one(random.nextBoolean() ? "FLUSHALL" : "FLUSHDB") : one("SELECT V");
-            default -> one(switch (random.nextInt(6)) {
-                case 0 -> "CLIENT TRACKING MAYBE";
-                case 1 -> "CLIENT TRACKING ON PREFIX";
-                case 2 -> "CLIENT TRACKING ON REDIRECT 999999";
-                case 3 -> "CLIENT TRACKING ON REDIRECT x";
-                case 4 -> "GET";
-                default -> random.nextInt(4) == 0 ? "RESET" : "GET l";
-            });
+            default ->
+                one(
+                        switch (random.nextInt(6)) {
+                            case 0 -> "CLIENT TRACKING MAYBE";
+                            case 1 -> "CLIENT TRACKING ON PREFIX";
+                            case 2 -> "CLIENT TRACKING ON REDIRECT 999999";
+                            case 3 -> "CLIENT TRACKING ON REDIRECT x";
+                            case 4 -> "GET";
+                            default -> random.nextInt(4) == 0 ? "RESET" : "GET l";
+                        });
         };
     }
 
@@ -263,11 +313,12 @@ class TrackingDifferentialTest {
     private List<List<String>> one(String template) {
         List<String> words = new ArrayList<>();
         for (String word : template.split(" ", -1)) {
-            words.add(switch (word) {
-                case "K" -> pick(KEYS);
-                case "V" -> "" + random.nextInt(2);
-                default -> word;
-            });
+            words.add(
+                    switch (word) {
+                        case "K" -> pick(KEYS);
+                        case "V" -> "" + random.nextInt(2);
+                        default -> word;
+                    });
         }
         return List.of(words);
     }
@@ -296,9 +347,12 @@ class TrackingDifferentialTest {
             if (!got.isEmpty()) {
                 history.add("    " + at + " got " + got);
             }
-            assertThat(got).as(() -> "connection " + at + " after\n" + String.join("\n",
-                    history.subList(Math.max(0, history.size() - 60), history.size()))).isEqualTo(expected);
-            told += (int) got.stream().filter(text -> text.contains("invalidate")).count();
+            assertThat(got)
+                    .as(() -> "connection " + at + " after\n"
+                            + String.join("\n", history.subList(Math.max(0, history.size() - 60), history.size())))
+                    .isEqualTo(expected);
+            told += (int)
+                    got.stream().filter(text -> text.contains("invalidate")).count();
         }
         return told;
     }
@@ -315,7 +369,9 @@ class TrackingDifferentialTest {
     }
 
     private static List<String> withIds(List<String> request, long first) {
-        return request.stream().map(word -> word.startsWith("@") ? "" + (first + word.charAt(1) - '0') : word).toList();
+        return request.stream()
+                .map(word -> word.startsWith("@") ? "" + (first + word.charAt(1) - '0') : word)
+                .toList();
     }
 
     /** Replaces client IDs with connection indexes. */

@@ -31,16 +31,29 @@ final class UpCluster implements AutoCloseable {
     UpCluster(Path directory) throws IOException {
         log = directory.resolve("up.log");
         configure(directory.resolve("up"));
-        process = LocalProcess.balsa(log, List.of(),
-                List.of("up", "--port", String.valueOf(ports.frontend()), "--groups",
-                "1", "--dir", directory.resolve("up").toString())).start();
+        process = LocalProcess.balsa(
+                        log,
+                        List.of(),
+                        List.of(
+                                "up",
+                                "--port",
+                                String.valueOf(ports.frontend()),
+                                "--groups",
+                                "1",
+                                "--dir",
+                                directory.resolve("up").toString()))
+                .start();
         Awaitility.await().atMost(START_SECONDS_MAX, TimeUnit.SECONDS).until(this::isReady);
     }
 
     /** Writes the configuration as {@code balsa up} would, but allows DEBUG and keeps the leader even if it is slow. */
     private void configure(Path directory) throws IOException {
-        List<String> lines = new ArrayList<>(List.of("dir .", "groups 1", "enable-debug-command yes",
-                "spread-leaders-after-millis 0", "election-timeout-millis 3000"));
+        List<String> lines = new ArrayList<>(List.of(
+                "dir .",
+                "groups 1",
+                "enable-debug-command yes",
+                "spread-leaders-after-millis 0",
+                "election-timeout-millis 3000"));
         for (int i = 1; i <= NODES; i++) {
             lines.add("cluster-node " + id(i) + " 127.0.0.1 " + ports.plain(i) + " " + ports.cluster(i) + " "
                     + ports.raft(i));
@@ -102,7 +115,8 @@ final class UpCluster implements AutoCloseable {
             boolean disturbed;
             try (RespConnection connection = way.connect(this)) {
                 wrong = conversation.hold(connection);
-                disturbed = wrong.stream().anyMatch(line -> REFUSED.matcher(line).find());
+                disturbed =
+                        wrong.stream().anyMatch(line -> REFUSED.matcher(line).find());
             } catch (IOException broken) {
                 wrong = List.of(broken.toString());
                 disturbed = true;
@@ -145,7 +159,9 @@ final class UpCluster implements AutoCloseable {
     @Override
     public void close() {
         process.destroy();
-        process.onExit().completeOnTimeout(process, START_SECONDS_MAX, TimeUnit.SECONDS).join();
+        process.onExit()
+                .completeOnTimeout(process, START_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
         process.destroyForcibly();
     }
 }

@@ -22,11 +22,13 @@ class ChartSchemaTest {
         String schema = Files.readString(SCHEMA);
         int from = schema.indexOf(BEGIN) + BEGIN.length();
         int to = schema.indexOf(END);
-        String made = "      \"properties\": {\n" + Directives.all().stream()
-                .filter(directive -> !(directive.kind() instanceof Kind.Only))
-                .flatMap(directive -> Stream.of(directive.name(), directive.releasedName()).distinct()
-                        .map(name -> "        \"" + name + "\": " + type(directive.kind())))
-                .collect(Collectors.joining(",\n"));
+        String made = "      \"properties\": {\n"
+                + Directives.all().stream()
+                        .filter(directive -> !(directive.kind() instanceof Kind.Only))
+                        .flatMap(directive -> Stream.of(directive.name(), directive.releasedName())
+                                .distinct()
+                                .map(name -> "        \"" + name + "\": " + type(directive.kind())))
+                        .collect(Collectors.joining(",\n"));
         if (Boolean.getBoolean("balsa.write-schema")) {
             Files.writeString(SCHEMA, schema.substring(0, from) + made + schema.substring(to));
             return;
@@ -34,8 +36,9 @@ class ChartSchemaTest {
 
         // The schema may contain more, because a chart is also used with nodes of the previous release.
         assertThat(lines(schema.substring(from, to)))
-                .as("after a change of directives: mvn -pl node/server -am test -Dtest=ChartSchemaTest -Dsurefire.failIfNoSpecifiedTests=false "
-                        + "-Dbalsa.write-schema=true")
+                .as(
+                        "after a change of directives: mvn -pl node/server -am test -Dtest=ChartSchemaTest -Dsurefire.failIfNoSpecifiedTests=false "
+                                + "-Dbalsa.write-schema=true")
                 .containsAll(lines(made));
     }
 
@@ -47,12 +50,14 @@ class ChartSchemaTest {
         return switch (kind) {
             case Kind.Flag _ -> choice(List.of("yes", "no"));
             case Kind.Choice(List<String> choices) -> choice(choices);
-            case Kind.Whole(long min, long max) -> "{\"type\": [\"integer\", \"string\"], \"minimum\": " + min
-                    + ", \"maximum\": " + max
-                    + ", \"pattern\": \"^-?[0-9]+$\"}";
-            case Kind.Bytes(long min, long max) -> "{\"type\": [\"integer\", \"string\"], \"minimum\": " + min
-                    + ", \"maximum\": " + max
-                    + ", \"pattern\": \"^[0-9]+([kKmMgG]?[bB]?)$\"}";
+            case Kind.Whole(long min, long max) ->
+                "{\"type\": [\"integer\", \"string\"], \"minimum\": " + min
+                        + ", \"maximum\": " + max
+                        + ", \"pattern\": \"^-?[0-9]+$\"}";
+            case Kind.Bytes(long min, long max) ->
+                "{\"type\": [\"integer\", \"string\"], \"minimum\": " + min
+                        + ", \"maximum\": " + max
+                        + ", \"pattern\": \"^[0-9]+([kKmMgG]?[bB]?)$\"}";
             default -> "{\"$ref\": \"#/$defs/lines\"}";
         };
     }

@@ -14,21 +14,24 @@ import org.junit.jupiter.api.Test;
  * Each directive that requires a restart is read by name somewhere. A node checks the dynamic ones itself at startup.
  */
 class DirectivesAreReadTest {
-    private static final List<String> TABLES = List.of("Directives.java", "ConnectionDirectives.java", "TlsDirectives.java");
+    private static final List<String> TABLES =
+            List.of("Directives.java", "ConnectionDirectives.java", "TlsDirectives.java");
 
     @Test
     void no_directive_is_only_a_row() throws IOException {
         StringBuilder code = new StringBuilder();
         for (String module : List.of("node", "client-proxy")) {
             try (Stream<Path> files = Files.walk(Path.of("../..", module))) {
-                for (Path file : files.filter(DirectivesAreReadTest::isProductCode).toList()) {
+                for (Path file :
+                        files.filter(DirectivesAreReadTest::isProductCode).toList()) {
                     code.append(TABLES.contains(file.getFileName().toString()) ? "" : Files.readString(file));
                 }
             }
         }
         assertThat(Directives.TABLE.all())
                 // A directive that accepts only its default has a note to that effect.
-                .filteredOn(row -> row.effect() == Directive.Effect.AT_START && row.note().isEmpty())
+                .filteredOn(row ->
+                        row.effect() == Directive.Effect.AT_START && row.note().isEmpty())
                 .extracting(Directive::name)
                 .filteredOn(name -> code.indexOf('"' + name + '"') < 0)
                 .isEmpty();

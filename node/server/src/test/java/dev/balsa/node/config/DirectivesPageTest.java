@@ -19,13 +19,16 @@ class DirectivesPageTest {
     void the_page_has_every_directive_as_the_table_has_it() throws IOException {
         GeneratedPage page = new GeneratedPage();
         for (Directives.Section section : Directives.SECTIONS) {
-            List<Directive> rows = section.rows().stream().filter(row -> !isIgnored(row)).toList();
+            List<Directive> rows =
+                    section.rows().stream().filter(row -> !isIgnored(row)).toList();
             if (section.rows().equals(RedisDirectives.ONE_MEANING)) {
-                page.heading(section.title()).block("Any other value stops the server at startup.")
+                page.heading(section.title())
+                        .block("Any other value stops the server at startup.")
                         .table("Directive", "Accepted value", "Reason for refusing other values");
                 rows.forEach(row -> page.row(names(row), initial(row), row.note()));
             } else if (section.rows().equals(RedisDirectives.ALWAYS)) {
-                page.heading(section.title()).block("Other values are accepted and have no effect.")
+                page.heading(section.title())
+                        .block("Other values are accepted and have no effect.")
                         .table("Directive", "Effective value", "Reason");
                 rows.forEach(row -> page.row(names(row), initial(row), row.note()));
             } else if (!rows.isEmpty()) {
@@ -33,10 +36,14 @@ class DirectivesPageTest {
                 rows.forEach(row -> page.row(names(row), initial(row), change(row), description(row)));
             }
         }
-        page.heading("Directives without effect").block("These directives are accepted with a warning.")
+        page.heading("Directives without effect")
+                .block("These directives are accepted with a warning.")
                 .table("Directives", "Reason");
-        Map<String, String> byReason = Directives.all().stream().filter(DirectivesPageTest::isIgnored)
-                .collect(Collectors.groupingBy(Directive::note, LinkedHashMap::new,
+        Map<String, String> byReason = Directives.all().stream()
+                .filter(DirectivesPageTest::isIgnored)
+                .collect(Collectors.groupingBy(
+                        Directive::note,
+                        LinkedHashMap::new,
                         Collectors.mapping(DirectivesPageTest::names, Collectors.joining(", "))));
         byReason.forEach((reason, names) -> page.row(names, reason));
         page.check("configuration.md", DirectivesPageTest.class);
@@ -58,11 +65,13 @@ class DirectivesPageTest {
 
     private static String description(Directive row) {
         return row.kind() instanceof Kind.Choice(List<String> choices)
-                ? row.note() + " Values: `" + String.join("`, `", choices) + "`." : row.note();
+                ? row.note() + " Values: `" + String.join("`, `", choices) + "`."
+                : row.note();
     }
 
     private static String initial(Directive row) {
-        return row.initial().isEmpty() ? "empty"
+        return row.initial().isEmpty()
+                ? "empty"
                 : "`" + (row.kind() instanceof Kind.Bytes ? size(Long.parseLong(row.initial())) : row.initial()) + "`";
     }
 

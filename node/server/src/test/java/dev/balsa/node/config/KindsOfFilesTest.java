@@ -44,27 +44,39 @@ class KindsOfFilesTest {
         spellings.put("UTF-16 with a mark", text.getBytes(StandardCharsets.UTF_16));
         spellings.put("UTF-16", text.getBytes(StandardCharsets.UTF_16LE));
         spellings.put("Latin-1", ("# Größe\n" + text).getBytes(StandardCharsets.ISO_8859_1));
-        spellings.put("tabs", text.lines()
-                .map(line -> "\t" + (line.contains("\"") ? line : line.replace(" ", "\t ")) + " \t")
-                .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
-        spellings.put("capitals", text.lines()
-                .map(line -> line.replaceFirst("^[^ ]+", line.replaceFirst(" .*", "").toUpperCase(Locale.ROOT)))
-                .collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8));
+        spellings.put(
+                "tabs",
+                text.lines()
+                        .map(line -> "\t" + (line.contains("\"") ? line : line.replace(" ", "\t ")) + " \t")
+                        .collect(Collectors.joining("\n"))
+                        .getBytes(StandardCharsets.UTF_8));
+        spellings.put(
+                "capitals",
+                text.lines()
+                        .map(line -> line.replaceFirst(
+                                "^[^ ]+", line.replaceFirst(" .*", "").toUpperCase(Locale.ROOT)))
+                        .collect(Collectors.joining("\n"))
+                        .getBytes(StandardCharsets.UTF_8));
         for (Map.Entry<String, byte[]> spelling : spellings.entrySet()) {
             Path file = Files.write(directory.resolve("redis.conf"), spelling.getValue());
-            assertThat(values(NodeConfig.load(file, List.of()))).as(spelling.getKey()).isEqualTo(values(config));
+            assertThat(values(NodeConfig.load(file, List.of())))
+                    .as(spelling.getKey())
+                    .isEqualTo(values(config));
         }
     }
 
     @Test
     void the_unit_of_debian_overrides_what_its_file_says() throws IOException {
         // The include path is relative to the working directory, which is different here.
-        Path file = Files.writeString(directory.resolve("redis.conf"), Files.readString(KINDS.resolve("debian.conf"))
-                .replace("conf.d", KINDS.toAbsolutePath() + "/conf.d"));
+        Path file = Files.writeString(
+                directory.resolve("redis.conf"),
+                Files.readString(KINDS.resolve("debian.conf")).replace("conf.d", KINDS.toAbsolutePath() + "/conf.d"));
         NodeConfig config = NodeConfig.load(file, List.of("--supervised", "systemd", "--daemonize", "no"));
         assertThat(config.warnings()).isEmpty();
         assertThat(config.maxMemoryBytes()).isEqualTo(33L << 20);
-        assertThat(NodeConfig.load(file, List.of()).warnings()).singleElement().asString()
+        assertThat(NodeConfig.load(file, List.of()).warnings())
+                .singleElement()
+                .asString()
                 .contains("daemonize yes (the server always runs in the foreground");
     }
 }

@@ -22,16 +22,23 @@ final class NamedMembersTest {
         for (int i = 0; i < 3; i++) {
             configs.add(load("--cluster-members", LINE, "--node-name", "balsa-" + i));
         }
-        assertThat(configs).allSatisfy(config -> assertThat(config.members()).isEqualTo(configs.getFirst().members()));
-        assertThat(configs).extracting(NodeConfig::nodeId)
-                .isEqualTo(configs.getFirst().members().stream().map(ClusterMap.Node::id).toList())
+        assertThat(configs)
+                .allSatisfy(config -> assertThat(config.members())
+                        .isEqualTo(configs.getFirst().members()));
+        assertThat(configs)
+                .extracting(NodeConfig::nodeId)
+                .isEqualTo(configs.getFirst().members().stream()
+                        .map(ClusterMap.Node::id)
+                        .toList())
                 .doesNotHaveDuplicates();
         NodeConfig second = configs.get(1);
         assertThat(second.members().get(1))
                 .isEqualTo(new ClusterMap.Node(second.nodeId(), "balsa-1.balsa", 6379, 6479, 16379));
-        assertThat(List.of(second.port(), second.clusterPort(), second.raftPort())).containsExactly(6379, 6479, 16379);
+        assertThat(List.of(second.port(), second.clusterPort(), second.raftPort()))
+                .containsExactly(6379, 6479, 16379);
         assertThat(second.raftBind()).isEqualTo("0.0.0.0");
-        assertThat(load("--cluster-members", LINE, "--node-name", "balsa-1.balsa.default.svc.cluster.local").nodeId())
+        assertThat(load("--cluster-members", LINE, "--node-name", "balsa-1.balsa.default.svc.cluster.local")
+                        .nodeId())
                 .isEqualTo(second.nodeId());
     }
 
@@ -39,17 +46,28 @@ final class NamedMembersTest {
     void bind_applies_to_the_raft_port_unless_raft_bind_is_set() {
         String members = "10.0.0.1,10.0.0.2,10.0.0.3";
         assertThat(load("--cluster-members", members, "--node-name", "10.0.0.2", "--bind", "127.0.0.1", "10.0.0.2")
-                .raftBind()).isEqualTo("10.0.0.2");
-        assertThat(load("--cluster-members", members, "--node-name", "10.0.0.2", "--bind", "10.0.0.2",
-                "--raft-bind", "10.1.0.2").raftBind()).isEqualTo("10.1.0.2");
+                        .raftBind())
+                .isEqualTo("10.0.0.2");
+        assertThat(load(
+                                "--cluster-members",
+                                members,
+                                "--node-name",
+                                "10.0.0.2",
+                                "--bind",
+                                "10.0.0.2",
+                                "--raft-bind",
+                                "10.1.0.2")
+                        .raftBind())
+                .isEqualTo("10.1.0.2");
     }
 
     @Test
     void an_id_stays_when_other_members_or_ports_change() {
-        NodeConfig other = load("--cluster-members", "balsa-3.balsa, BALSA-1.balsa", "--port", "7000",
-                "--node-name", "balsa-1");
+        NodeConfig other =
+                load("--cluster-members", "balsa-3.balsa, BALSA-1.balsa", "--port", "7000", "--node-name", "balsa-1");
         assertThat(other.nodeId())
-                .isEqualTo(load("--cluster-members", LINE, "--node-name", "balsa-1").nodeId());
+                .isEqualTo(load("--cluster-members", LINE, "--node-name", "balsa-1")
+                        .nodeId());
     }
 
     @Test

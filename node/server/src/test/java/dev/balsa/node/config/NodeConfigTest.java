@@ -46,15 +46,18 @@ class NodeConfigTest {
         assertThat(of("bind 127.0.0.1 -::1").value("protected-mode")).isEqualTo("yes");
         assertThat(of("bind 10.0.0.1 127.0.0.1").value("protected-mode")).isEqualTo("no");
         assertThat(of("bind *").value("protected-mode")).isEqualTo("no");
-        assertThat(of("protected-mode yes\nbind 10.0.0.1").value("protected-mode")).isEqualTo("yes");
+        assertThat(of("protected-mode yes\nbind 10.0.0.1").value("protected-mode"))
+                .isEqualTo("yes");
         assertThat(of("protected-mode no").value("protected-mode")).isEqualTo("no");
     }
 
     @Test
     void a_cluster_on_this_machine_alone_stays_there() {
-        assertThat(of("node-id " + ID + "\ncluster-node " + ID + " 127.0.0.1 1 2 3").bind())
+        assertThat(of("node-id " + ID + "\ncluster-node " + ID + " 127.0.0.1 1 2 3")
+                        .bind())
                 .containsExactly("127.0.0.1", "-::1");
-        assertThat(of("node-id " + ID + "\ncluster-node " + ID + " 10.0.0.1 1 2 3").bind())
+        assertThat(of("node-id " + ID + "\ncluster-node " + ID + " 10.0.0.1 1 2 3")
+                        .bind())
                 .containsExactly("*", "-::*");
     }
 
@@ -78,7 +81,8 @@ class NodeConfigTest {
 
     @Test
     void a_bad_value_is_an_error_that_says_what_is_allowed() {
-        assertThatThrownBy(() -> of("port 70000")).hasMessageContaining("node.conf:1")
+        assertThatThrownBy(() -> of("port 70000"))
+                .hasMessageContaining("node.conf:1")
                 .hasMessageContaining("from 0 to 65535");
         assertThatThrownBy(() -> of("appendfsync sometimes")).hasMessageContaining("always, everysec, no");
         assertThatThrownBy(() -> of("maxmemory much")).hasMessageContaining("1kb = 1024");
@@ -90,14 +94,17 @@ class NodeConfigTest {
         assertThatThrownBy(() -> of("replicaof 10.0.0.1 6379")).hasMessageContaining("cluster-members");
         assertThatThrownBy(() -> of("cluster-enabled yes")).hasMessageContaining("cluster-members");
         assertThatThrownBy(() -> of("maxmemory-policy lru")).hasMessageContaining("allkeys-lru");
-        assertThat(of("appendonly yes\nreplicaof no one\nslaveof \"\"\nmaxmemory-policy noeviction").warnings())
+        assertThat(of("appendonly yes\nreplicaof no one\nslaveof \"\"\nmaxmemory-policy noeviction")
+                        .warnings())
                 .isEmpty();
     }
 
     @Test
     void classes_of_key_events_are_shown_in_the_order_of_redis() {
-        assertThat(of("notify-keyspace-events KEA").value("notify-keyspace-events")).isEqualTo("AKE");
-        assertThat(of("notify-keyspace-events Elm$").value("notify-keyspace-events")).isEqualTo("$lEm");
+        assertThat(of("notify-keyspace-events KEA").value("notify-keyspace-events"))
+                .isEqualTo("AKE");
+        assertThat(of("notify-keyspace-events Elm$").value("notify-keyspace-events"))
+                .isEqualTo("$lEm");
         assertThatThrownBy(() -> of("notify-keyspace-events KEq")).hasMessageContaining("event class character");
     }
 
@@ -118,8 +125,13 @@ class NodeConfigTest {
                 rename-command CONFIG dummy
                 replicaof 10.0.0.1 6379
                 """))
-                .hasMessageContainingAll("node.conf:1, node.conf:5: 'rename-command'", "-flushall -config",
-                        "node.conf:2", "node.conf:3", "node.conf:4", "node.conf:6")
+                .hasMessageContainingAll(
+                        "node.conf:1, node.conf:5: 'rename-command'",
+                        "-flushall -config",
+                        "node.conf:2",
+                        "node.conf:3",
+                        "node.conf:4",
+                        "node.conf:6")
                 .hasMessageNotContaining("dummy");
         assertThat(of("""
                 replicaof 10.0.0.1 6379
@@ -134,7 +146,8 @@ class NodeConfigTest {
     @Test
     void a_server_may_have_a_socket_and_no_port() {
         NodeConfig config = of("port 0\nunixsocket /run/a.sock");
-        assertThat(config.raftPort()).isBetween(1024, 65_535)
+        assertThat(config.raftPort())
+                .isBetween(1024, 65_535)
                 .isNotEqualTo(of("port 0\nunixsocket /run/b.sock").raftPort());
         assertThatThrownBy(() -> of("bind \"\"")).hasMessageContaining("no client could connect");
     }
@@ -144,7 +157,8 @@ class NodeConfigTest {
         NodeConfig config = of("");
         for (int i = 0; i < EncodingLimits.DIRECTIVES.size(); i++) {
             String name = EncodingLimits.DIRECTIVES.get(i);
-            assertThat(config.value(name)).as(name)
+            assertThat(config.value(name))
+                    .as(name)
                     .isEqualTo(EncodingLimits.DEFAULT.values().get(i).toString());
         }
     }
@@ -158,8 +172,8 @@ class NodeConfigTest {
 
     @Test
     void output_limits_of_several_lines_add_up() {
-        NodeConfig config = of("client-output-buffer-limit replica 1mb 0 0\nclient-output-buffer-limit pubsub 2k "
-                + "1kb 7\n");
+        NodeConfig config =
+                of("client-output-buffer-limit replica 1mb 0 0\nclient-output-buffer-limit pubsub 2k " + "1kb 7\n");
         assertThat(config.value("client-output-buffer-limit"))
                 .isEqualTo("normal 0 0 0 slave 1048576 0 0 pubsub 2000 1024 7");
     }

@@ -30,7 +30,10 @@ class RedisDirectivesTest {
     record Row(String fate, boolean fixed, String name, List<String> values) {
         static Row of(String line) {
             List<String> words = List.of(line.split(" \\| ", -1));
-            return new Row(words.get(0).replaceFirst(" .*", ""), words.get(0).endsWith(" fixed"), words.get(1),
+            return new Row(
+                    words.get(0).replaceFirst(" .*", ""),
+                    words.get(0).endsWith(" fixed"),
+                    words.get(1),
                     words.subList(2, words.size()));
         }
 
@@ -41,7 +44,9 @@ class RedisDirectivesTest {
     }
 
     static Stream<Row> rows() throws IOException {
-        return Files.readAllLines(TABLE).stream().filter(line -> !line.startsWith("#")).map(Row::of);
+        return Files.readAllLines(TABLE).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(Row::of);
     }
 
     @Test
@@ -60,7 +65,8 @@ class RedisDirectivesTest {
             arguments.addAll(words);
             boolean refused = row.fate.equals("refused") && !value.equals("\"\"") && !value.equals("no");
             if (refused) {
-                assertThatThrownBy(() -> file(row.name + " " + value)).isInstanceOf(ConfigException.class)
+                assertThatThrownBy(() -> file(row.name + " " + value))
+                        .isInstanceOf(ConfigException.class)
                         .hasMessageContaining("is not supported");
                 assertThatThrownBy(() -> NodeConfig.load(null, arguments)).hasMessageContaining("is not supported");
             } else {
@@ -72,7 +78,8 @@ class RedisDirectivesTest {
                     assertThat(config.warnings()).isEmpty();
                 }
                 assertThat(same.warnings()).isEqualTo(config.warnings());
-                assertThat(same.settings().matching(List.of(row.name))).isNotEmpty()
+                assertThat(same.settings().matching(List.of(row.name)))
+                        .isNotEmpty()
                         .isEqualTo(config.settings().matching(List.of(row.name)));
             }
             if (!row.name.equals("user")) {

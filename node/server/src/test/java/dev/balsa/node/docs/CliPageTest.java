@@ -21,8 +21,10 @@ class CliPageTest {
         String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF)
                 .replace(System.getProperty("java.io.tmpdir"), "/tmp");
         page.heading(command.getCommandSpec().qualifiedName()).block("```text\n" + help + "```");
-        command.getSubcommands().values().stream().distinct()
-                .filter(sub -> !sub.getCommandSpec().helpCommand()).forEach(sub -> add(page, sub));
+        command.getSubcommands().values().stream()
+                .distinct()
+                .filter(sub -> !sub.getCommandSpec().helpCommand())
+                .forEach(sub -> add(page, sub));
     }
 
     @Test
@@ -31,7 +33,9 @@ class CliPageTest {
     }
 
     private static void assertHasHelp(CommandLine command) {
-        assertThat(command.getCommandSpec().findOption("--help")).as(command.getCommandName()).isNotNull();
+        assertThat(command.getCommandSpec().findOption("--help"))
+                .as(command.getCommandName())
+                .isNotNull();
         command.getSubcommands().values().forEach(CliPageTest::assertHasHelp);
     }
 }

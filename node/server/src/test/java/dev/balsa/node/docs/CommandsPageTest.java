@@ -22,20 +22,25 @@ import org.junit.jupiter.api.Test;
 class CommandsPageTest {
     @Test
     void the_page_has_every_command() throws IOException {
-        List<String> sections = List.of(Files.readString(
-                GeneratedPage.root().resolve("docs/reference/compatibility.md")).split("\n## ", -1));
+        List<String> sections =
+                List.of(Files.readString(GeneratedPage.root().resolve("docs/reference/compatibility.md"))
+                        .split("\n## ", -1));
         Map<String, List<Command>> groups = Commands.TABLE.all().stream()
-                .flatMap(command -> command.subcommands().isEmpty() ? Stream.of(command)
-                        : command.subcommands().stream())
-                .filter(command -> !command.spec().doc().internal() && !command.word().equals("HELP"))
+                .flatMap(command ->
+                        command.subcommands().isEmpty() ? Stream.of(command) : command.subcommands().stream())
+                .filter(command ->
+                        !command.spec().doc().internal() && !command.word().equals("HELP"))
                 .sorted(Comparator.comparing(command -> command.spec().name()))
-                .collect(Collectors.groupingBy(command -> command.spec().doc().group(), TreeMap::new,
-                        Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        command -> command.spec().doc().group(), TreeMap::new, Collectors.toList()));
         GeneratedPage page = new GeneratedPage();
         groups.forEach((group, commands) -> {
             page.heading(group).table("Command", "Since", "Description", "Notes");
-            commands.forEach(command -> page.row("`" + name(command) + "`", command.spec().doc().since(),
-                    description(command), notes(command, sections.subList(1, sections.size()))));
+            commands.forEach(command -> page.row(
+                    "`" + name(command) + "`",
+                    command.spec().doc().since(),
+                    description(command),
+                    notes(command, sections.subList(1, sections.size()))));
         });
         page.check("commands.md", CommandsPageTest.class);
     }
@@ -45,7 +50,8 @@ class CommandsPageTest {
     }
 
     private static String description(Command command) {
-        return command.refusal() == null ? command.spec().doc().summary()
+        return command.refusal() == null
+                ? command.spec().doc().summary()
                 : command.refusal().replaceFirst("^.*? is not supported", "**Not supported**");
     }
 

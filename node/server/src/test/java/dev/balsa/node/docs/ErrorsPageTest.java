@@ -19,8 +19,22 @@ class ErrorsPageTest {
     /** A literal that starts with a word in capitals and is not a syntax or a list of such words. */
     private static final Pattern CODE = Pattern.compile("\"-?([A-Z]{3,}) (?=\"|[a-z']|[A-Z][a-z]|[A-Z]+s? [a-z])");
     /** Words in capitals that start other texts and are not commands. */
-    private static final Set<String> OTHER_WORDS = Set.of("CPU", "EOF", "GROUP", "HTTP", "IDMP", "JSON", "JVM", "NOT",
-            "RDB", "RDMA", "RESP", "TLS", "UPDATE", "URL", "WITHCOUNT");
+    private static final Set<String> OTHER_WORDS = Set.of(
+            "CPU",
+            "EOF",
+            "GROUP",
+            "HTTP",
+            "IDMP",
+            "JSON",
+            "JVM",
+            "NOT",
+            "RDB",
+            "RDMA",
+            "RESP",
+            "TLS",
+            "UPDATE",
+            "URL",
+            "WITHCOUNT");
 
     @Test
     void the_page_has_every_error_code() throws IOException {
@@ -36,11 +50,15 @@ class ErrorsPageTest {
         Stream.of(ErrorCode.values()).forEach(code -> codes.add(code.line().replaceFirst(" .*", "")));
         codes.removeAll(OTHER_WORDS);
         // READONLY is both a command and an error code.
-        Commands.TABLE.all().stream().filter(command -> !command.word().equals("READONLY"))
+        Commands.TABLE.all().stream()
+                .filter(command -> !command.word().equals("READONLY"))
                 .forEach(command -> codes.remove(command.word()));
 
         String page = Files.readString(Sources.ROOT.resolve("docs/reference/errors.md"));
-        assertThat(Pattern.compile("(?m)^\\| `([A-Z]+)`").matcher(page).results().map(row -> row.group(1)))
+        assertThat(Pattern.compile("(?m)^\\| `([A-Z]+)`")
+                        .matcher(page)
+                        .results()
+                        .map(row -> row.group(1)))
                 .containsExactlyInAnyOrderElementsOf(codes);
     }
 }

@@ -26,8 +26,8 @@ class ManualTest {
             + "[Tt]akeover|[Hh]and(s|ed)? over|[Pp]atience|first group|[Pp]lain clients?|cluster level|"
             + "[Nn]obody|[Ss]omebody|[Ee]verybody|[Aa]nybody)(?![\\w-])");
     /** Literals whose bytes were released: a name on the wire, and replies to internal commands. */
-    private static final Set<String> RELEASED = Set.of("\"balsa front\"", "\"malformed loan\"",
-            "\"TRYAGAIN the keys are lent\"");
+    private static final Set<String> RELEASED =
+            Set.of("\"balsa front\"", "\"malformed loan\"", "\"TRYAGAIN the keys are lent\"");
 
     private final List<String> complaints = new ArrayList<>();
 
@@ -41,8 +41,11 @@ class ManualTest {
         Set<Path> linked = new HashSet<>();
         for (Path page : Sources.files(".*\\.md")) {
             for (Matcher link = LINK.matcher(Files.readString(page)); link.find(); ) {
-                Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1)).normalize();
-                if (!Files.exists(target) || link.group(2) != null && !anchors(target).contains(link.group(2))) {
+                Path target = link.group(1).isEmpty()
+                        ? page
+                        : page.resolveSibling(link.group(1)).normalize();
+                if (!Files.exists(target)
+                        || link.group(2) != null && !anchors(target).contains(link.group(2))) {
                     complain(page, link.group());
                 } else if (!target.equals(page)) {
                     linked.add(target);
@@ -54,14 +57,20 @@ class ManualTest {
     }
 
     private static List<String> anchors(Path page) throws IOException {
-        return Files.readString(page).replaceAll("(?s)```.*?```", "").lines().filter(line -> line.startsWith("#"))
-                .map(line -> anchor(line.replaceFirst("#+ ", ""))).toList();
+        return Files.readString(page)
+                .replaceAll("(?s)```.*?```", "")
+                .lines()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> anchor(line.replaceFirst("#+ ", "")))
+                .toList();
     }
 
     @Test
     void pages_that_the_source_names_exist() throws IOException {
         for (Path file : Sources.files(".*\\.(java|xml|ya?ml|conf|py)")) {
-            PAGE_NAME.matcher(Files.readString(file)).results()
+            PAGE_NAME
+                    .matcher(Files.readString(file))
+                    .results()
                     .filter(name -> !Files.exists(Sources.ROOT.resolve(name.group())))
                     .forEach(name -> complain(file, name.group()));
         }
@@ -71,9 +80,12 @@ class ManualTest {
     @Test
     void tests_that_the_manual_names_exist() throws IOException {
         Set<String> tests = Sources.files(".*Test\\.java").stream()
-                .map(file -> String.valueOf(file.getFileName())).collect(Collectors.toSet());
+                .map(file -> String.valueOf(file.getFileName()))
+                .collect(Collectors.toSet());
         for (Path page : Sources.files(".*\\.md")) {
-            Pattern.compile("`([A-Z]\\w+Test)`").matcher(Files.readString(page)).results()
+            Pattern.compile("`([A-Z]\\w+Test)`")
+                    .matcher(Files.readString(page))
+                    .results()
                     .filter(name -> !tests.contains(name.group(1) + ".java"))
                     .forEach(name -> complain(page, name.group()));
         }

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 class MetricsPageTest {
     /** Returns every Prometheus family of a node, sorted by name. */
     static List<Metric.Family> families() {
-        return Stream.<List<? extends Metric<?>>>of(NodeTable.ALL, FrontendMetrics.ALL, Pages.OWN).flatMap(List::stream)
+        return Stream.<List<? extends Metric<?>>>of(NodeTable.ALL, FrontendMetrics.ALL, Pages.OWN)
+                .flatMap(List::stream)
                 .flatMap(metric -> metric.families().stream())
-                .sorted(Comparator.comparing(Metric.Family::name)).toList();
+                .sorted(Comparator.comparing(Metric.Family::name))
+                .toList();
     }
 
     @Test

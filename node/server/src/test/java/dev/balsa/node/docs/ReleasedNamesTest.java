@@ -19,7 +19,9 @@ class ReleasedNamesTest {
 
     private static List<String> released(String kind) throws IOException {
         List<String> names = Files.readAllLines(RESOURCES.resolve("released-names.txt")).stream()
-                .filter(line -> line.startsWith(kind + " ")).map(line -> line.substring(kind.length() + 1)).toList();
+                .filter(line -> line.startsWith(kind + " "))
+                .map(line -> line.substring(kind.length() + 1))
+                .toList();
         assertThat(names).isNotEmpty();
         return names;
     }
@@ -51,7 +53,8 @@ class ReleasedNamesTest {
     @Test
     void status_keys_and_info_fields_exist() throws IOException {
         assertThat(Files.readAllLines(RESOURCES.resolve("figures/status"))).containsAll(released("status"));
-        assertThat(Files.readAllLines(RESOURCES.resolve("figures/info"))).map(line -> line.replaceFirst(":.*", ""))
+        assertThat(Files.readAllLines(RESOURCES.resolve("figures/info")))
+                .map(line -> line.replaceFirst(":.*", ""))
                 .containsAll(released("info"));
     }
 }

@@ -31,7 +31,8 @@ final class Sources {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
                 return !directory.equals(ROOT) && SKIPPED.contains(String.valueOf(directory.getFileName()))
-                        ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+                        ? FileVisitResult.SKIP_SUBTREE
+                        : FileVisitResult.CONTINUE;
             }
 
             @Override
@@ -48,6 +49,8 @@ final class Sources {
     /** Returns the comments and literals of a Java file, with their delimiters. Split literals are joined. */
     static List<String> texts(Path file) throws IOException {
         return TOKEN.matcher(Files.readString(file).replaceAll("(?<![\"\\\\])\"\n *\\+ \"", ""))
-                .results().map(MatchResult::group).toList();
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 }

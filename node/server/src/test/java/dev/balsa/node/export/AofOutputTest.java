@@ -20,6 +20,7 @@ class AofOutputTest {
             out.preamble(read, 1_700_000_000_000L);
             out.finish();
         }
-        assertThat(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1)).startsWith("REDIS0010");
+        assertThat(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1))
+                .startsWith("REDIS0010");
     }
 }

@@ -36,19 +36,46 @@ class HealthTest {
         for (String id : IDS) {
             boolean leads = id.equals(IDS.getFirst());
             facts.add(Json.object("disk-free-bytes", 1L << 30, "disk-reserve-bytes", 1L << 20));
-            replicas.add(Json.object("id", 0L, "role", leads ? "leader" : "follower", "members", String.join(",", IDS),
-                    "followers", leads ? followers.subList(1, 3) : List.of()));
-            nodes.add(Json.object("id", id, "version", "1", "level", 4L, "uptime-millis", 2 * HOUR, "used-bytes",
-                    950_000L, "settings", "", "health", facts.getLast(), "groups", List.of(replicas.getLast())));
+            replicas.add(Json.object(
+                    "id",
+                    0L,
+                    "role",
+                    leads ? "leader" : "follower",
+                    "members",
+                    String.join(",", IDS),
+                    "followers",
+                    leads ? followers.subList(1, 3) : List.of()));
+            nodes.add(Json.object(
+                    "id",
+                    id,
+                    "version",
+                    "1",
+                    "level",
+                    4L,
+                    "uptime-millis",
+                    2 * HOUR,
+                    "used-bytes",
+                    950_000L,
+                    "settings",
+                    "",
+                    "health",
+                    facts.getLast(),
+                    "groups",
+                    List.of(replicas.getLast())));
         }
     }
 
     private Verdict verdict() {
         List<ClusterMap.Node> members = IntStream.range(0, 3)
-                .mapToObj(i -> new ClusterMap.Node(IDS.get(i), "db" + (i + 1), 6379, 6479, 16379)).toList();
+                .mapToObj(i -> new ClusterMap.Node(IDS.get(i), "db" + (i + 1), 6379, 6479, 16379))
+                .toList();
         ClusterMap map = new ClusterMap(1, members, List.of(new ClusterMap.Group(0, List.of(), IDS)));
-        return Health.of(new ClusterReport(map, IntStream.range(0, 3).mapToObj(i -> new ClusterReport.Answer(
-                members.get(i), down.contains(i) ? null : new NodeReport(nodes.get(i)), "timeout")).toList()));
+        return Health.of(new ClusterReport(
+                map,
+                IntStream.range(0, 3)
+                        .mapToObj(i -> new ClusterReport.Answer(
+                                members.get(i), down.contains(i) ? null : new NodeReport(nodes.get(i)), "timeout"))
+                        .toList()));
     }
 
     private void cause(Check check) {

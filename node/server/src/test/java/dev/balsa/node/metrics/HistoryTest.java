@@ -10,8 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
-    private static final List<History.Column> COLUMNS = List.of(new History.Column("requests", History.Kind.RATE),
-            new History.Column("clients", History.Kind.GAUGE), new History.Column("errors", History.Kind.COUNT),
+    private static final List<History.Column> COLUMNS = List.of(
+            new History.Column("requests", History.Kind.RATE),
+            new History.Column("clients", History.Kind.GAUGE),
+            new History.Column("errors", History.Kind.COUNT),
             new History.Column("p99", History.Kind.PEAK));
 
     private final History history = new History(COLUMNS);

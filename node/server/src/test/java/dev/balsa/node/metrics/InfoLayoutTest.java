@@ -23,14 +23,33 @@ class InfoLayoutTest {
     @Test
     void metrics_without_a_place_come_last_in_their_section() {
         add("Clients", "new_one");
-        List.of("total_blocking_keys_on_nokey", "total_blocking_keys", "tracking_clients", "blocked_clients",
-                "maxclients", "connected_clients", "total_watched_keys", "watching_clients", "pubsub_clients")
+        List.of(
+                        "total_blocking_keys_on_nokey",
+                        "total_blocking_keys",
+                        "tracking_clients",
+                        "blocked_clients",
+                        "maxclients",
+                        "connected_clients",
+                        "total_watched_keys",
+                        "watching_clients",
+                        "pubsub_clients")
                 .forEach(field -> add("Clients", field));
-        assertThat(names(InfoLayout.section("Clients", table))).containsExactly("connected_clients",
-                "cluster_connections", "maxclients", "client_recent_max_input_buffer",
-                "client_recent_max_output_buffer",
-                "blocked_clients", "tracking_clients", "pubsub_clients", "watching_clients", "clients_in_timeout_table",
-                "total_watched_keys", "total_blocking_keys", "total_blocking_keys_on_nokey", "new_one");
+        assertThat(names(InfoLayout.section("Clients", table)))
+                .containsExactly(
+                        "connected_clients",
+                        "cluster_connections",
+                        "maxclients",
+                        "client_recent_max_input_buffer",
+                        "client_recent_max_output_buffer",
+                        "blocked_clients",
+                        "tracking_clients",
+                        "pubsub_clients",
+                        "watching_clients",
+                        "clients_in_timeout_table",
+                        "total_watched_keys",
+                        "total_blocking_keys",
+                        "total_blocking_keys_on_nokey",
+                        "new_one");
     }
 
     @Test

@@ -52,9 +52,8 @@ class LatencyEventsTest {
     /** As redis-server draws it. */
     @Test
     void bars_grow_in_thirds_of_a_character() {
-        List<Sparkline.Bar> bars = List.of(
-                new Sparkline.Bar(10, "9s"), new Sparkline.Bar(20, "1m"), new Sparkline.Bar(50, "0s"));
-        assertThat(Sparkline.of(bars).lines())
-                .containsExactly("  #", "  |", " _|", "_||", "   ", "910", "sms");
+        List<Sparkline.Bar> bars =
+                List.of(new Sparkline.Bar(10, "9s"), new Sparkline.Bar(20, "1m"), new Sparkline.Bar(50, "0s"));
+        assertThat(Sparkline.of(bars).lines()).containsExactly("  #", "  |", " _|", "_||", "   ", "910", "sms");
     }
 }

@@ -35,7 +35,8 @@ class OtlpTest {
         Queue<String> left = new ConcurrentLinkedQueue<>(List.of(responses));
         HttpServer collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         collector.createContext("/", exchange -> {
-            received.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization") + " "
+            received.add(exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getFirst("Authorization") + " "
                     + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             String[] response = left.remove().split(",", 3);
             if (response[0].equals("disconnect")) {
@@ -49,8 +50,10 @@ class OtlpTest {
         });
         collector.start();
         try {
-            OtlpTarget target = OtlpTarget.of("http://127.0.0.1:" + collector.getAddress().getPort() + "/otlp",
-                    "Authorization=Basic%20a+b=", Map.of());
+            OtlpTarget target = OtlpTarget.of(
+                    "http://127.0.0.1:" + collector.getAddress().getPort() + "/otlp",
+                    "Authorization=Basic%20a+b=",
+                    Map.of());
             return new OtlpClient(Objects.requireNonNull(target), pauses::add).post(new byte[] {'{', '}'});
         } finally {
             collector.stop(0);
@@ -61,7 +64,8 @@ class OtlpTest {
     void a_base_url_gets_the_path_for_traces() {
         assertThat(url("http://c:4318")).isEqualTo("http://c:4318/v1/traces");
         assertThat(url("http://c/otlp/")).isEqualTo("http://c/otlp/v1/traces");
-        assertThat(url("http://c/v1/traces", "EXPORTER_OTLP_ENDPOINT", "http://d")).isEqualTo("http://c/v1/traces");
+        assertThat(url("http://c/v1/traces", "EXPORTER_OTLP_ENDPOINT", "http://d"))
+                .isEqualTo("http://c/v1/traces");
         assertThat(url("", "EXPORTER_OTLP_ENDPOINT", "http://d/x")).isEqualTo("http://d/x/v1/traces");
         assertThat(url("", "EXPORTER_OTLP_ENDPOINT", "http://d", "EXPORTER_OTLP_TRACES_ENDPOINT", "http://e/y"))
                 .isEqualTo("http://e/y");
@@ -71,15 +75,25 @@ class OtlpTest {
     void variables_that_are_unusable_or_say_so_disable_tracing() {
         assertThat(url("")).isEqualTo("null");
         assertThat(url("", "EXPORTER_OTLP_ENDPOINT", "d:4318")).isEqualTo("null");
-        Map.of("SDK_DISABLED", "true", "TRACES_EXPORTER", "none", "EXPORTER_OTLP_PROTOCOL", "grpc",
-                "EXPORTER_OTLP_HEADERS", "token").forEach((name, value) ->
-                        assertThat(url("", "EXPORTER_OTLP_ENDPOINT", "http://d", name, value)).isEqualTo("null"));
+        Map.of(
+                        "SDK_DISABLED",
+                        "true",
+                        "TRACES_EXPORTER",
+                        "none",
+                        "EXPORTER_OTLP_PROTOCOL",
+                        "grpc",
+                        "EXPORTER_OTLP_HEADERS",
+                        "token")
+                .forEach((name, value) -> assertThat(url("", "EXPORTER_OTLP_ENDPOINT", "http://d", name, value))
+                        .isEqualTo("null"));
     }
 
     @Test
     void headers_are_decoded_validated_and_secret() {
-        OtlpTarget target = OtlpTarget.of("http://c", "", Map.of("OTEL_EXPORTER_OTLP_HEADERS", "a=1",
-                "OTEL_EXPORTER_OTLP_TRACES_HEADERS", " b = x%2Cy , c=,"));
+        OtlpTarget target = OtlpTarget.of(
+                "http://c",
+                "",
+                Map.of("OTEL_EXPORTER_OTLP_HEADERS", "a=1", "OTEL_EXPORTER_OTLP_TRACES_HEADERS", " b = x%2Cy , c=,"));
         assertThat(Objects.requireNonNull(target).headers()).isEqualTo(Map.of("b", "x,y", "c", ""));
         for (String malformed : List.of("token", "a b=c", "a=100%", "a=b%0D%0Ac: d")) {
             assertThat(Kind.Headers.parse(malformed)).as(malformed).isNull();

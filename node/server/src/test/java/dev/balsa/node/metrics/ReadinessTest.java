@@ -22,22 +22,51 @@ class ReadinessTest {
     private static final long APPLIED = 5_000;
 
     private final List<SlotRange> slots = List.of(new SlotRange(0, 16_383));
-    private final ClusterMap map = new ClusterMap(1,
+    private final ClusterMap map = new ClusterMap(
+            1,
             List.of(new ClusterMap.Node("a", "127.0.0.1", 1, 2, 3), new ClusterMap.Node("b", "b..invalid", 4, 5, 6)),
             List.of(new ClusterMap.Group(2, slots, List.of("a", "b"))));
     private final LeaderTable leaders = new LeaderTable(map);
     private @Nullable String problem;
 
     private @Nullable String unready(Readiness.Members members) {
-        GroupStatus raft = new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(),
-                problem);
-        GroupStats data = new GroupStats(List.of(), 0, 0, 0, false, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
-                new GroupStats.Scripts(0, 0, 0, 0, 0), 0, false, 0, false);
-        GroupState group = new GroupState(map.groups().getFirst(), null, 0, raft, data,
+        GroupStatus raft =
+                new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(), problem);
+        GroupStats data = new GroupStats(
+                List.of(),
+                0,
+                0,
+                0,
+                false,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                new GroupStats.Scripts(0, 0, 0, 0, 0),
+                0,
+                false,
+                0,
+                false);
+        GroupState group = new GroupState(
+                map.groups().getFirst(),
+                null,
+                0,
+                raft,
+                data,
                 new SavedState.View(0, true, -1, 0, 0, 0),
                 new GroupTimes());
-        NodeState node = (NodeState) Proxy.newProxyInstance(NodeState.class.getClassLoader(),
-                new Class<?>[] {NodeState.class}, (_, method, _) -> switch (method.getName()) {
+        NodeState node = (NodeState) Proxy.newProxyInstance(
+                NodeState.class.getClassLoader(),
+                new Class<?>[] {NodeState.class},
+                (_, method, _) -> switch (method.getName()) {
                     case "nodeId" -> "a";
                     case "map" -> map;
                     case "leaders" -> leaders;

@@ -25,7 +25,9 @@ class SlowRequestsTest {
     private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final SlowRequests slow = new SlowRequests(
-            new SlowLog(() -> 0, _ -> null), new LatencyEvents(() -> 0), () -> 1_000_000,
+            new SlowLog(() -> 0, _ -> null),
+            new LatencyEvents(() -> 0),
+            () -> 1_000_000,
             _ -> new NodeState.Client("10.0.0.1:5", "me"));
     private final GroupTimes times = new GroupTimes();
 
@@ -45,8 +47,9 @@ class SlowRequestsTest {
         slow.thresholdMillis(10);
         ran("quick", 1_000, 1_009);
         ran("slow", 1_000, 1_030);
-        assertThat(reported()).doesNotContain("quick").contains("999970 30000", "queue 29000", "run 1000",
-                "GET slow 10.0.0.1:5 me 0");
+        assertThat(reported())
+                .doesNotContain("quick")
+                .contains("999970 30000", "queue 29000", "run 1000", "GET slow 10.0.0.1:5 me 0");
     }
 
     @Test
@@ -56,7 +59,8 @@ class SlowRequestsTest {
             ran("together" + i, 1_000, 1_030 + i);
         }
         ran("later", 1_030, 1_050);
-        assertThat(reported()).contains("together0 10.0.0.1:5 me 4", "later 10.0.0.1:5 me 0")
+        assertThat(reported())
+                .contains("together0 10.0.0.1:5 me 4", "later 10.0.0.1:5 me 0")
                 .doesNotContain("together1");
         slow.thresholdMillis(0);
         ran("never", 1_030, 9_000);
@@ -80,10 +84,14 @@ class SlowRequestsTest {
             ran("secret", 1_000, 1_030);
             slow.notifyListeners();
             String body = Objects.requireNonNull(taken.poll(30, TimeUnit.SECONDS));
-            assertThat(body).startsWith("{\"resourceSpans\":[").contains("\"name\":\"GET\",\"kind\":2",
-                    "\"startTimeUnixNano\":\"999970000000\",\"endTimeUnixNano\":\"1000000000000\"",
-                    "\"name\":\"queue\"",
-                    "\"name\":\"run\"", "{\"key\":\"network.peer.address\",\"value\":{\"stringValue\":\"10.0.0.1\"}}")
+            assertThat(body)
+                    .startsWith("{\"resourceSpans\":[")
+                    .contains(
+                            "\"name\":\"GET\",\"kind\":2",
+                            "\"startTimeUnixNano\":\"999970000000\",\"endTimeUnixNano\":\"1000000000000\"",
+                            "\"name\":\"queue\"",
+                            "\"name\":\"run\"",
+                            "{\"key\":\"network.peer.address\",\"value\":{\"stringValue\":\"10.0.0.1\"}}")
                     .doesNotContain("secret");
         } finally {
             collector.stop(0);
@@ -94,7 +102,9 @@ class SlowRequestsTest {
         private final long nanos;
 
         Arrived(Args args, long nanos) {
-            super(new DefaultEventLoop(), Objects.requireNonNull(Commands.TABLE.find(args)).spec());
+            super(
+                    new DefaultEventLoop(),
+                    Objects.requireNonNull(Commands.TABLE.find(args)).spec());
             this.nanos = nanos;
         }
 

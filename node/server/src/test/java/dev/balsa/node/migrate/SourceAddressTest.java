@@ -9,8 +9,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SourceAddressTest {
     @ParameterizedTest
-    @CsvSource({"redis://app_redis_1:6380, app_redis_1, 6380, ''", "redis://db.example/0, db.example, 6379, ''",
-        "rediss://a%40b@[::1]:1/15, [::1], 1, a@b"})
+    @CsvSource({
+        "redis://app_redis_1:6380, app_redis_1, 6380, ''",
+        "redis://db.example/0, db.example, 6379, ''",
+        "rediss://a%40b@[::1]:1/15, [::1], 1, a@b"
+    })
     void addresses_are_read_as_people_write_them(String url, String host, int port, String user) {
         assertThat(SourceAddress.parse(url)).isEqualTo(new SourceAddress(host, port, user, url.startsWith("rediss")));
     }

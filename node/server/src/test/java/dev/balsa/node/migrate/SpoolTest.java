@@ -1,6 +1,5 @@
 package dev.balsa.node.migrate;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.testkit.Seed;

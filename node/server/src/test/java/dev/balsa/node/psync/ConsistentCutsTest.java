@@ -67,7 +67,9 @@ class ConsistentCutsTest {
             assertThat(cuts.getLast().values).hasSizeGreaterThan(CLIENTS);
             for (Future<List<Write>> history : histories) {
                 for (Cut cut : cuts) {
-                    assertThat(history.get().stream().filter(cut::misplaces)).as("cut at %d", cut.millis).isEmpty();
+                    assertThat(history.get().stream().filter(cut::misplaces))
+                            .as("cut at %d", cut.millis)
+                            .isEmpty();
                 }
             }
         } finally {
@@ -87,7 +89,8 @@ class ConsistentCutsTest {
         replica.getOutputStream().write("REPLCONF balsa-keeps 1\r\n".getBytes(ISO_8859_1));
         assertThat(stream.readLine()).isEqualTo("+OK");
         replica.getOutputStream().write("PSYNC ? -1\r\n".getBytes(ISO_8859_1));
-        assertThat(stream.lines().filter(line -> !line.isEmpty()).findFirst().orElseThrow()).startsWith("+CONTINUE");
+        assertThat(stream.lines().filter(line -> !line.isEmpty()).findFirst().orElseThrow())
+                .startsWith("+CONTINUE");
         return stream;
     }
 

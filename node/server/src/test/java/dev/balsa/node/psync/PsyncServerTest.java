@@ -94,15 +94,17 @@ class PsyncServerTest {
             write(balsa, "{b}");
             awaitSame(balsa, follower, "2");
             assertThat(Files.readString(redisDirectory.resolve("redis.log")))
-                    .contains("Successful partial resynchronization").doesNotContain("CRITICAL");
+                    .contains("Successful partial resynchronization")
+                    .doesNotContain("CRITICAL");
             balsa.ask("FLUSHALL");
             write(balsa, "{c}");
             awaitSame(balsa, follower, "3");
             assertThat(follower.ask("FUNCTION", "LIST").toString()).contains("one");
             balsa.ask("SAVE");
             assertThat(digest(follower)).isEqualTo(digestOfDump());
-            await().untilAsserted(() -> assertThat(balsa.ask("INFO", "replication").toString())
-                    .contains("redis_followers:1", "state=online"));
+            await().untilAsserted(
+                            () -> assertThat(balsa.ask("INFO", "replication").toString())
+                                    .contains("redis_followers:1", "state=online"));
         } finally {
             node.stop();
         }
@@ -111,12 +113,15 @@ class PsyncServerTest {
     @Test
     void who_may_not_read_everything_gets_nothing() throws Exception {
         LocalNode node = LocalNode.start(directory);
-        try (RespClient balsa = connect(node.port()); RespClient half = connect(node.port())) {
+        try (RespClient balsa = connect(node.port());
+                RespClient half = connect(node.port())) {
             balsa.ask("ACL", "SETUSER", "half", "on", ">p", "+@all", "~a*");
             balsa.ask("ACL", "SETUSER", "none", "on", ">p", "+@all", "-@dangerous", "~*");
             half.ask("AUTH", "half", "p");
-            assertThatThrownBy(() -> half.ask("PSYNC", "?", "-1")).isInstanceOf(UserError.class)
-                    .hasMessageContaining("NOPERM").hasMessageContaining("%R~*");
+            assertThatThrownBy(() -> half.ask("PSYNC", "?", "-1"))
+                    .isInstanceOf(UserError.class)
+                    .hasMessageContaining("NOPERM")
+                    .hasMessageContaining("%R~*");
             half.ask("AUTH", "none", "p");
             assertThatThrownBy(() -> half.ask("PSYNC", "?", "-1")).hasMessageContaining("NOPERM");
             assertThat(half.ask("GET", "a1").toString()).isNotEmpty();
@@ -128,10 +133,12 @@ class PsyncServerTest {
     @Test
     void the_address_that_a_replica_announces_stays_one_field_of_info() throws Exception {
         LocalNode node = LocalNode.start(directory);
-        try (RespClient balsa = connect(node.port()); RespClient replica = connect(node.port())) {
+        try (RespClient balsa = connect(node.port());
+                RespClient replica = connect(node.port())) {
             replica.ask("REPLCONF", "ip-address", "a,port=1\r\nrole:forged");
             replica.ask("PSYNC", "?", "-1");
-            assertThat(((RespReply.Bulk) balsa.ask("INFO", "replication")).text()).contains("redis_followers:1")
+            assertThat(((RespReply.Bulk) balsa.ask("INFO", "replication")).text())
+                    .contains("redis_followers:1")
                     .doesNotContain("\nrole:forged", "a,port=1");
         } finally {
             node.stop();
@@ -142,7 +149,8 @@ class PsyncServerTest {
     void a_reader_is_disconnected_if_slots_arrive_from_a_group_that_this_node_lacks() throws Exception {
         int clusterPort = Ports.free();
         LocalNode node = LocalNode.start(directory, "--groups", "2", "--cluster-port", "" + clusterPort);
-        try (RespClient balsa = connect(node.port()); RespClient reader = connect(node.port());
+        try (RespClient balsa = connect(node.port());
+                RespClient reader = connect(node.port());
                 RespClient source = connect(clusterPort)) {
             reader.ask("REPLCONF", "balsa-keeps", "1");
             reader.ask("PSYNC", "?", "-1");
@@ -152,8 +160,10 @@ class PsyncServerTest {
             source.ask("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0".split(" "));
             source.ask("BALSA GROUP 1 BALSA SLOTS OWN 7 1 1 0 0".split(" "));
 
-            await().atMost(TIMEOUT.dividedBy(2)).untilAsserted(
-                    () -> assertThat(balsa.ask("INFO", "replication").toString()).doesNotContain("redis_followers:1"));
+            await().atMost(TIMEOUT.dividedBy(2))
+                    .untilAsserted(
+                            () -> assertThat(balsa.ask("INFO", "replication").toString())
+                                    .doesNotContain("redis_followers:1"));
         } finally {
             node.stop();
         }
@@ -191,7 +201,8 @@ class PsyncServerTest {
     private String digestOfDump() throws IOException {
         Path loaded = Files.createDirectory(directory.resolve("loaded"));
         Files.copy(directory.resolve("dump.rdb"), loaded.resolve("dump.rdb"));
-        try (RedisServer redis = RedisServer.start(loaded); RespClient client = connect(redis.port())) {
+        try (RedisServer redis = RedisServer.start(loaded);
+                RespClient client = connect(redis.port())) {
             return digest(client);
         }
     }

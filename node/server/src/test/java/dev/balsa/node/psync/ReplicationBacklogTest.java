@@ -22,9 +22,8 @@ class ReplicationBacklogTest {
 
     private final ReplicationBacklog stream = new ReplicationBacklog("");
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final RedisReplicaLink follower =
-            new RedisReplicaLink(channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.REDIS_8_8,
-                stream::remove);
+    private final RedisReplicaLink follower = new RedisReplicaLink(
+            channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.REDIS_8_8, stream::remove);
 
     @Test
     void what_a_group_writes_behind_its_view_comes_behind_the_place_of_the_copy() {

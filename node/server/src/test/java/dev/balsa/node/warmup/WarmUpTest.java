@@ -35,6 +35,7 @@ class WarmUpTest {
 
     @TempDir
     private Path data;
+
     @TempDir
     private Path scratch;
 
@@ -46,14 +47,24 @@ class WarmUpTest {
     @Test
     void leavesNoTraceAndEndsWhenClientsArrive() throws Exception {
         int port = Ports.free();
-        NodeConfig config = NodeConfig.load(null, List.of("--dir", data.toString(), "--bind", "127.0.0.1",
-                "--port", Integer.toString(port), "--raft-port", Integer.toString(Ports.free())));
+        NodeConfig config = NodeConfig.load(
+                null,
+                List.of(
+                        "--dir",
+                        data.toString(),
+                        "--bind",
+                        "127.0.0.1",
+                        "--port",
+                        Integer.toString(port),
+                        "--raft-port",
+                        Integer.toString(Ports.free())));
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         Logger own = (Logger) LoggerFactory.getLogger("dev.balsa");
         Level level = own.getLevel();
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
-        try (Node node = NodeMain.startGuest(config); RespClient client = new RespClient("127.0.0.1", port, 60_000)) {
+        try (Node node = NodeMain.startGuest(config);
+                RespClient client = new RespClient("127.0.0.1", port, 60_000)) {
             client.ask("SET", "real", "1");
             Host host = new Host.OfNode(node);
             long requests = host.requests();
@@ -79,8 +90,10 @@ class WarmUpTest {
             assertThat(running.get()).isLessThan(WarmUp.COMMANDS_OF_A_CLUSTER);
             assertThat(client.ask("DBSIZE")).isEqualTo(client.ask("EXISTS", "real"));
             assertThat(scratch).isEmptyDirectory();
-            assertThat(log.list).filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.INFO))
-                    .extracting(ILoggingEvent::getFormattedMessage).containsExactly("a message of the real node");
+            assertThat(log.list)
+                    .filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.INFO))
+                    .extracting(ILoggingEvent::getFormattedMessage)
+                    .containsExactly("a message of the real node");
             assertThat(BackgroundFailures.count()).isEqualTo(failures);
         } finally {
             root.detachAppender(log);
@@ -94,23 +107,28 @@ class WarmUpTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         root.addAppender(log);
-        try (ScratchLogs logs = ScratchLogs.open(); ScratchCluster cluster = new ScratchCluster(logs)) {
+        try (ScratchLogs logs = ScratchLogs.open();
+                ScratchCluster cluster = new ScratchCluster(logs)) {
             cluster.start(new ScratchCluster.Shape(1, 1, false, AUTO), scratch, () -> true);
             for (String group : List.of("g0", NodeMain.GUEST_PREFIX + "g0")) {
-                ThreadPoolsFactory.runInThread(group, () -> root.error("a closure of {}", group)).get();
+                ThreadPoolsFactory.runInThread(group, () -> root.error("a closure of {}", group))
+                        .get();
             }
         } finally {
             root.detachAppender(log);
         }
-        assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage)
-                .filteredOn(message -> message.startsWith("a closure")).containsExactly("a closure of g0");
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(message -> message.startsWith("a closure"))
+                .containsExactly("a closure of g0");
     }
 
     @Test
     void aScratchClusterRequiresItsPassword() throws Exception {
         try (ScratchCluster cluster = new ScratchCluster(new ScratchLogs())) {
             cluster.start(new ScratchCluster.Shape(1, 1, true, AUTO), scratch, () -> true);
-            try (RespClient stranger = new RespClient("127.0.0.1", cluster.clientPorts().getFirst(), 60_000)) {
+            try (RespClient stranger =
+                    new RespClient("127.0.0.1", cluster.clientPorts().getFirst(), 60_000)) {
                 assertThatThrownBy(() -> stranger.ask("GET", "key")).hasMessageStartingWith("NOAUTH");
             }
         }

@@ -60,7 +60,8 @@ final class AddressBook implements MemberLocator {
 
     /** Records an address announced by the member itself. Returns whether the address has changed. */
     boolean announced(String name, String address, long since, String id) {
-        if (!ADDRESS.matcher(name).matches() || !ADDRESS.matcher(address).matches()
+        if (!ADDRESS.matcher(name).matches()
+                || !ADDRESS.matcher(address).matches()
                 || places.size() >= PLACES_MAX && !places.containsKey(name)) {
             return false;
         }
@@ -87,7 +88,9 @@ final class AddressBook implements MemberLocator {
         List<String> news = new ArrayList<>();
         for (String line : lines) {
             String[] parts = line.split("/", -1);
-            if (parts.length == 4 && NUMBER.matcher(parts[2]).matches() && !own.contains(parts[0])
+            if (parts.length == 4
+                    && NUMBER.matcher(parts[2]).matches()
+                    && !own.contains(parts[0])
                     && learn(parts[0], parts[1], Long.parseLong(parts[2]), parts[3])) {
                 news.add(parts[0]);
             }
@@ -102,7 +105,10 @@ final class AddressBook implements MemberLocator {
             return;
         }
         try {
-            SafeFile.write(directory.resolve(FILE_NAME), MAGIC, String.join("\n", lines()).getBytes(StandardCharsets.UTF_8));
+            SafeFile.write(
+                    directory.resolve(FILE_NAME),
+                    MAGIC,
+                    String.join("\n", lines()).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOG.warn("cannot save the member addresses in {}: {}", directory, e.toString());
         }

@@ -29,6 +29,7 @@ public final class AlignedTimers extends DefaultRaftTimerFactory {
     private static final long GRID_STEP_MILLIS = 8;
     /** JRaft retries a snapshot chunk request after one second. */
     private static final long RETRY_MILLIS = 1_000;
+
     private static final AtomicLong longestMillis = new AtomicLong(RETRY_MILLIS);
 
     /** Registers a group's election timeout, which bounds the heartbeat interval and every other delay. */

@@ -35,7 +35,9 @@ final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
         long committed = node == null ? 0 : NodeIndexes.committed(node);
         return ReadIndexResponse.newBuilder()
                 .setIndex(committed)
-                .setSuccess(node != null && NodeIndexes.applied(node) >= committed && !group.machine().isBehind())
+                .setSuccess(node != null
+                        && NodeIndexes.applied(node) >= committed
+                        && !group.machine().isBehind())
                 .build();
     }
 

@@ -28,7 +28,8 @@ final class ApplyWatchdog {
      * @param lost whether there are pending proposals that are not in the log
      * @return a description of the stall, or null if there is none
      */
-    @Nullable String check(long tick, long committed, long applied, long handed, boolean lost) {
+    @Nullable
+    String check(long tick, long committed, long applied, long handed, boolean lost) {
         if (applied != appliedBefore || handed != handedBefore || (committed <= applied && !lost)) {
             appliedBefore = applied;
             handedBefore = handed;

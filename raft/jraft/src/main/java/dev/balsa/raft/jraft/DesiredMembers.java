@@ -29,6 +29,7 @@ public final class DesiredMembers {
     private final Group group;
     /** Ids by address. */
     private volatile Map<String, String> desired = Map.of();
+
     private int turn;
 
     /** The members of the group, by their names. */
@@ -67,8 +68,8 @@ public final class DesiredMembers {
     }
 
     /** On the leader: performs the next step. Completes when it is done, or immediately if there is none. */
-    public CompletableFuture<Void> step(Function<String, CompletableFuture<Void>> add,
-            Function<String, CompletableFuture<Void>> remove) {
+    public CompletableFuture<Void> step(
+            Function<String, CompletableFuture<Void>> add, Function<String, CompletableFuture<Void>> remove) {
         List<String> missing = missing();
         if (!missing.isEmpty()) {
             return add.apply(next(missing));
@@ -119,10 +120,14 @@ public final class DesiredMembers {
             }
         }
         String first = leaving.stream()
-                .filter(member -> !alive.contains(group.addressOf(member))).findFirst().orElse(leaving.getFirst());
+                .filter(member -> !alive.contains(group.addressOf(member)))
+                .findFirst()
+                .orElse(leaving.getFirst());
         List<String> others = new ArrayList<>(group.members());
         others.remove(first);
-        long left = others.stream().filter(member -> alive.contains(group.addressOf(member))).count();
+        long left = others.stream()
+                .filter(member -> alive.contains(group.addressOf(member)))
+                .count();
         if (left <= others.size() / 2) {
             throw new IllegalStateException("cannot remove " + first + ": the remaining members would have no quorum");
         }

@@ -70,12 +70,14 @@ final class DiskSpaceMonitor {
     }
 
     /** The reason why this replica accepts no entries, or null if it has free space. */
-    @Nullable String full() {
+    @Nullable
+    String full() {
         return full;
     }
 
     /** The reason why this replica must refuse entries as leader, or null. */
-    @Nullable String refusal() {
+    @Nullable
+    String refusal() {
         String own = full;
         return own == null ? majorityFull : own;
     }
@@ -151,8 +153,9 @@ final class DiskSpaceMonitor {
             }
         }
         boolean majority = members.size() - without.size() > members.size() / 2;
-        return majority ? null : "disk full: no free space at " + String.join(", ", without) + " of " + members.size()
-                + " members";
+        return majority
+                ? null
+                : "disk full: no free space at " + String.join(", ", without) + " of " + members.size() + " members";
     }
 
     private void publish() {
@@ -192,7 +195,8 @@ final class DiskSpaceMonitor {
     private void transferLeadership() {
         GroupStatus.Follower successor = group.status().followers().stream()
                 .filter(follower -> follower.alive()
-                        && others.keySet().stream().noneMatch(full -> group.addressOf(full).equals(follower.peer())))
+                        && others.keySet().stream()
+                                .noneMatch(full -> group.addressOf(full).equals(follower.peer())))
                 .min(Comparator.comparingLong(GroupStatus.Follower::lag))
                 .orElse(null);
         if (successor != null) {

@@ -108,7 +108,8 @@ final class DurableSnapshots extends LocalSnapshotStorage {
     }
 
     /** Describes the current transfer from the leader; null if there is none. */
-    @Nullable String transfer() {
+    @Nullable
+    String transfer() {
         SnapshotDownload latest = download;
         return latest == null ? null : latest.progress();
     }

@@ -47,8 +47,8 @@ final class FollowerProgress implements Describer.Printer {
                 unreached.remove(peer);
                 long match = Math.max(0, Replicator.getNextIndexUnsafe(replicator) - 1);
                 String address = addressOf.apply(peer.getEndpoint().toString());
-                followers.add(new GroupStatus.Follower(address, match, Math.max(0, lastIndex - match),
-                        alive.contains(peer)));
+                followers.add(
+                        new GroupStatus.Follower(address, match, Math.max(0, lastIndex - match), alive.contains(peer)));
             }
         }
         // JRaft has no replicator for a member that has been unreachable since the election.

@@ -35,11 +35,12 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     public Message processRequest(SnapshotRequest request, RpcRequestClosure done) {
         GroupView group = groups.apply(request.getGroupId());
         return group == null
-                ? RpcFactoryHelper.responseFactory().newResponse(defaultResp(), RaftError.ENOENT,
-                        "group %s is not open",
-                        request.getGroupId())
-                : ErrorResponse.newBuilder().setErrorCode(0)
-                        .setErrorMsg(Integer.toString(group.machine().entryFormat())).build();
+                ? RpcFactoryHelper.responseFactory()
+                        .newResponse(defaultResp(), RaftError.ENOENT, "group %s is not open", request.getGroupId())
+                : ErrorResponse.newBuilder()
+                        .setErrorCode(0)
+                        .setErrorMsg(Integer.toString(group.machine().entryFormat()))
+                        .build();
     }
 
     @Override
@@ -76,10 +77,13 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
 
     /** Returns the member's format, or 0 if it is unknown. */
     private static int ask(RpcPort port, String group, String member) {
-        SnapshotRequest question = SnapshotRequest.newBuilder().setGroupId(group).setPeerId(member).build();
+        SnapshotRequest question =
+                SnapshotRequest.newBuilder().setGroupId(group).setPeerId(member).build();
         try {
             return port.ask(Endpoints.parse(member), question, ASK_MILLIS_MAX) instanceof ErrorResponse answer
-                    && answer.getErrorCode() == 0 ? Integer.parseInt(answer.getErrorMsg()) : 0;
+                            && answer.getErrorCode() == 0
+                    ? Integer.parseInt(answer.getErrorMsg())
+                    : 0;
         } catch (RemotingException e) {
             return String.valueOf(e.getMessage()).contains(UNKNOWN_QUESTION) ? 1 : 0;
         } catch (InterruptedException e) {

@@ -55,6 +55,7 @@ final class GroupBootstrap {
     private Map<String, String> before = Map.of();
     /** The address of the leader that a peer has named, if it is not a configured peer. */
     private @Nullable String otherLeader;
+
     private boolean told;
     private int incomplete;
     private volatile @Nullable String disagreement;
@@ -71,7 +72,8 @@ final class GroupBootstrap {
      *
      * @return the initial members if this replica is one of them; null if that is not known yet
      */
-    @Nullable Map<String, String> round() {
+    @Nullable
+    Map<String, String> round() {
         if (!config.initialPeers().contains(config.self())) {
             // This replica does not bootstrap, but announces that it is waiting, in case the group lacks it. If it was
             // an initial member and stopped during the bootstrap, the peers report that.
@@ -115,7 +117,9 @@ final class GroupBootstrap {
         }
         disagreement = differs;
         if (differs == null && ids.size() < config.initialPeers().size() && ++incomplete % TELL_ROUNDS == 0) {
-            LOG.warn("group {}: bootstrap is waiting for all of {}, only {} have responded", config.group(),
+            LOG.warn(
+                    "group {}: bootstrap is waiting for all of {}, only {} have responded",
+                    config.group(),
                     config.initialPeers(),
                     ids.keySet());
         }
@@ -130,7 +134,8 @@ final class GroupBootstrap {
     }
 
     /** Describes a peer that is configured with different members; null if no responding peer is. */
-    @Nullable String disagreement() {
+    @Nullable
+    String disagreement() {
         return disagreement;
     }
 
@@ -225,8 +230,12 @@ final class GroupBootstrap {
     }
 
     /** Builds the response of the replica {@code identity} to the new replica at {@code address} with {@code id}. */
-    static GetPeersResponse answer(@Nullable ReplicaIdentity identity, List<String> configured,
-            @Nullable String leader, String address, String id) {
+    static GetPeersResponse answer(
+            @Nullable ReplicaIdentity identity,
+            List<String> configured,
+            @Nullable String leader,
+            String address,
+            String id) {
         var answer = GetPeersResponse.newBuilder();
         if (identity == null) {
             return answer.addPeers("").addPeers(Verdict.UNKNOWN.name()).build();

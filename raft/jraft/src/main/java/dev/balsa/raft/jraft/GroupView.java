@@ -20,7 +20,8 @@ interface GroupView {
     StateMachine machine();
 
     /** Returns null before the bootstrap, while the replica is reopened, and after it has closed. */
-    @Nullable Node node();
+    @Nullable
+    Node node();
 
     Leadership leadership();
 
@@ -33,5 +34,6 @@ interface GroupView {
     String addressOf(String name);
 
     /** Returns the name of the member at an address, or null. */
-    @Nullable String memberAt(String address);
+    @Nullable
+    String memberAt(String address);
 }

@@ -37,8 +37,11 @@ final class HostLeases implements LeaseEndpoint {
     }
 
     Promise promise(String group, String member) {
-        return promises.computeIfAbsent(group, _ -> OF_PROCESS.compute(group + " " + member,
-                (_, before) -> before == null ? new Promise(PROCESS_START_NANOS) : before.afterRestart()));
+        return promises.computeIfAbsent(
+                group,
+                _ -> OF_PROCESS.compute(
+                        group + " " + member,
+                        (_, before) -> before == null ? new Promise(PROCESS_START_NANOS) : before.afterRestart()));
     }
 
     @Override
@@ -51,6 +54,8 @@ final class HostLeases implements LeaseEndpoint {
     public boolean acceptsEntries(String name, long term) {
         JRaftGroup group = groups.apply(name);
         // A leader probes before it sends entries, so the replica is normally in the term already.
-        return group != null && group.writtenTerm() >= term && group.localReads().leases().acceptsEntries(term);
+        return group != null
+                && group.writtenTerm() >= term
+                && group.localReads().leases().acceptsEntries(term);
     }
 }

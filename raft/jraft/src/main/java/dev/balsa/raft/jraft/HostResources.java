@@ -14,5 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param journal null, as is {@code logThread}, unless the logs are synced together
  * @param mayBootstrap false while new replicas wait to be contacted by an existing group
  */
-record HostResources(RpcPort port, AddressBook book, Executor workers, FixedThreadsExecutorGroup senders,
-        @Nullable Journal journal, @Nullable LogThread logThread, HostLeases leases, BooleanSupplier mayBootstrap) {}
+record HostResources(
+        RpcPort port,
+        AddressBook book,
+        Executor workers,
+        FixedThreadsExecutorGroup senders,
+        @Nullable Journal journal,
+        @Nullable LogThread logThread,
+        HostLeases leases,
+        BooleanSupplier mayBootstrap) {}

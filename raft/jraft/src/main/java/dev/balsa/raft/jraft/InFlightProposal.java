@@ -28,8 +28,8 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
     private final transient StepTimes times;
     private final transient long sinceNanos = System.nanoTime();
 
-    InFlightProposal(GroupView group, Consumer<InFlightProposal> onEnd, Proposal proposal, long sinceTick,
-            StepTimes times) {
+    InFlightProposal(
+            GroupView group, Consumer<InFlightProposal> onEnd, Proposal proposal, long sinceTick, StepTimes times) {
         this.group = group;
         this.onEnd = onEnd;
         this.proposal = proposal;
@@ -38,7 +38,8 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
     }
 
     /** For the apply thread: returns the proposal of a committed entry, or null if it has already completed. */
-    @Nullable Proposal take() {
+    @Nullable
+    Proposal take() {
         if (!compareAndSet(false, true)) {
             return null;
         }

@@ -19,8 +19,8 @@ final class InFlightRead extends ReadIndexClosure implements ReadIndexRounds.Rea
     private final long sinceNanos = System.nanoTime();
     final long sinceTick;
 
-    InFlightRead(GroupView group, Consumer<InFlightRead> onEnd, RaftGroup.ReadDone done, long sinceTick,
-            StepTimes times) {
+    InFlightRead(
+            GroupView group, Consumer<InFlightRead> onEnd, RaftGroup.ReadDone done, long sinceTick, StepTimes times) {
         // Disables JRaft's per-read timer; the group times out reads itself.
         super(-1);
         this.group = group;

@@ -39,8 +39,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The JRaft node may be absent at any time, and then the replica reports that it is not the leader.
  */
-final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftReplica.Group, Membership.Group,
-        ReadIndexRounds.Group<InFlightRead>, DesiredMembers.Group, DiskSpaceMonitor.Group {
+final class JRaftGroup
+        implements RaftGroup,
+                JRaftStateMachine.Group,
+                JRaftReplica.Group,
+                Membership.Group,
+                ReadIndexRounds.Group<InFlightRead>,
+                DesiredMembers.Group,
+                DiskSpaceMonitor.Group {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftGroup.class);
     private static final byte[] NO_CONTEXT = new byte[0];
     private static final Leadership NOBODY = new Leadership(0, null, false);
@@ -67,9 +73,11 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     private final long stallTicks;
     /** Holds the leader's address, not its name. Modified under the monitor. */
     private volatile Leadership leadership = NOBODY;
+
     private String leaderName = "";
     /** True if this replica is the only voter, so every acknowledged write has been applied here. */
     private volatile boolean alone;
+
     private volatile @Nullable String closed;
     /** Set while JRaft is being reopened after a file error. */
     private volatile @Nullable String paused;
@@ -80,7 +88,11 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     private volatile long tick;
 
     /** @param config with the replica's name instead of its address */
-    JRaftGroup(HostResources host, RaftConfig config, MemberNames names, StateMachine machine,
+    JRaftGroup(
+            HostResources host,
+            RaftConfig config,
+            MemberNames names,
+            StateMachine machine,
             Consumer<JRaftGroup> onClosed) {
         this.onClosed = onClosed;
         this.host = host;
@@ -137,17 +149,20 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
      */
     Message answerNew(String address, String id) {
         ReplicaIdentity identity = replica.identity();
-        boolean missed = id.endsWith(GroupBootstrap.OUTSIDE) ? !members().contains(address)
+        boolean missed = id.endsWith(GroupBootstrap.OUTSIDE)
+                ? !members().contains(address)
                 : identity != null && !identity.isInitialMember(address, id);
         if (identity != null && identity.member() && missed && leadership.isLeader()) {
             membership.rejoin(address);
         }
-        boolean waits = identity != null && !identity.member() && !host.mayBootstrap().getAsBoolean();
+        boolean waits =
+                identity != null && !identity.member() && !host.mayBootstrap().getAsBoolean();
         return GroupBootstrap.answer(waits ? null : identity, config.initialPeers(), leadership.leader(), address, id);
     }
 
     /** Called before a leader adds this replica. Returns the reason for a refusal, or null if it is ready. */
-    @Nullable String admit() {
+    @Nullable
+    String admit() {
         return replica.admit();
     }
 
@@ -164,12 +179,13 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         } else if (!seen.isLeader() || node == null) {
             // While the only voter's files are failing, there is no other replica to redirect to.
             String reason = paused;
-            proposal.failed(reason != null && alone
-                    ? new RaftFailure.Closed(reason)
-                    : new RaftFailure.NotLeader(seen.leader()));
+            proposal.failed(
+                    reason != null && alone
+                            ? new RaftFailure.Closed(reason)
+                            : new RaftFailure.NotLeader(seen.leader()));
         } else if (noRoom != null) {
-            proposal.failed(room.isTransferringLeadership() ? new RaftFailure.NotLeader(null)
-                    : new RaftFailure.Closed(noRoom));
+            proposal.failed(
+                    room.isTransferringLeadership() ? new RaftFailure.NotLeader(null) : new RaftFailure.Closed(noRoom));
         } else if (proposalsInFlight.incrementAndGet() > config.limits().entriesInFlightMax()) {
             proposalsInFlight.decrementAndGet();
             proposal.failed(new RaftFailure.Busy(config.limits().entriesInFlightMax() + " entries are in flight"));
@@ -267,7 +283,8 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     public ReadIndexRounds.Confirmation confirmation(long term) {
         RaftRpc rpc = host.port().readRpc();
         byte[] question = RaftRpc.question(config.group(), term);
-        return (member, answer) -> rpc.confirm(member, question, answer, config.limits().readTimeoutMillis());
+        return (member, answer) ->
+                rpc.confirm(member, question, answer, config.limits().readTimeoutMillis());
     }
 
     /** Falls back to JRaft's ReadIndex when one of Balsa's own rounds is inconclusive. */
@@ -341,8 +358,12 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
 
     private void onVotersKnown(long term) {
         List<PeerId> voters = replica.steadyMembers();
-        List<String> others = voters == null || !voters.contains(self) ? List.of()
-                : voters.stream().filter(voter -> !voter.equals(self)).map(PeerId::toString).toList();
+        List<String> others = voters == null || !voters.contains(self)
+                ? List.of()
+                : voters.stream()
+                        .filter(voter -> !voter.equals(self))
+                        .map(PeerId::toString)
+                        .toList();
         readIndexRounds.leads(term, others);
         localReads.leases().leads(term, others);
     }
@@ -460,7 +481,8 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     }
 
     void stalled(String what) {
-        fail(new IllegalStateException(what + " for more than " + config.limits().applyStallMaxMillis() + " ms"));
+        fail(new IllegalStateException(
+                what + " for more than " + config.limits().applyStallMaxMillis() + " ms"));
     }
 
     // Housekeeping, on the host's clock
@@ -494,8 +516,8 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
             if (now - proposal.sinceTick > stallTicks) {
                 // The entry is in the log, but no quorum has written it, as when the followers' disks hang. Its outcome
                 // is unknown.
-                proposal.fail(new RaftFailure.OutcomeUnknown("commit timeout after "
-                        + config.limits().applyStallMaxMillis() + " ms"));
+                proposal.fail(new RaftFailure.OutcomeUnknown(
+                        "commit timeout after " + config.limits().applyStallMaxMillis() + " ms"));
             }
         }
         // A pending proposal that is not in the log was lost before the append.
@@ -563,7 +585,8 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
 
     /** Returns the addresses of past, current and future members. */
     List<String> knownAddresses() {
-        return Stream.concat(config.initialPeers().stream(), members().stream().map(names::placeOf)).toList();
+        return Stream.concat(config.initialPeers().stream(), members().stream().map(names::placeOf))
+                .toList();
     }
 
     @Override

@@ -101,16 +101,22 @@ public final class JRaftHost implements RaftHost {
         clock = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory(name + "-clock-", true));
         clock.setRemoveOnCancelPolicy(true);
         addressExchange = new AddressExchange(this::port, workers, book, this::onMembersMoved);
-        port = RpcPort.open(new Endpoint(listen.host(), listen.port()), config, readLoops,
-                new BootstrapProcessor(this::group), new AdmissionProcessor(this::group),
-                new FullDiskProcessor(this::group), new AppliedProcessor(this::group), new FormatProcessor(this::group),
-                        addressExchange);
+        port = RpcPort.open(
+                new Endpoint(listen.host(), listen.port()),
+                config,
+                readLoops,
+                new BootstrapProcessor(this::group),
+                new AdmissionProcessor(this::group),
+                new FullDiskProcessor(this::group),
+                new AppliedProcessor(this::group),
+                new FormatProcessor(this::group),
+                addressExchange);
         port.addresses(book);
         port.termSource(this::isTerm);
         port.leases(leases);
         watch = new StallWatch(name + "-watch", groups);
-        var _ = clock.scheduleWithFixedDelay(this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS,
-                TimeUnit.MILLISECONDS);
+        var _ = clock.scheduleWithFixedDelay(
+                this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static ThreadPoolExecutor pool(String name, int threads) {
@@ -137,8 +143,7 @@ public final class JRaftHost implements RaftHost {
             journal = opened;
             logThread = new LogThread(name + "-log", opened, workers);
         } catch (IOException e) {
-            throw new RaftStartException(
-                    "cannot read the log journal in " + directory + ": " + e.getMessage(), e);
+            throw new RaftStartException("cannot read the log journal in " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -183,8 +188,8 @@ public final class JRaftHost implements RaftHost {
         directories.add(config.directory());
         addressExchange.joins(name, config.self(), ids.getOrDefault(config.self(), ""));
         NodeManager.getInstance().addAddress(Endpoints.parse(name));
-        var group = new JRaftGroup(resources(), config.withSelf(name), new MemberNames(book, config, ids), machine,
-                groups::remove);
+        var group = new JRaftGroup(
+                resources(), config.withSelf(name), new MemberNames(book, config, ids), machine, groups::remove);
         group.start();
         groups.add(group);
         return group;
@@ -207,7 +212,8 @@ public final class JRaftHost implements RaftHost {
         }
     }
 
-    @Nullable JRaftGroup group(String name) {
+    @Nullable
+    JRaftGroup group(String name) {
         for (JRaftGroup group : groups) {
             if (group.name().equals(name)) {
                 return group;
@@ -224,8 +230,10 @@ public final class JRaftHost implements RaftHost {
     private void tick() {
         ticks++;
         try {
-            addressExchange.tick(ticks,
-                    () -> groups.stream().flatMap(group -> group.knownAddresses().stream())
+            addressExchange.tick(
+                    ticks,
+                    () -> groups.stream()
+                            .flatMap(group -> group.knownAddresses().stream())
                             .collect(Collectors.toSet()));
         } catch (Throwable t) {
             report(t);

@@ -34,8 +34,12 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
     private final Leases leases;
 
     /** @param log returns null while the replica is not open */
-    JRaftLocalReads(HostResources host, JRaftGroup group, JRaftStateMachine adapter,
-            Supplier<@Nullable LogManager> log, ReadIndexRounds<?> rounds) {
+    JRaftLocalReads(
+            HostResources host,
+            JRaftGroup group,
+            JRaftStateMachine adapter,
+            Supplier<@Nullable LogManager> log,
+            ReadIndexRounds<?> rounds) {
         this.host = host;
         this.group = group;
         this.adapter = adapter;
@@ -52,9 +56,19 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
     /** Sends the holders a heartbeat with the commit index, because their reads may wait for it. */
     void announceCommit(long term, long index) {
         for (String holder : leases.holders()) {
-            host.port().hint(Endpoints.parse(holder), AppendEntriesRequest.newBuilder().setGroupId(group.name())
-                    .setServerId(group.self()).setPeerId(holder).setTerm(term).setPrevLogIndex(index)
-                    .setPrevLogTerm(term).setCommittedIndex(index).build(), LeasePolicy.MILLIS_MAX);
+            host.port()
+                    .hint(
+                            Endpoints.parse(holder),
+                            AppendEntriesRequest.newBuilder()
+                                    .setGroupId(group.name())
+                                    .setServerId(group.self())
+                                    .setPeerId(holder)
+                                    .setTerm(term)
+                                    .setPrevLogIndex(index)
+                                    .setPrevLogTerm(term)
+                                    .setCommittedIndex(index)
+                                    .build(),
+                            LeasePolicy.MILLIS_MAX);
         }
     }
 
@@ -94,7 +108,8 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
     @Override
     public CompletableFuture<Void> suspendLeases() {
         long nanos = leases.suspend();
-        return nanos == 0 ? CompletableFuture.completedFuture(null)
+        return nanos == 0
+                ? CompletableFuture.completedFuture(null)
                 : new CompletableFuture<Void>().completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
     }
 
@@ -161,11 +176,17 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
     @Override
     public void send(String member, LeaseMessage request, Consumer<LeaseMessage> onGranted) {
         try {
-            host.port().rpc().lease(Endpoints.parse(member), request, (result, _) -> {
-                if (result instanceof LeaseMessage reply && reply.nanos() > 0) {
-                    onGranted.accept(reply);
-                }
-            }, LeasePolicy.MILLIS_MAX);
+            host.port()
+                    .rpc()
+                    .lease(
+                            Endpoints.parse(member),
+                            request,
+                            (result, _) -> {
+                                if (result instanceof LeaseMessage reply && reply.nanos() > 0) {
+                                    onGranted.accept(reply);
+                                }
+                            },
+                            LeasePolicy.MILLIS_MAX);
         } catch (RemotingException _) {
             // Reads use ReadIndex rounds until a later renewal succeeds.
         }

@@ -17,6 +17,7 @@ final class JRaftOptions {
      * a missed heartbeat.
      */
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
+
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
     private static final int RPC_TIMEOUT_MILLIS = 1_000;
     private static final int RING_MIN = 1_024;
@@ -49,8 +50,8 @@ final class JRaftOptions {
     }
 
     /** Fills the empty {@code options} of a host's port. */
-    static NodeOptions node(NodeOptions options, RaftConfig config, Configuration initial, StateMachine machine,
-            Storages storages) {
+    static NodeOptions node(
+            NodeOptions options, RaftConfig config, Configuration initial, StateMachine machine, Storages storages) {
         options.setElectionTimeoutMs(config.elections().timeoutMillis());
         AlignedTimers.electionTimeout(config.elections().timeoutMillis());
         options.setInitialConf(initial);
@@ -102,7 +103,8 @@ final class JRaftOptions {
         options.setMaxLogsInMemoryBytes(config.log().inMemoryMaxBytes());
         options.setOpenStatistics(false);
         // Larger than the in-flight limits, so that those limits are always reached before a ring is full.
-        options.setDisruptorBufferSize(ring(config.limits().entriesInFlightMax() + config.limits().readsInFlightMax()));
+        options.setDisruptorBufferSize(
+                ring(config.limits().entriesInFlightMax() + config.limits().readsInFlightMax()));
         return options;
     }
 

@@ -103,16 +103,19 @@ final class JRaftReplica {
         this.adapter = adapter;
     }
 
-    @Nullable Node node() {
+    @Nullable
+    Node node() {
         return node;
     }
 
-    @Nullable ReplicaIdentity identity() {
+    @Nullable
+    ReplicaIdentity identity() {
         return identity;
     }
 
     /** The bootstrap conflict or snapshot transfer that keeps the replica from serving; null if there is none. */
-    @Nullable String obstacle() {
+    @Nullable
+    String obstacle() {
         GroupBootstrap asking = founding;
         Storages open = storages;
         return asking != null ? asking.disagreement() : open == null ? null : open.transfer();
@@ -135,7 +138,8 @@ final class JRaftReplica {
     }
 
     /** See {@link Storages#steadyMembers}. */
-    @Nullable List<PeerId> steadyMembers() {
+    @Nullable
+    List<PeerId> steadyMembers() {
         Storages open = storages;
         return open == null ? null : open.steadyMembers();
     }
@@ -150,7 +154,8 @@ final class JRaftReplica {
             if (known.member()) {
                 forced = ForcedMembership.isRequested(config.directory());
                 open(known);
-            } else if (config.initialPeers().equals(List.of(config.self())) && host.mayBootstrap().getAsBoolean()) {
+            } else if (config.initialPeers().equals(List.of(config.self()))
+                    && host.mayBootstrap().getAsBoolean()) {
                 become(known.bootstrapped(Map.of(config.self(), known.id())));
             } else {
                 if (!config.initialPeers().contains(config.self())) {
@@ -184,8 +189,12 @@ final class JRaftReplica {
         var initial = new Configuration();
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
         var files = new Storages(config, host.journal(), this::unreadable);
-        NodeOptions options = JRaftOptions.node(host.port().nodeOptions(group.localReads(),
-                group.machine()::isBehind), config, initial, adapter, files);
+        NodeOptions options = JRaftOptions.node(
+                host.port().nodeOptions(group.localReads(), group.machine()::isBehind),
+                config,
+                initial,
+                adapter,
+                files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
         Throwable thrown = null;
@@ -257,7 +266,8 @@ final class JRaftReplica {
     }
 
     /** Returns null while the replica is not open. */
-    @Nullable LogManager logManager() {
+    @Nullable
+    LogManager logManager() {
         NodeRings open = rings;
         return open == null || node == null || opening ? null : open.logManager();
     }
@@ -273,7 +283,8 @@ final class JRaftReplica {
     }
 
     /** See {@link NodeRings#stuck}. */
-    @Nullable String stuck(int looksMax) {
+    @Nullable
+    String stuck(int looksMax) {
         NodeRings open = rings;
         return open == null || node == null ? null : open.stuck(looksMax);
     }
@@ -294,7 +305,8 @@ final class JRaftReplica {
     }
 
     private RaftStartException cannotStart(@Nullable String reason, @Nullable Throwable cause) {
-        String advice = adapter.wasUnable() ? "Its files are intact: do not modify or delete them"
+        String advice = adapter.wasUnable()
+                ? "Its files are intact: do not modify or delete them"
                 : ReplicaCheck.rejoinAdvice(config.directory());
         String text = ReplicaCheck.refusal(config.group(), config.self(), reason, advice);
         return cause == null ? new RaftStartException(text) : new RaftStartException(text, cause);
@@ -336,9 +348,13 @@ final class JRaftReplica {
             group.fail(error);
             return;
         }
-        LOG.error("group {}: storage error in {}, reopening the replica: {}", config.group(),
-                config.directory(), error.getStatus());
-        group.pause("the files in " + config.directory() + " cannot be written: " + error.getStatus().getErrorMsg());
+        LOG.error(
+                "group {}: storage error in {}, reopening the replica: {}",
+                config.group(),
+                config.directory(),
+                error.getStatus());
+        group.pause("the files in " + config.directory() + " cannot be written: "
+                + error.getStatus().getErrorMsg());
         brokenNode = open;
         node = null;
     }
@@ -414,8 +430,9 @@ final class JRaftReplica {
         if (known != null) {
             // The first request is routine for a replica that has just been admitted.
             if (outsideRequests.incrementAndGet() == 2) {
-                LOG.warn("group {}: {} has no contact with a leader, asking to be added in case it is no longer a"
-                        + " member",
+                LOG.warn(
+                        "group {}: {} has no contact with a leader, asking to be added in case it is no longer a"
+                                + " member",
                         config.group(),
                         config.self());
             }
@@ -448,7 +465,9 @@ final class JRaftReplica {
             } catch (IOException e) {
                 nextTicks = ticks + UNWRITABLE_TICKS;
                 if (!unwritable) {
-                    LOG.error("group {}: {} is not writable, will retry reopening the replica", config.group(),
+                    LOG.error(
+                            "group {}: {} is not writable, will retry reopening the replica",
+                            config.group(),
                             config.directory(),
                             e);
                 }
@@ -463,9 +482,8 @@ final class JRaftReplica {
             nextTicks = ticks + Math.min(REOPEN_TICKS_MAX, (long) REOPEN_TICKS_MIN << reopens);
             if (reopens > REOPENS_MAX) {
                 brokenNode = null;
-                group.fail(new IllegalStateException(
-                        "the files in " + config.directory() + " failed " + reopens + " times although the disk has"
-                                + " free space"));
+                group.fail(new IllegalStateException("the files in " + config.directory() + " failed " + reopens
+                        + " times although the disk has" + " free space"));
                 return;
             }
             try {
@@ -490,7 +508,11 @@ final class JRaftReplica {
             brokenNode = null;
         }
         if (open != null) {
-            end(open, group.hasFailed() ? FAILED_START_MILLIS_MAX : config.limits().snapshotCloseMaxMillis());
+            end(
+                    open,
+                    group.hasFailed()
+                            ? FAILED_START_MILLIS_MAX
+                            : config.limits().snapshotCloseMaxMillis());
         }
         releaseThreads();
         group.onClosed();

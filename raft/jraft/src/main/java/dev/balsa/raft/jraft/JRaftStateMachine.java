@@ -82,7 +82,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     }
 
     /** The reason why the snapshot was not loaded, or null if it was. */
-    @Nullable String refusal() {
+    @Nullable
+    String refusal() {
         return refusal;
     }
 

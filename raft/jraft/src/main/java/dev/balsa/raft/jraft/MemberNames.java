@@ -15,6 +15,7 @@ final class MemberNames {
     private final Set<String> configured;
     /** Address by id. */
     private final Map<String, String> addresses = new HashMap<>();
+
     private final String self;
 
     /**

@@ -38,6 +38,7 @@ final class Membership {
     private static final int ADMIT_MILLIS_MAX = 5_000;
     /** The time that a transfer target gets to apply the last entries; no writes are possible meanwhile. */
     private static final int CATCH_UP_MILLIS_MAX = 200;
+
     private static final int CATCH_UP_LOOK_MILLIS = 10;
     /** The tolerated lag of the target's commit index, which only advances with the next entry or heartbeat. */
     private static final long UNHEARD_MAX = 256;
@@ -91,8 +92,10 @@ final class Membership {
                 return;
             }
             if (!hasApplied(peer, NodeIndexes.committed(node))) {
-                LOG.info("group {}: leadership transfer to {} skipped: it has not applied all committed entries",
-                        group.name(), peer);
+                LOG.info(
+                        "group {}: leadership transfer to {} skipped: it has not applied all committed entries",
+                        group.name(),
+                        peer);
                 result.complete(false);
                 return;
             }
@@ -113,7 +116,10 @@ final class Membership {
     }
 
     private boolean hasApplied(String peer, long index) {
-        GetLeaderRequest question = GetLeaderRequest.newBuilder().setGroupId(config.group()).setPeerId(peer).build();
+        GetLeaderRequest question = GetLeaderRequest.newBuilder()
+                .setGroupId(config.group())
+                .setPeerId(peer)
+                .build();
         long begun = System.nanoTime();
         try {
             while (System.nanoTime() - begun < TimeUnit.MILLISECONDS.toNanos(CATCH_UP_MILLIS_MAX)) {
@@ -156,17 +162,20 @@ final class Membership {
 
             @Override
             public void failed(RaftFailure failure) {
-                confirmed.completeExceptionally(new IllegalStateException(
-                        "no quorum confirmed the leadership: " + failure));
+                confirmed.completeExceptionally(
+                        new IllegalStateException("no quorum confirmed the leadership: " + failure));
             }
         });
-        return confirmed.thenCompose(done -> change(peer, node -> {
-            if (group.members().contains(peer)) {
-                throw new IllegalStateException(peer + " is already a member");
-            }
-            admit(peer);
-            group.notAlone();
-        }, Node::addPeer));
+        return confirmed.thenCompose(done -> change(
+                peer,
+                node -> {
+                    if (group.members().contains(peer)) {
+                        throw new IllegalStateException(peer + " is already a member");
+                    }
+                    admit(peer);
+                    group.notAlone();
+                },
+                Node::addPeer));
     }
 
     private void admit(String peer) {
@@ -189,14 +198,18 @@ final class Membership {
     }
 
     CompletableFuture<Void> remove(String peer) {
-        return change(peer, node -> {
-            if (!group.members().contains(peer)) {
-                throw new IllegalStateException(peer + " is not a member");
-            }
-            if (peer.equals(config.self())) {
-                throw new IllegalStateException("the leader cannot remove itself: transfer the leadership first");
-            }
-        }, Node::removePeer);
+        return change(
+                peer,
+                node -> {
+                    if (!group.members().contains(peer)) {
+                        throw new IllegalStateException(peer + " is not a member");
+                    }
+                    if (peer.equals(config.self())) {
+                        throw new IllegalStateException(
+                                "the leader cannot remove itself: transfer the leadership first");
+                    }
+                },
+                Node::removePeer);
     }
 
     /**
@@ -211,8 +224,12 @@ final class Membership {
     void rejoin(String peer) {
         String moved = host.book().addressOf(peer);
         if (!moved.equals(peer) && group.members().contains(peer)) {
-            LOG.error("group {}: not adding the empty replica at {}: its address is the name of the member that moved"
-                    + " to {}; give it another raft-port", group.name(), peer, moved);
+            LOG.error(
+                    "group {}: not adding the empty replica at {}: its address is the name of the member that moved"
+                            + " to {}; give it another raft-port",
+                    group.name(),
+                    peer,
+                    moved);
             return;
         }
         if (!rejoining.compareAndSet(false, true)) {
@@ -229,7 +246,9 @@ final class Membership {
                 removed = remove(before);
             }
             Boolean desired = policy.isDesired(peer);
-            boolean wanted = desired != null ? desired : lost.contains(peer) || config.initialPeers().contains(peer);
+            boolean wanted = desired != null
+                    ? desired
+                    : lost.contains(peer) || config.initialPeers().contains(peer);
             // A replica that is not wanted must be added explicitly.
             var _ = (wanted ? removed.thenCompose(done -> add(peer)) : removed)
                     .thenRun(() -> lost.remove(peer))
@@ -252,23 +271,28 @@ final class Membership {
         var result = new CompletableFuture<Void>();
         var member = new PeerId(Endpoints.parse(peer), 0);
         // A lease rests on a quorum of the current members.
-        var _ = group.localReads().suspendLeases().thenRunAsync(() -> {
-            try {
-                Node node = group.node();
-                if (node == null || !group.leadership().isLeader()) {
-                    throw new IllegalStateException("only the leader can change the membership; the leader is "
-                            + group.leadership().leader());
-                }
-                prepare.accept(node);
-                group.membersUnsettled();
-                change.begin(node, member, status -> {
-                    group.onMembershipChangeEnded();
-                    Failures.complete(result, status);
-                });
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-            }
-        }, host.workers());
+        var _ = group.localReads()
+                .suspendLeases()
+                .thenRunAsync(
+                        () -> {
+                            try {
+                                Node node = group.node();
+                                if (node == null || !group.leadership().isLeader()) {
+                                    throw new IllegalStateException(
+                                            "only the leader can change the membership; the leader is "
+                                                    + group.leadership().leader());
+                                }
+                                prepare.accept(node);
+                                group.membersUnsettled();
+                                change.begin(node, member, status -> {
+                                    group.onMembershipChangeEnded();
+                                    Failures.complete(result, status);
+                                });
+                            } catch (RuntimeException e) {
+                                result.completeExceptionally(e);
+                            }
+                        },
+                        host.workers());
         var _ = result.whenComplete((_, _) -> group.localReads().resumeLeases());
         return result;
     }

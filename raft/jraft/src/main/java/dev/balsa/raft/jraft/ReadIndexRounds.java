@@ -41,6 +41,7 @@ public final class ReadIndexRounds<R extends ReadIndexRounds.Read> {
     private final Queue<Round> out = new ConcurrentLinkedQueue<>();
     /** Confirmed rounds whose read index the state machine has not reached yet. */
     private final Queue<Round> early = new ConcurrentLinkedQueue<>();
+
     private final AtomicBoolean watching = new AtomicBoolean();
     private volatile @Nullable Voters voters;
     private volatile int preferred;
@@ -87,8 +88,13 @@ public final class ReadIndexRounds<R extends ReadIndexRounds.Read> {
      */
     public void leads(long term, List<String> others) {
         roundTripNanos = others.isEmpty() ? 0 : roundTripNanos;
-        voters = others.isEmpty() ? null : new Voters(term, others.stream().map(Endpoints::parse).toList(),
-                (others.size() + 1) / 2, group.confirmation(term));
+        voters = others.isEmpty()
+                ? null
+                : new Voters(
+                        term,
+                        others.stream().map(Endpoints::parse).toList(),
+                        (others.size() + 1) / 2,
+                        group.confirmation(term));
     }
 
     /** Called before a membership change, and when this replica steps down. */
@@ -114,8 +120,13 @@ public final class ReadIndexRounds<R extends ReadIndexRounds.Read> {
     public void measure(ToLongFunction<Endpoint> roundTrips) {
         Voters now = voters;
         if (now != null) {
-            roundTripNanos = now.others.stream().mapToLong(roundTrips)
-                    .filter(nanos -> nanos > 0).sorted().skip(now.needed - 1L).findFirst().orElse(0);
+            roundTripNanos = now.others.stream()
+                    .mapToLong(roundTrips)
+                    .filter(nanos -> nanos > 0)
+                    .sorted()
+                    .skip(now.needed - 1L)
+                    .findFirst()
+                    .orElse(0);
         }
     }
 

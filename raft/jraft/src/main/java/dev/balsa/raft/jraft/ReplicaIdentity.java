@@ -74,15 +74,15 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
         Path file = config.directory().resolve(FILE_NAME);
         if (!Files.exists(file)) {
             refuseOrphans(config.directory(), file);
-            var drawn = new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false,
-                    Map.of());
+            var drawn =
+                    new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of());
             drawn.write(config.directory());
             return drawn;
         }
         ReplicaIdentity identity = decode(SafeFile.readToKeep(file, MAGIC));
         if (!identity.group.equals(config.group())) {
-            throw new RaftStartException(config.directory() + " belongs to group " + identity.group
-                    + ", not to group " + config.group() + ": check the configured directory");
+            throw new RaftStartException(config.directory() + " belongs to group " + identity.group + ", not to group "
+                    + config.group() + ": check the configured directory");
         }
         if (!identity.member && !identity.self.equals(config.self())) {
             identity = new ReplicaIdentity(identity.id, identity.group, config.self(), false, Map.of());

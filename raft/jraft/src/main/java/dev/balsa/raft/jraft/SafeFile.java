@@ -27,7 +27,11 @@ final class SafeFile {
     /** Writes a temporary file, fsyncs it, renames it into place, fsyncs the directory. */
     static void write(Path file, int magic, byte[] content) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
-        bytes.putInt(magic).putInt(content.length).putInt(crc(content)).put(content).flip();
+        bytes.putInt(magic)
+                .putInt(content.length)
+                .putInt(crc(content))
+                .put(content)
+                .flip();
         Path temporary = temporary(file);
         // Not a channel: an interrupt would close it and hide whether the fsync has failed.
         try (RandomAccessFile out = new RandomAccessFile(temporary.toFile(), "rw")) {

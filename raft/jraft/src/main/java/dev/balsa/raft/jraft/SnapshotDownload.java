@@ -59,50 +59,68 @@ final class SnapshotDownload extends SnapshotCopier {
     }
 
     /** Describes the transfer for an operator; null once it has ended. */
-    @Nullable String progress() {
-        return done.getCount() == 0 ? null
+    @Nullable
+    String progress() {
+        return done.getCount() == 0
+                ? null
                 : GroupStatus.RECEIVING_SNAPSHOT + ", " + (receivedBytes.get() >> 20) + " of " + (totalBytes >> 20)
                         + " MiB";
     }
 
     @Override
     public void start() {
-        Thread.ofPlatform().daemon().name("raft-" + options.getGroupId() + "-download").start(() -> {
-            try {
-                download();
-            } catch (RemoteFile.TransferException | InterruptedException e) {
-                fail(RaftError.ECANCELED, e);
-            } catch (IOException e) {
-                // JRaft closes the replica after EIO, and JRaftReplica reopens it when the disk has free space.
-                fail(RaftError.EIO, e);
-            } catch (RuntimeException | Error e) {
-                fail(RaftError.EINTERNAL, e);
-                throw e;
-            } finally {
-                done.countDown();
-            }
-        });
+        Thread.ofPlatform()
+                .daemon()
+                .name("raft-" + options.getGroupId() + "-download")
+                .start(() -> {
+                    try {
+                        download();
+                    } catch (RemoteFile.TransferException | InterruptedException e) {
+                        fail(RaftError.ECANCELED, e);
+                    } catch (IOException e) {
+                        // JRaft closes the replica after EIO, and JRaftReplica reopens it when the disk has free space.
+                        fail(RaftError.EIO, e);
+                    } catch (RuntimeException | Error e) {
+                        fail(RaftError.EINTERNAL, e);
+                        throw e;
+                    } finally {
+                        done.countDown();
+                    }
+                });
     }
 
     private void fail(RaftError error, Throwable cause) {
-        LOG.warn("group {}: snapshot transfer from {} stopped at {} of {} bytes: {}", options.getGroupId(), leader,
-                receivedBytes, totalBytes, cause.toString());
+        LOG.warn(
+                "group {}: snapshot transfer from {} stopped at {} of {} bytes: {}",
+                options.getGroupId(),
+                leader,
+                receivedBytes,
+                totalBytes,
+                cause.toString());
         setError(error, "%s", cause);
     }
 
     private void download() throws IOException, InterruptedException {
         RemoteFile remote = new RemoteFile(this::get, STALL_MAX, () -> cancelled);
         var table = new LocalSnapshotMetaTable(options.getRaftOptions());
-        if (!table.loadFromIoBufferAsRemote(
-                ByteBuffer.wrap(remote.readAll(Snapshot.JRAFT_SNAPSHOT_META_FILE).toByteArray()))) {
+        if (!table.loadFromIoBufferAsRemote(ByteBuffer.wrap(
+                remote.readAll(Snapshot.JRAFT_SNAPSHOT_META_FILE).toByteArray()))) {
             throw new RemoteFile.TransferException("the snapshot's metadata is not valid");
         }
-        SnapshotWriter writer = storage.resumeOrCreate(remote.readAll(SnapshotManifest.FILE_NAME).toByteArray());
+        SnapshotWriter writer = storage.resumeOrCreate(
+                remote.readAll(SnapshotManifest.FILE_NAME).toByteArray());
         Map<Path, Long> files = lengths(Path.of(writer.getPath()));
         totalBytes = files.values().stream().mapToLong(Long::longValue).sum();
-        receivedBytes.set(files.keySet().stream().mapToLong(file -> file.toFile().length()).sum());
-        LOG.info("group {}: receiving snapshot {} from {}, starting at byte {} of {}", options.getGroupId(),
-                table.getMeta().getLastIncludedIndex(), leader, receivedBytes, totalBytes);
+        receivedBytes.set(files.keySet().stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum());
+        LOG.info(
+                "group {}: receiving snapshot {} from {}, starting at byte {} of {}",
+                options.getGroupId(),
+                table.getMeta().getLastIncludedIndex(),
+                leader,
+                receivedBytes,
+                totalBytes);
         for (Map.Entry<Path, Long> file : files.entrySet()) {
             append(remote, file.getKey(), file.getValue());
         }
@@ -136,12 +154,17 @@ final class SnapshotDownload extends SnapshotCopier {
 
     private CompletableFuture<GetFileResponse> get(String file, long offset, int count) {
         var response = new CompletableFuture<GetFileResponse>();
-        GetFileRequest request = GetFileRequest.newBuilder().setReaderId(readerId).setFilename(file).setOffset(offset)
-                .setCount(count).setReadPartly(true).build();
+        GetFileRequest request = GetFileRequest.newBuilder()
+                .setReaderId(readerId)
+                .setFilename(file)
+                .setOffset(offset)
+                .setCount(count)
+                .setReadPartly(true)
+                .build();
         // Reconnects if the connection is broken; if that fails, so does the request.
         boolean _ = options.getRaftClientService().connect(leader);
-        var _ = options.getRaftClientService().getFile(leader, request, (int) STALL_MAX.toMillis(),
-                new RpcResponseClosureAdapter<>() {
+        var _ = options.getRaftClientService()
+                .getFile(leader, request, (int) STALL_MAX.toMillis(), new RpcResponseClosureAdapter<>() {
                     @Override
                     public void run(Status status) {
                         if (status.isOk()) {

@@ -58,7 +58,8 @@ final class SnapshotRequest {
 
     private void answered(Status status) {
         if (status.isOk() && machine.snapshotIndex() < index) {
-            CompletableFuture.delayedExecutor(AGAIN_MILLIS, TimeUnit.MILLISECONDS).execute(this::ask);
+            CompletableFuture.delayedExecutor(AGAIN_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(this::ask);
         } else {
             Failures.complete(saved, status);
         }

@@ -26,7 +26,8 @@ final class StallWatch implements AutoCloseable {
 
     StallWatch(String name, List<JRaftGroup> groups) {
         this.groups = groups;
-        thread = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name(name).factory());
+        thread = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name).factory());
         var _ = thread.scheduleWithFixedDelay(this::tick, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 

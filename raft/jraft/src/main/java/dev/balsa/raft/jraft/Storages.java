@@ -35,6 +35,7 @@ import org.rocksdb.WALRecoveryMode;
 final class Storages implements JRaftServiceFactory {
     /** The name of the snapshot directory within the replica's directory. */
     static final String SNAPSHOTS = "snapshots";
+
     static final String LOG = "log";
     static final String VOTES = "votes";
 
@@ -113,25 +114,29 @@ final class Storages implements JRaftServiceFactory {
      * The members of the newest configuration in the log; null if it is a joint configuration, which needs two
      * majorities. Call it only while no membership change is in progress.
      */
-    @Nullable List<PeerId> steadyMembers() {
-        ConfigurationManager known =
-                switch (log) {
-                    case VerifiedLog verified -> verified.configurations();
-                    case SegmentLogStorage segments -> segments.configurations();
-                    case null, default -> null;
-                };
+    @Nullable
+    List<PeerId> steadyMembers() {
+        ConfigurationManager known = switch (log) {
+            case VerifiedLog verified -> verified.configurations();
+            case SegmentLogStorage segments -> segments.configurations();
+            case null, default -> null;
+        };
         ConfigurationEntry last = known == null ? null : known.getLastConfiguration();
-        return last == null || !last.isStable() || last.getConf().isEmpty() ? null : last.getConf().listPeers();
+        return last == null || !last.isStable() || last.getConf().isEmpty()
+                ? null
+                : last.getConf().listPeers();
     }
 
     /** Describes the snapshot transfer to this replica; null if there is none. */
-    @Nullable String transfer() {
+    @Nullable
+    String transfer() {
         DurableSnapshots storage = snapshots;
         return storage == null ? null : storage.transfer();
     }
 
     /** The problem that was detected while the log was opened, or null. */
-    @Nullable String logProblem() {
+    @Nullable
+    String logProblem() {
         return switch (log) {
             case VerifiedLog verified -> verified.problem();
             case SegmentLogStorage segments when segments.failure() != null -> String.valueOf(segments.failure());
@@ -141,15 +146,15 @@ final class Storages implements JRaftServiceFactory {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-        LogStorage storage =
-                switch (config.log().store()) {
-                    case "rocksdb" -> new VerifiedLog(Rocks.open(uri, options), uri, unreadable);
-                    case "segments" -> new SegmentLogStorage(Path.of(uri), segments(), config.log().sync(), journal,
-                            config.times()::synced, unreadable);
-                    default ->
-                        throw new RaftStartException(
-                                "unknown log store '" + config.log().store() + "': use 'segments' or 'rocksdb'");
-                };
+        LogStorage storage = switch (config.log().store()) {
+            case "rocksdb" -> new VerifiedLog(Rocks.open(uri, options), uri, unreadable);
+            case "segments" ->
+                new SegmentLogStorage(
+                        Path.of(uri), segments(), config.log().sync(), journal, config.times()::synced, unreadable);
+            default ->
+                throw new RaftStartException(
+                        "unknown log store '" + config.log().store() + "': use 'segments' or 'rocksdb'");
+        };
         log = storage;
         return storage;
     }

@@ -29,12 +29,14 @@ final class VerifiedLog implements LogStorage {
     }
 
     /** The problem found in the log, or null. */
-    @Nullable String problem() {
+    @Nullable
+    String problem() {
         return problem;
     }
 
     /** JRaft's table of the configurations in this log, null before it is opened. */
-    @Nullable ConfigurationManager configurations() {
+    @Nullable
+    ConfigurationManager configurations() {
         return configurations;
     }
 

@@ -104,7 +104,10 @@ final class VoteStorage implements RaftMetaStorage {
             return false;
         }
         byte[] text = newVote.isEmpty() ? new byte[0] : newVote.toString().getBytes(StandardCharsets.UTF_8);
-        byte[] content = ByteBuffer.allocate(Long.BYTES + text.length).putLong(newTerm).put(text).array();
+        byte[] content = ByteBuffer.allocate(Long.BYTES + text.length)
+                .putLong(newTerm)
+                .put(text)
+                .array();
         try {
             SafeFile.write(file, MAGIC, content);
             SafeFile.reserveSpace(file);

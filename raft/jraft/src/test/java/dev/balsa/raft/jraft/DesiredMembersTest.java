@@ -32,13 +32,18 @@ final class DesiredMembersTest {
             dead.close();
             Member next = cluster.addMember();
             next.start(List.of());
-            List<String> desired = cluster.members.stream().filter(m -> m != dead).map(m -> m.address).toList();
+            List<String> desired = cluster.members.stream()
+                    .filter(m -> m != dead)
+                    .map(m -> m.address)
+                    .toList();
             request(cluster, desired);
             awaitMembers(cluster, desired);
             assertThat(next.machine.values()).contains(1L);
             // The new member votes: together with the leader it forms a quorum.
             Member third = cluster.members.stream()
-                    .filter(m -> m != dead && m != next && m != cluster.leader()).findFirst().orElseThrow();
+                    .filter(m -> m != dead && m != next && m != cluster.leader())
+                    .findFirst()
+                    .orElseThrow();
             third.close();
             cluster.write(2);
             next.awaitValue(2);
@@ -50,7 +55,8 @@ final class DesiredMembersTest {
         try (var cluster = TestCluster.calm(root, "needed", 3)) {
             cluster.write(1);
             Member leader = cluster.leader();
-            List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
+            List<Member> others =
+                    cluster.members.stream().filter(m -> m != leader).toList();
             others.getFirst().close();
             await().atMost(TIMEOUT)
                     .until(() -> leader.group().status().followers().stream().anyMatch(f -> !f.alive()));
@@ -77,8 +83,9 @@ final class DesiredMembersTest {
             moved.restart();
             Member leader = cluster.leader();
             AddressBook book = Objects.requireNonNull(leader.host).resources().book();
-            await().atMost(TIMEOUT).until(() -> book.lines().stream()
-                    .anyMatch(line -> line.contains("/" + moved.address + "/") && line.endsWith("/" + id)));
+            await().atMost(TIMEOUT)
+                    .until(() -> book.lines().stream()
+                            .anyMatch(line -> line.contains("/" + moved.address + "/") && line.endsWith("/" + id)));
             // The map may hold either the member's old address or its new one.
             for (Map<String, String> map : List.of(before, after(before, moved.address, id))) {
                 leader.group().setDesiredMembers(map);
@@ -96,13 +103,18 @@ final class DesiredMembersTest {
         try (var cluster = TestCluster.calm(root, "out", 3)) {
             cluster.write(1);
             Member gone = cluster.follower();
-            List<String> desired = cluster.members.stream().filter(m -> m != gone).map(m -> m.address).toList();
+            List<String> desired = cluster.members.stream()
+                    .filter(m -> m != gone)
+                    .map(m -> m.address)
+                    .toList();
             request(cluster, desired);
             awaitMembers(cluster, desired);
             gone.loseData();
             gone.restart();
-            await().during(Duration.ofSeconds(2)).atMost(TIMEOUT)
-                    .until(() -> gone.group().node() == null && cluster.leader().group().peers().size() == 2);
+            await().during(Duration.ofSeconds(2))
+                    .atMost(TIMEOUT)
+                    .until(() -> gone.group().node() == null
+                            && cluster.leader().group().peers().size() == 2);
             cluster.write(2);
         }
     }

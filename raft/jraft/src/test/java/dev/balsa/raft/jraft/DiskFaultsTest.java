@@ -38,14 +38,27 @@ final class DiskFaultsTest {
     private final Map<String, Runnable> faults = new ConcurrentHashMap<>();
 
     private TestCluster cluster(String name, int count, RaftLimits limits) {
-        var cluster = new TestCluster(root, name, count, c -> new RaftConfig(c.group(), c.directory(), c.self(),
-                c.initialPeers(), c.elections(), new RaftConfig.Log("segments", () -> {
-                    Runnable fault = faults.remove(c.self());
-                    if (fault != null) {
-                        fault.run();
-                    }
-                    return true;
-                }, c.log().inMemoryMaxBytes()), limits));
+        var cluster = new TestCluster(
+                root,
+                name,
+                count,
+                c -> new RaftConfig(
+                        c.group(),
+                        c.directory(),
+                        c.self(),
+                        c.initialPeers(),
+                        c.elections(),
+                        new RaftConfig.Log(
+                                "segments",
+                                () -> {
+                                    Runnable fault = faults.remove(c.self());
+                                    if (fault != null) {
+                                        fault.run();
+                                    }
+                                    return true;
+                                },
+                                c.log().inMemoryMaxBytes()),
+                        limits));
         cluster.members.forEach(Member::restart);
         return cluster;
     }
@@ -67,10 +80,12 @@ final class DiskFaultsTest {
             cluster.write(2);
             waitFor(appending);
             Thread vote = Thread.ofPlatform().daemon().name("vote").start(() -> ask(broken, leader));
-            await().atMost(TIMEOUT).until(() -> Arrays.stream(vote.getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().equals("getLastLogId")));
+            await().atMost(TIMEOUT)
+                    .until(() -> Arrays.stream(vote.getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("getLastLogId")));
             fail.countDown();
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(vote.isAlive()).isFalse());
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(vote.isAlive()).isFalse());
             // This member and one of the others form a quorum.
             cluster.hasty();
             leader.close();
@@ -144,8 +159,14 @@ final class DiskFaultsTest {
 
     private static RaftLimits impatient() {
         RaftLimits d = RaftLimits.DEFAULTS;
-        return new RaftLimits(d.entriesInFlightMax(), 1, STALL_MILLIS, d.readTimeoutMillis(), d.readsInFlightMax(),
-                d.snapshotBytesPerSecondMax(), d.snapshotCloseMaxMillis());
+        return new RaftLimits(
+                d.entriesInFlightMax(),
+                1,
+                STALL_MILLIS,
+                d.readTimeoutMillis(),
+                d.readsInFlightMax(),
+                d.snapshotBytesPerSecondMax(),
+                d.snapshotCloseMaxMillis());
     }
 
     @Test

@@ -36,8 +36,8 @@ final class GuardsTest {
     void only_failures_before_the_append_are_definite() {
         assertThat(Failures.ofProposal(new Status(RaftError.EPERM, "Is not leader."), "a:1"))
                 .isEqualTo(new RaftFailure.NotLeader("a:1"));
-        assertThat(Failures.ofProposal(new Status(RaftError.EPERM, "expected_term=3 doesn't match current_term=4"),
-                null))
+        assertThat(Failures.ofProposal(
+                        new Status(RaftError.EPERM, "expected_term=3 doesn't match current_term=4"), null))
                 .isEqualTo(new RaftFailure.NotLeader(null));
         assertThat(Failures.ofProposal(new Status(RaftError.EPERM, "Leader stepped down"), "a:1"))
                 .isInstanceOf(RaftFailure.OutcomeUnknown.class);
@@ -64,13 +64,19 @@ final class GuardsTest {
             assertThat(watchdog.check(tick, 10, 10, 10, false)).as("idle").isNull();
         }
         for (long tick = 20; tick < 40; tick++) {
-            assertThat(watchdog.check(tick, 1_000, tick, tick, false)).as("slow progress").isNull();
+            assertThat(watchdog.check(tick, 1_000, tick, tick, false))
+                    .as("slow progress")
+                    .isNull();
         }
         for (long tick = 40; tick < 60; tick++) {
-            assertThat(watchdog.check(tick, 1_000, 39, tick, false)).as("a range that takes long").isNull();
+            assertThat(watchdog.check(tick, 1_000, 39, tick, false))
+                    .as("a range that takes long")
+                    .isNull();
         }
         assertThat(watchdog.check(62, 1_000, 39, 59, false)).isNull();
-        assertThat(watchdog.check(63, 1_000, 39, 59, false)).contains("applied 39").contains("committed 1000");
+        assertThat(watchdog.check(63, 1_000, 39, 59, false))
+                .contains("applied 39")
+                .contains("committed 1000");
     }
 
     @Test
@@ -81,7 +87,9 @@ final class GuardsTest {
             CompletableFuture<Outcome> poisoned = TestCluster.propose(member.group(), -1);
             await().atMost(TIMEOUT).until(() -> member.machine.failure.get() != null);
             assertThat(member.machine.failure.get()).hasMessageContaining("poisoned");
-            assertThat(TestCluster.propose(member.group(), 2).get(30, TimeUnit.SECONDS).failure())
+            assertThat(TestCluster.propose(member.group(), 2)
+                            .get(30, TimeUnit.SECONDS)
+                            .failure())
                     .isInstanceOf(RaftFailure.Closed.class);
             assertThat(member.machine.values()).containsExactly(1L);
             // The proposal was passed to the state machine, so the group no longer completes it.
@@ -92,8 +100,7 @@ final class GuardsTest {
     @Test
     void writes_are_refused_while_the_disk_is_nearly_full_and_reads_go_on() throws Exception {
         var min = new AtomicLong(1);
-        try (var cluster = new TestCluster(
-                root, "full", 1, c -> c.withLimits(RaftLimits.of(4_096, min.get())))) {
+        try (var cluster = new TestCluster(root, "full", 1, c -> c.withLimits(RaftLimits.of(4_096, min.get())))) {
             Member member = cluster.members.getFirst();
             member.restart();
             cluster.write(1);
@@ -101,11 +108,16 @@ final class GuardsTest {
             min.set(Long.MAX_VALUE / 2);
             member.restart();
             cluster.leader();
-            await().atMost(TIMEOUT).until(() ->
-                    TestCluster.propose(member.group(), 2).get(30,
-                            TimeUnit.SECONDS).failure() instanceof RaftFailure.Closed(String why)
+            await().atMost(TIMEOUT)
+                    .until(() -> TestCluster.propose(member.group(), 2)
+                                            .get(30, TimeUnit.SECONDS)
+                                            .failure()
+                                    instanceof RaftFailure.Closed(String why)
                             && why.contains("disk full"));
-            assertThat(TestCluster.read(member.group()).get(30, TimeUnit.SECONDS).failure()).isNull();
+            assertThat(TestCluster.read(member.group())
+                            .get(30, TimeUnit.SECONDS)
+                            .failure())
+                    .isNull();
             assertThat(member.machine.failure.get()).isNull();
         }
     }
@@ -167,7 +179,9 @@ final class GuardsTest {
                     continue;
                 }
                 if (value % 4 == 0) {
-                    leader.group().transferLeadership(cluster.follower().address).get(30, TimeUnit.SECONDS);
+                    leader.group()
+                            .transferLeadership(cluster.follower().address)
+                            .get(30, TimeUnit.SECONDS);
                 }
                 for (Member member : cluster.members) {
                     long expected = value;
@@ -213,13 +227,17 @@ final class GuardsTest {
         try (var cluster = TestCluster.started(root, "threads", 3)) {
             cluster.write(1);
         }
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(threads().stream()
-                        .filter(t -> !before.contains(t))
-                        .map(Thread::getName)
-                        .collect(Collectors.toSet()))
-                .as("threads")
-                .noneMatch(name -> name.startsWith("raft-") || name.contains("Disruptor") || name.contains("Timer")
-                        || name.startsWith("JRaft-Node") || name.contains("ReadOnlyService")
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(threads().stream()
+                                .filter(t -> !before.contains(t))
+                                .map(Thread::getName)
+                                .collect(Collectors.toSet()))
+                        .as("threads")
+                        .noneMatch(name -> name.startsWith("raft-")
+                                || name.contains("Disruptor")
+                                || name.contains("Timer")
+                                || name.startsWith("JRaft-Node")
+                                || name.contains("ReadOnlyService")
                                 || name.contains("-send")));
     }
 

@@ -40,14 +40,22 @@ final class JRaftGroupTest {
     @Test
     void the_status_knows_entries_without_data_as_applied_and_the_size_of_the_log() throws Exception {
         for (String store : List.of("segments", "rocksdb")) {
-            UnaryOperator<RaftConfig> stored = c -> new RaftConfig(c.group(), c.directory(), c.self(), c.initialPeers(),
-                    c.elections(), new RaftConfig.Log(store, () -> true, 1 << 20), c.limits());
+            UnaryOperator<RaftConfig> stored = c -> new RaftConfig(
+                    c.group(),
+                    c.directory(),
+                    c.self(),
+                    c.initialPeers(),
+                    c.elections(),
+                    new RaftConfig.Log(store, () -> true, 1 << 20),
+                    c.limits());
             try (var cluster = new TestCluster(root.resolve(store), store, 1, stored)) {
                 cluster.members.forEach(Member::restart);
                 RaftGroup group = cluster.leader().group();
                 // Bootstrap has logged a configuration entry, and no entry for the state machine.
-                await().atMost(TIMEOUT).until(() -> group.status().lastIndex() > 0
-                        && group.status().appliedIndex() == group.status().lastIndex());
+                await().atMost(TIMEOUT)
+                        .until(() -> group.status().lastIndex() > 0
+                                && group.status().appliedIndex()
+                                        == group.status().lastIndex());
                 long before = group.status().logBytes();
                 for (int i = 0; i < 100; i++) {
                     cluster.write(i);
@@ -84,8 +92,11 @@ final class JRaftGroupTest {
         try (var cluster = TestCluster.calm(root, "formats", 3)) {
             Member leader = cluster.leader();
             // A slow member counts as unresponsive, so retry.
-            await().atMost(TIMEOUT).until(() -> leader.group().memberFormats().get(30, TimeUnit.SECONDS)
-                    .equals(new MemberFormats(1, true)));
+            await().atMost(TIMEOUT)
+                    .until(() -> leader.group()
+                            .memberFormats()
+                            .get(30, TimeUnit.SECONDS)
+                            .equals(new MemberFormats(1, true)));
             cluster.follower().close();
             assertThat(leader.group().memberFormats().get(30, TimeUnit.SECONDS)).isEqualTo(new MemberFormats(1, false));
         }

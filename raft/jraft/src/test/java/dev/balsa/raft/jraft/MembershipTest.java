@@ -36,9 +36,11 @@ final class MembershipTest {
             a.restart();
             b.restart();
             // Two of three are a quorum, but the third may hold the data of an existing group.
-            await().during(Duration.ofMillis(1_500)).atMost(TIMEOUT).until(() -> a.group().node() == null
-                    && b.group().node() == null
-                    && a.group().status().role().equals("waiting"));
+            await().during(Duration.ofMillis(1_500))
+                    .atMost(TIMEOUT)
+                    .until(() -> a.group().node() == null
+                            && b.group().node() == null
+                            && a.group().status().role().equals("waiting"));
             cluster.members.get(2).restart();
             cluster.write(1);
         }
@@ -65,9 +67,13 @@ final class MembershipTest {
             Member dead = cluster.leader();
             dead.close();
             cluster.write(2);
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.leader().group().status().followers())
-                    .hasSize(2).filteredOn(follower -> !follower.alive()).extracting(GroupStatus.Follower::peer)
-                    .containsExactly(dead.address));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(cluster.leader().group().status().followers())
+                                    .hasSize(2)
+                                    .filteredOn(follower -> !follower.alive())
+                                    .extracting(GroupStatus.Follower::peer)
+                                    .containsExactly(dead.address));
         }
     }
 
@@ -76,7 +82,8 @@ final class MembershipTest {
         try (var cluster = TestCluster.started(root, "wiped", 3)) {
             cluster.write(1);
             Member leader = cluster.leader();
-            List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
+            List<Member> others =
+                    cluster.members.stream().filter(m -> m != leader).toList();
             Member wiped = others.get(0);
             Member behind = others.get(1);
             // The entry is on the leader and on the member that will lose it.
@@ -89,8 +96,10 @@ final class MembershipTest {
             wiped.restart();
             behind.restart();
             // Two of three are up: with the wiped one's vote they would elect a leader that never saw entry 2.
-            await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).until(() -> !behind.group().leadership().isLeader()
-                    && wiped.group().node() == null);
+            await().during(Duration.ofSeconds(3))
+                    .atMost(TIMEOUT)
+                    .until(() -> !behind.group().leadership().isLeader()
+                            && wiped.group().node() == null);
             leader.restart();
             behind.awaitValue(2);
             // The leader removes the wiped member and adds it again automatically.
@@ -107,7 +116,10 @@ final class MembershipTest {
             Member wiped = cluster.follower();
             wiped.loseData();
             cluster.remove(wiped);
-            Member next = cluster.members.stream().filter(m -> m != before && m != wiped).findFirst().orElseThrow();
+            Member next = cluster.members.stream()
+                    .filter(m -> m != before && m != wiped)
+                    .findFirst()
+                    .orElseThrow();
             TestCluster.handOver(before, next);
             wiped.restart();
             cluster.awaitMember(wiped);
@@ -126,7 +138,8 @@ final class MembershipTest {
             Member wiped = cluster.follower();
             wiped.loseData();
             cluster.remove(wiped);
-            List<Member> others = cluster.members.stream().filter(m -> m != wiped).toList();
+            List<Member> others =
+                    cluster.members.stream().filter(m -> m != wiped).toList();
             others.forEach(Member::close);
             wiped.restart();
             // This is the only step that the leader completes before it fails.
@@ -199,7 +212,9 @@ final class MembershipTest {
             member.close();
             Path votes = member.directory.resolve("votes").resolve("votes");
             SnapshotTest.flip(votes, 15);
-            assertThatThrownBy(member::restart).hasMessageContaining(votes.toString()).hasMessageContaining("checksum");
+            assertThatThrownBy(member::restart)
+                    .hasMessageContaining(votes.toString())
+                    .hasMessageContaining("checksum");
         }
     }
 
@@ -212,7 +227,8 @@ final class MembershipTest {
             Member member = cluster.leader();
             member.close();
             damage(member.directory.resolve("log"), MARK + 25);
-            assertThatThrownBy(member::restart).hasMessageContaining(member.directory.resolve("log").toString());
+            assertThatThrownBy(member::restart)
+                    .hasMessageContaining(member.directory.resolve("log").toString());
         }
     }
 
@@ -281,8 +297,11 @@ final class MembershipTest {
             Member target = cluster.follower();
             TestCluster.handOver(before, target);
             await().atMost(TIMEOUT).until(() -> target.group().leadership().isLeader());
-            assertThat(before.machine.stops()).isPositive().isEqualTo(before.machine.leaderTerms().size());
-            assertThat(before.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS)).isFalse();
+            assertThat(before.machine.stops())
+                    .isPositive()
+                    .isEqualTo(before.machine.leaderTerms().size());
+            assertThat(before.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS))
+                    .isFalse();
         }
     }
 
@@ -293,7 +312,8 @@ final class MembershipTest {
             Member leader = cluster.leader();
             Member dead = cluster.follower();
             dead.close();
-            assertThat(leader.group().transferLeadership(dead.address).get(30, TimeUnit.SECONDS)).isFalse();
+            assertThat(leader.group().transferLeadership(dead.address).get(30, TimeUnit.SECONDS))
+                    .isFalse();
             cluster.write(2);
         }
     }
@@ -310,7 +330,8 @@ final class MembershipTest {
                     var _ = TestCluster.propose(leader.group(), i);
                 }
                 cluster.write(2);
-                assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS)).isFalse();
+                assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS))
+                        .isFalse();
                 cluster.write(3);
             }
             await().atMost(TIMEOUT).until(() -> held.values().size() > 400);
@@ -326,7 +347,8 @@ final class MembershipTest {
             Member leader = cluster.leader();
             Member target = cluster.follower();
             target.machine.behind = true;
-            assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS)).isFalse();
+            assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS))
+                    .isFalse();
             target.machine.behind = false;
             TestCluster.handOver(leader, target);
         }
@@ -352,8 +374,8 @@ final class MembershipTest {
             var write = TestCluster.propose(leader.group(), 2);
             var read = TestCluster.read(leader.group());
             assertThat(read.get(30, TimeUnit.SECONDS).failure()).isNotNull();
-            assertThat(write.get(30, TimeUnit.SECONDS).failure()).isInstanceOfAny(
-                    RaftFailure.OutcomeUnknown.class, RaftFailure.NotLeader.class);
+            assertThat(write.get(30, TimeUnit.SECONDS).failure())
+                    .isInstanceOfAny(RaftFailure.OutcomeUnknown.class, RaftFailure.NotLeader.class);
         }
     }
 }

@@ -132,8 +132,9 @@ final class MovedMembersTest {
             next.set(position, "127.0.0.1:1");
             cluster.ids = Map.of(next.get(0), "a", next.get(1), "b", next.get(2), "c");
             moving.start(next);
-            await().atMost(TIMEOUT).untilAsserted(
-                    () -> assertThat(moving.group().leadership().leader()).isEqualTo("127.0.0.1:1"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(moving.group().leadership().leader()).isEqualTo("127.0.0.1:1"));
             cluster.write(2);
             moving.awaitValue(2);
         }
@@ -150,10 +151,11 @@ final class MovedMembersTest {
             cluster.members.get(2).start(first);
             cluster.members.get(3).start(second);
             for (Member member : cluster.members) {
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(member.group().status().problem())
-                        .contains("cannot bootstrap")
-                        .contains(String.join(" ", first))
-                        .contains(String.join(" ", second)));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(member.group().status().problem())
+                                .contains("cannot bootstrap")
+                                .contains(String.join(" ", first))
+                                .contains(String.join(" ", second)));
                 assertThat(member.group().node()).isNull();
             }
             // With the configuration corrected, the group is bootstrapped.

@@ -77,13 +77,19 @@ final class RaftBenchmark {
         int seconds = Integer.parseInt(arguments[4]);
         int window = Integer.parseInt(arguments[5]);
         int entryBytes = Integer.parseInt(arguments[6]);
-        try (var host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Endpoints.parse(self).getPort()))) {
+        try (var host = new JRaftHost(
+                new JRaftHost.Listen("127.0.0.1", Endpoints.parse(self).getPort()))) {
             RaftGroup first = null;
             var machine = new Counting();
             for (int i = 0; i < groupCount; i++) {
                 var config = new RaftConfig(
-                        "g" + i, Path.of(arguments[2], "g" + i), self, peers, new RaftConfig.Elections(300, 150),
-                        new RaftConfig.Log(arguments[7], () -> true, 128L << 20), RaftLimits.of(8_192, 64L << 20));
+                        "g" + i,
+                        Path.of(arguments[2], "g" + i),
+                        self,
+                        peers,
+                        new RaftConfig.Elections(300, 150),
+                        new RaftConfig.Log(arguments[7], () -> true, 128L << 20),
+                        RaftLimits.of(8_192, 64L << 20));
                 RaftGroup group = host.start(config, i == 0 ? machine : new Counting());
                 first = first == null ? group : first;
             }
@@ -97,14 +103,16 @@ final class RaftBenchmark {
         Map<Long, Long> before = threadCpu();
         long cpu = cpuMicros();
         TimeUnit.SECONDS.sleep(seconds);
-        System.out.printf("idle: %.2f %% of a core, %d threads%n",
-                (cpuMicros() - cpu) / 1e4 / seconds, ManagementFactory.getThreadMXBean().getThreadCount());
+        System.out.printf(
+                "idle: %.2f %% of a core, %d threads%n",
+                (cpuMicros() - cpu) / 1e4 / seconds,
+                ManagementFactory.getThreadMXBean().getThreadCount());
         threadCpu().entrySet().stream()
                 .map(t -> Map.entry(t.getKey(), t.getValue() - before.getOrDefault(t.getKey(), 0L)))
                 .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
                 .limit(8)
-                .forEach(t -> System.out.printf("  %.2f %% %s%n", t.getValue() / 1e7 / seconds,
-                        threadName(t.getKey())));
+                .forEach(
+                        t -> System.out.printf("  %.2f %% %s%n", t.getValue() / 1e7 / seconds, threadName(t.getKey())));
         boolean leads = group != null && group.leadership().isLeader();
         var permits = new Semaphore(window);
         ByteBuffer entry = ByteBuffer.allocate(entryBytes);
@@ -121,7 +129,8 @@ final class RaftBenchmark {
                 }
             }
             long count = machine.applied.get() - applied;
-            System.out.printf("%s: %d entries/s, %.1f us CPU an entry here%n",
+            System.out.printf(
+                    "%s: %d entries/s, %.1f us CPU an entry here%n",
                     leads ? "leader" : "follower", count / seconds, (cpuMicros() - cpu) / (double) Math.max(1, count));
         }
         TimeUnit.SECONDS.sleep(3);

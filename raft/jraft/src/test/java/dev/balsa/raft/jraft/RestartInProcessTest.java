@@ -26,9 +26,10 @@ final class RestartInProcessTest {
             cluster.write(1);
             TestCluster.Member member = cluster.leader();
             long term = member.group().leadership().term();
-            var request = new LeaseMessage(LeaseMessage.Verb.PROMISE, "promised", member.address, term,
-                    TimeUnit.HOURS.toNanos(1), 0);
-            assertThat(member.group().localReads().leases().answer(request).nanos()).isPositive();
+            var request = new LeaseMessage(
+                    LeaseMessage.Verb.PROMISE, "promised", member.address, term, TimeUnit.HOURS.toNanos(1), 0);
+            assertThat(member.group().localReads().leases().answer(request).nanos())
+                    .isPositive();
 
             member.close();
             member.restart();
@@ -49,7 +50,8 @@ final class RestartInProcessTest {
                 survivor.start(List.of(survivor.address), replaying);
             }
 
-            await().atMost(TestCluster.TIMEOUT).until(() -> TestCluster.read(survivor.group()).get().failure() == null);
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> TestCluster.read(survivor.group()).get().failure() == null);
             assertThat(replaying.values()).contains(1L);
         }
     }
@@ -58,10 +60,16 @@ final class RestartInProcessTest {
     void a_forced_member_serves_no_read_before_it_has_committed_its_log() throws Exception {
         var disk = new AtomicReference<>(CompletableFuture.completedFuture(true));
         Thread opener = Thread.currentThread();
-        var log = new RaftConfig.Log("segments", () -> opener.equals(Thread.currentThread()) || disk.get().join(),
+        var log = new RaftConfig.Log(
+                "segments",
+                () -> opener.equals(Thread.currentThread()) || disk.get().join(),
                 1 << 20);
-        try (var cluster = new TestCluster(root, "forced", 2, c -> new RaftConfig(c.group(), c.directory(), c.self(),
-                c.initialPeers(), c.elections(), log, c.limits()))) {
+        try (var cluster = new TestCluster(
+                root,
+                "forced",
+                2,
+                c -> new RaftConfig(
+                        c.group(), c.directory(), c.self(), c.initialPeers(), c.elections(), log, c.limits()))) {
             cluster.members.forEach(TestCluster.Member::restart);
             cluster.write(1);
             TestCluster.Member survivor = cluster.leader();
@@ -71,13 +79,15 @@ final class RestartInProcessTest {
             try {
                 survivor.restart();
                 await().atMost(TestCluster.TIMEOUT)
-                        .until(() -> Objects.requireNonNull(survivor.group().node()).isLeader(false));
+                        .until(() ->
+                                Objects.requireNonNull(survivor.group().node()).isLeader(false));
 
                 assertThat(TestCluster.read(survivor.group()).get().failure()).isNotNull();
             } finally {
                 disk.get().complete(true);
             }
-            await().atMost(TestCluster.TIMEOUT).until(() -> TestCluster.read(survivor.group()).get().failure() == null);
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> TestCluster.read(survivor.group()).get().failure() == null);
             assertThat(survivor.machine.values()).contains(1L);
         }
     }

@@ -36,7 +36,8 @@ final class SharedLogTest {
     @TempDir
     Path root;
 
-    private final List<String> addresses = Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(3).toList();
+    private final List<String> addresses =
+            Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(3).toList();
 
     private final class Host implements AutoCloseable {
         final JRaftHost host;
@@ -45,14 +46,24 @@ final class SharedLogTest {
 
         Host(String address) {
             Path directory = root.resolve(address.substring(address.indexOf(':') + 1));
-            host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Endpoints.parse(address).getPort()));
+            host = new JRaftHost(
+                    new JRaftHost.Listen("127.0.0.1", Endpoints.parse(address).getPort()));
             host.shareLog(directory);
             for (String name : GROUPS) {
                 var machine = new ListMachine();
                 machines.put(name, machine);
-                groups.put(name, host.start(new RaftConfig(name, directory.resolve(name), address, addresses,
-                        new RaftConfig.Elections(500, 200), new RaftConfig.Log("segments", () -> true, 64L << 20),
-                        RaftLimits.of(4_096, 1)), machine));
+                groups.put(
+                        name,
+                        host.start(
+                                new RaftConfig(
+                                        name,
+                                        directory.resolve(name),
+                                        address,
+                                        addresses,
+                                        new RaftConfig.Elections(500, 200),
+                                        new RaftConfig.Log("segments", () -> true, 64L << 20),
+                                        RaftLimits.of(4_096, 1)),
+                                machine));
             }
         }
 
@@ -66,15 +77,24 @@ final class SharedLogTest {
     private List<Host> start() {
         List<Host> hosts = addresses.stream().map(Host::new).toList();
         GROUPS.forEach(name -> leader(hosts, name));
-        hosts.forEach(host -> host.groups.values().forEach(group ->
-                Objects.requireNonNull(((JRaftGroup) group).node()).getOptions().setElectionTimeoutMs(CALM_MILLIS)));
+        hosts.forEach(host -> host.groups
+                .values()
+                .forEach(group -> Objects.requireNonNull(((JRaftGroup) group).node())
+                        .getOptions()
+                        .setElectionTimeoutMs(CALM_MILLIS)));
         return hosts;
     }
 
     private static RaftGroup leader(List<Host> hosts, String name) {
-        return await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> hosts.stream()
-                .map(host -> host.groups.get(name))
-                .filter(group -> group.leadership().isLeader()).findFirst().orElse(null), group -> group != null);
+        return await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> hosts.stream()
+                                .map(host -> host.groups.get(name))
+                                .filter(group -> group.leadership().isLeader())
+                                .findFirst()
+                                .orElse(null),
+                        group -> group != null);
     }
 
     @Test
@@ -94,8 +114,10 @@ final class SharedLogTest {
         awaitAll(hosts);
         hosts.forEach(Host::close);
         try (Stream<Path> files = Files.walk(root)) {
-            assertThat(files.filter(file -> file.toString().contains("/journal/") && file.toString().endsWith(".log")))
-                    .as("they were synced at once").isNotEmpty();
+            assertThat(files.filter(file -> file.toString().contains("/journal/")
+                            && file.toString().endsWith(".log")))
+                    .as("they were synced at once")
+                    .isNotEmpty();
         }
         List<Host> again = start();
         awaitAll(again);
@@ -105,8 +127,8 @@ final class SharedLogTest {
     private static void awaitAll(List<Host> hosts) {
         List<Long> expected = LongStream.range(0, (long) WAVES * WAVE).boxed().toList();
         for (Host host : hosts) {
-            host.machines.forEach((name, machine) -> await().atMost(TIMEOUT).untilAsserted(
-                    () -> assertThat(machine.values()).as(name).isEqualTo(expected)));
+            host.machines.forEach((name, machine) -> await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(machine.values()).as(name).isEqualTo(expected)));
         }
     }
 }

@@ -97,8 +97,9 @@ final class SnapshotTest {
     /** Does what JRaft does when a follower rejects entries. Returns whether a transfer was running. */
     private static boolean rejectEntriesDuringTransfer(JRaftGroup leader) {
         try {
-            var replicators = (ReplicatorGroup) tryToReadFieldValue(NodeImpl.class.getDeclaredField("replicatorGroup"),
-                    leader.node()).get();
+            var replicators = (ReplicatorGroup)
+                    tryToReadFieldValue(NodeImpl.class.getDeclaredField("replicatorGroup"), leader.node())
+                            .get();
             for (ThreadId id : Objects.requireNonNull(replicators).listReplicators()) {
                 if (id.toString().contains("state=Snapshot")) {
                     Object replicator = id.lock();
@@ -238,7 +239,9 @@ final class SnapshotTest {
 
     static Path find(Path directory, String name) throws IOException {
         try (var files = Files.walk(directory)) {
-            return files.filter(file -> file.getFileName().toString().equals(name)).findFirst().orElseThrow();
+            return files.filter(file -> file.getFileName().toString().equals(name))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

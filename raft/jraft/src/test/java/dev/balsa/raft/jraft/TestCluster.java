@@ -43,8 +43,12 @@ final class TestCluster implements AutoCloseable {
         String address;
         int port;
         ListMachine machine = new ListMachine();
-        @Nullable JRaftHost host;
-        @Nullable JRaftGroup group;
+
+        @Nullable
+        JRaftHost host;
+
+        @Nullable
+        JRaftGroup group;
 
         Member(int number, int port) {
             this.directory = root.resolve("member" + number);
@@ -140,7 +144,9 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits for a leader, then raises the election timeout of the open members. */
     TestCluster calm() {
-        await().atMost(TIMEOUT).until(() -> members.stream().allMatch(m -> m.isOpen() && m.group().node() != null));
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        members.stream().allMatch(m -> m.isOpen() && m.group().node() != null));
         Member leader;
         do {
             leader = leader();
@@ -178,8 +184,13 @@ final class TestCluster implements AutoCloseable {
 
     private RaftConfig config(Member member, List<String> initial) {
         return new RaftConfig(
-                name, member.directory, member.address, initial, new RaftConfig.Elections(ELECTION_MILLIS, 200),
-                new RaftConfig.Log(STORE, () -> true, 64L << 20), RaftLimits.of(4_096, 1));
+                name,
+                member.directory,
+                member.address,
+                initial,
+                new RaftConfig.Elections(ELECTION_MILLIS, 200),
+                new RaftConfig.Log(STORE, () -> true, 64L << 20),
+                RaftLimits.of(4_096, 1));
     }
 
     List<String> addresses() {
@@ -207,7 +218,10 @@ final class TestCluster implements AutoCloseable {
 
     Member follower() {
         Member leader = leader();
-        return members.stream().filter(m -> m.isOpen() && m != leader).findFirst().orElseThrow();
+        return members.stream()
+                .filter(m -> m.isOpen() && m != leader)
+                .findFirst()
+                .orElseThrow();
     }
 
     static CompletableFuture<Outcome> propose(RaftGroup group, long value) {
@@ -235,22 +249,30 @@ final class TestCluster implements AutoCloseable {
         await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> propose(leader().group(), value).get(30, TimeUnit.SECONDS).failure() == null);
+                .until(() -> propose(leader().group(), value)
+                                .get(30, TimeUnit.SECONDS)
+                                .failure()
+                        == null);
     }
 
     /** Transfers leadership, and retries while the target has not applied the log in time. */
     static void handOver(Member from, Member to) {
-        await().atMost(TIMEOUT).until(() -> from.group().transferLeadership(to.address).get(30, TimeUnit.SECONDS));
+        await().atMost(TIMEOUT)
+                .until(() -> from.group().transferLeadership(to.address).get(30, TimeUnit.SECONDS));
     }
 
     /** Transfers leadership to the member, from whichever leader is elected in the meantime. */
     void handOverTo(Member next) {
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
-            if (!next.group().leadership().isLeader()) {
-                var _ = leader().group().transferLeadership(next.address).get(30, TimeUnit.SECONDS);
-            }
-            return next.group().leadership().isLeader();
-        });
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(ExecutionException.class)
+                .until(() -> {
+                    if (!next.group().leadership().isLeader()) {
+                        var _ = leader().group()
+                                .transferLeadership(next.address)
+                                .get(30, TimeUnit.SECONDS);
+                    }
+                    return next.group().leadership().isLeader();
+                });
     }
 
     /** Makes the current leader remove a member once no other change is in progress. */
@@ -276,8 +298,11 @@ final class TestCluster implements AutoCloseable {
         await().atMost(TIMEOUT).until(() -> {
             RaftGroup group = leader().group();
             long last = group.status().lastIndex();
-            return group.peers().contains(member.address) && members.stream().filter(Member::isOpen).allMatch(
-                    m -> m.group().status().lastIndex() == last && m.group().status().appliedIndex() == last);
+            return group.peers().contains(member.address)
+                    && members.stream()
+                            .filter(Member::isOpen)
+                            .allMatch(m -> m.group().status().lastIndex() == last
+                                    && m.group().status().appliedIndex() == last);
         });
     }
 

@@ -43,9 +43,8 @@ final class BatchWriter {
         for (int i = 0, count = batch.count(); i < count; i++) {
             int length = batch.payload(i).remaining();
             if (batch.index(i) != first + i || length > RecordFormat.LENGTH_MAX) {
-                throw new IllegalArgumentException(
-                        "non-consecutive or oversized entry " + batch.index(i) + " of " + length + " bytes at " + i
-                                + " of a batch from " + first);
+                throw new IllegalArgumentException("non-consecutive or oversized entry " + batch.index(i) + " of "
+                        + length + " bytes at " + i + " of a batch from " + first);
             }
             bytes += RecordFormat.bytes(length);
         }

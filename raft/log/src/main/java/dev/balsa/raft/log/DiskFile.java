@@ -47,9 +47,8 @@ final class DiskFile implements LogFile {
     /** @param syncs opens the file's sync handle; called once the file exists */
     DiskFile(Path path, boolean writable, DiskSync.Opener syncs) throws IOException {
         this.path = path;
-        this.options = writable
-                ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : Set.of(StandardOpenOption.READ);
+        this.options =
+                writable ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE) : Set.of(StandardOpenOption.READ);
         this.channel = writable
                 ? FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE)
                 : FileChannel.open(path, options);

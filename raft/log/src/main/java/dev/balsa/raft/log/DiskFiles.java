@@ -29,7 +29,12 @@ final class DiskFiles implements LogFiles {
     private final @Nullable FileChannel lock;
     /** A single thread, which exists only while there are files to delete. */
     private final ThreadPoolExecutor discards = new ThreadPoolExecutor(
-            1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("balsa-log-discard").factory());
+            1,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("balsa-log-discard").factory());
 
     private DiskFiles(Path directory, @Nullable FileChannel lock) {
         this.directory = directory;

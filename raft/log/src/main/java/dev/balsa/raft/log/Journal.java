@@ -38,7 +38,8 @@ public final class Journal implements Closeable {
     /** Access to the journal's own files and to the logs that it covers. */
     interface Logs {
         /** Opens the log of that name, which must not be open elsewhere; returns null if it no longer exists. */
-        @Nullable SegmentLog open(String name) throws IOException;
+        @Nullable
+        SegmentLog open(String name) throws IOException;
 
         boolean haveJournal() throws IOException;
 
@@ -51,6 +52,7 @@ public final class Journal implements Closeable {
     private final Map<String, Part> parts = new HashMap<>();
     /** Logs that have entries from an earlier process in the journal, and that have not been opened yet. */
     private final Set<String> left = new HashSet<>();
+
     private final Set<String> opening = new HashSet<>();
 
     private final JournalRound round = new JournalRound(ROUND_BYTES_MAX);
@@ -60,6 +62,7 @@ public final class Journal implements Closeable {
     private volatile boolean settling;
     /** The time of the last failed checkpoint; 0 if the last one succeeded. */
     private volatile long failedNanos;
+
     private volatile long bytesDue;
 
     Journal(Logs logs, long bytesMax) throws IOException {
@@ -234,7 +237,9 @@ public final class Journal implements Closeable {
     public long due() {
         SegmentLog journal = rounds;
         long length = bytes.get();
-        if (journal == null || settling || length < bytesMax
+        if (journal == null
+                || settling
+                || length < bytesMax
                 || failedNanos != 0 && System.nanoTime() - failedNanos < RETRY_NANOS) {
             return 0;
         }

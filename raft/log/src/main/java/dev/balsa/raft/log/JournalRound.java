@@ -71,8 +71,11 @@ final class JournalRound implements EntryBatch {
         /** @throws LogDamagedException if there is a gap between the log and this entry */
         void requireIndex(long next) throws LogDamagedException {
             if (entry().index() != next) {
-                throw new LogDamagedException(entry().file(), entry().offset(), next, "expected this entry of " + name()
-                        + ", found entry " + entry().index());
+                throw new LogDamagedException(
+                        entry().file(),
+                        entry().offset(),
+                        next,
+                        "expected this entry of " + name() + ", found entry " + entry().index());
             }
         }
 
@@ -139,7 +142,10 @@ final class JournalRound implements EntryBatch {
             bytes.get(name);
             byte[] payload = new byte[length];
             bytes.get(payload);
-            found.add(new Found(new String(name, StandardCharsets.UTF_8), id, epoch,
+            found.add(new Found(
+                    new String(name, StandardCharsets.UTF_8),
+                    id,
+                    epoch,
                     new LogRecord(index, term, type, payload, marked, mark, round.file(), round.offset())));
         }
         return found;

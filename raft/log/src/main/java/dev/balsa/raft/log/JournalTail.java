@@ -30,7 +30,8 @@ final class JournalTail implements Closeable {
     }
 
     /** Returns the next entry that the log lacks, or null if there is none. */
-    @Nullable LogRecord next() throws IOException {
+    @Nullable
+    LogRecord next() throws IOException {
         if (!meta.journalled()) {
             return null;
         }

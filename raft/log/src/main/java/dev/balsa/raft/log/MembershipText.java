@@ -30,7 +30,10 @@ public record MembershipText(
         List<List<String>> lists = List.of(peers, learners, oldPeers, oldLearners);
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < WORDS.size(); i++) {
-            text.append(WORDS.get(i)).append(' ').append(String.join(",", lists.get(i))).append('\n');
+            text.append(WORDS.get(i))
+                    .append(' ')
+                    .append(String.join(",", lists.get(i)))
+                    .append('\n');
         }
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }

@@ -44,7 +44,11 @@ record SegmentHeader(long logId, long salt, long firstIndex) {
 
     void write(LogFile file) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        buffer.putLong(0, MAGIC).putInt(8, VERSION).putLong(16, logId).putLong(24, salt).putLong(32, firstIndex);
+        buffer.putLong(0, MAGIC)
+                .putInt(8, VERSION)
+                .putLong(16, logId)
+                .putLong(24, salt)
+                .putLong(32, firstIndex);
         buffer.putInt(12, checksum(buffer));
         buffer.clear();
         file.write(buffer, 0);

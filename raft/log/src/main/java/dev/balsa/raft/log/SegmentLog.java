@@ -75,6 +75,7 @@ public final class SegmentLog implements Closeable {
     private volatile boolean closed;
     /** The log's tail may still exist only in the journal, so closing must not mark the log as complete. */
     private volatile boolean awaitsJournal;
+
     private volatile LongConsumer onSync = nanos -> {};
 
     private SegmentLog(LogFiles files, SegmentLogConfig config, LogRecovery.Opened opened) {
@@ -386,8 +387,7 @@ public final class SegmentLog implements Closeable {
             boolean intact = window.probe(offset);
             if (!intact || window.index() != index) {
                 String found = intact ? "found entry " + window.index() : window.fault();
-                throw new LogDamagedException(
-                        segment.path(), offset, index, "expected a synced record, " + found);
+                throw new LogDamagedException(segment.path(), offset, index, "expected a synced record, " + found);
             }
             return window.record(segment.path());
         } finally {

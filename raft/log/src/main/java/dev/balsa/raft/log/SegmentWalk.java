@@ -74,9 +74,8 @@ final class SegmentWalk {
         long candidate = window.nextCandidate(next);
         while (candidate >= 0) {
             if (window.probe(candidate) && window.syncedBefore() >= expected) {
-                throw damage(
-                        "expected a record that was synced before entry " + window.index() + " at offset " + candidate
-                        + " was written, " + fault);
+                throw damage("expected a record that was synced before entry " + window.index() + " at offset "
+                        + candidate + " was written, " + fault);
             }
             tornEnd = candidate + RecordFormat.HEADER_BYTES;
             candidate = window.nextCandidate(candidate + RecordFormat.ALIGNMENT_BYTES);

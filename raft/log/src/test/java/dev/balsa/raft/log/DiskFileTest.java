@@ -23,7 +23,9 @@ final class DiskFileTest {
     void an_fsync_that_failed_is_final() throws IOException {
         // The kernel marks the pages clean after the first failure, so later calls report success.
         for (IOException first : List.of(
-                new IOException("Input/output error"), new ClosedByInterruptException(), new ClosedChannelException())) {
+                new IOException("Input/output error"),
+                new ClosedByInterruptException(),
+                new ClosedChannelException())) {
             Queue<IOException> failures = new ArrayDeque<>(List.of(first));
             DiskSync sync = new DiskSync(
                     () -> {
@@ -53,7 +55,9 @@ final class DiskFileTest {
             file.read(read, 0);
             assertThat(read.array()).containsExactly(1, 2, 3);
         } finally {
-            assertThat(Thread.interrupted()).as("kept for whoever it was meant for").isTrue();
+            assertThat(Thread.interrupted())
+                    .as("kept for whoever it was meant for")
+                    .isTrue();
         }
     }
 }

@@ -30,7 +30,10 @@ final class JournalCrashTest {
     private static final class Store {
         final String name;
         MemoryDisk disk;
-        @Nullable SegmentLog log;
+
+        @Nullable
+        SegmentLog log;
+
         Journal.@Nullable Part part;
         long first = 1;
         List<TestBatch.Entry> entries = new ArrayList<>();
@@ -41,7 +44,8 @@ final class JournalCrashTest {
         /** Entries in flight at the crash; any prefix of them may have survived. */
         List<TestBatch.Entry> going = List.of();
         /** Applies the result of a truncation in progress. */
-        @Nullable Runnable cutting;
+        @Nullable
+        Runnable cutting;
 
         Store(String name, MemoryDisk disk) {
             this.name = name;
@@ -72,7 +76,10 @@ final class JournalCrashTest {
         final Random random;
         final Map<String, Store> stores = new HashMap<>();
         MemoryDisk journalDisk;
-        @Nullable Journal journal;
+
+        @Nullable
+        Journal journal;
+
         long term = 1;
 
         History(long seed) {
@@ -104,7 +111,8 @@ final class JournalCrashTest {
 
         void run() throws IOException {
             for (int crash = 0; crash < CRASHES; crash++) {
-                List<MemoryDisk> disks = new ArrayList<>(stores.values().stream().map(store -> store.disk).toList());
+                List<MemoryDisk> disks = new ArrayList<>(
+                        stores.values().stream().map(store -> store.disk).toList());
                 disks.add(journalDisk);
                 MemoryDisk halting = disks.get(random.nextInt(disks.size()));
                 halting.haltAt(halting.steps() + 1 + random.nextInt(80));
@@ -147,8 +155,15 @@ final class JournalCrashTest {
             if (store.cutting != null && !isPossible(store, log, found)) {
                 store.cutting.run();
             }
-            assertThat(isPossible(store, log, found)).as("%s from %s has %s of %s, to %s for sure, on their way %s",
-                    store.name, log.firstIndex(), found.size(), store.entries.size(), store.there, store.going.size())
+            assertThat(isPossible(store, log, found))
+                    .as(
+                            "%s from %s has %s of %s, to %s for sure, on their way %s",
+                            store.name,
+                            log.firstIndex(),
+                            found.size(),
+                            store.entries.size(),
+                            store.there,
+                            store.going.size())
                     .isTrue();
             assertThat(read).isEqualTo(found);
             assertThat(log.syncedIndex()).isEqualTo(log.nextIndex() - 1);
@@ -161,8 +176,8 @@ final class JournalCrashTest {
 
         private List<TestBatch.Entry> read(Store store) throws IOException {
             List<TestBatch.Entry> entries = new ArrayList<>();
-            try (SegmentLogReader reader = SegmentLogReader.open(store.disk,
-                    () -> SegmentLogReader.open(journalDisk, SegmentLogCrashTest.NO_JOURNAL))) {
+            try (SegmentLogReader reader = SegmentLogReader.open(
+                    store.disk, () -> SegmentLogReader.open(journalDisk, SegmentLogCrashTest.NO_JOURNAL))) {
                 for (LogRecord record = reader.next(); record != null; record = reader.next()) {
                     entries.add(TestBatch.Entry.of(record));
                 }
@@ -181,7 +196,8 @@ final class JournalCrashTest {
 
         private void operate() throws IOException {
             Journal in = Objects.requireNonNull(journal);
-            List<Store> open = stores.values().stream().filter(store -> store.log != null).toList();
+            List<Store> open =
+                    stores.values().stream().filter(store -> store.log != null).toList();
             if (open.isEmpty() || random.nextInt(30) == 0) {
                 in.checkpoint(in.due());
                 return;
@@ -233,7 +249,8 @@ final class JournalCrashTest {
             in.write();
             for (Map.Entry<Store, TestBatch> each : batches.entrySet()) {
                 Store store = each.getKey();
-                boolean has = Objects.requireNonNull(store.part).has(each.getValue().entries().getLast().index());
+                boolean has = Objects.requireNonNull(store.part)
+                        .has(each.getValue().entries().getLast().index());
                 if (has) {
                     // From here on the entries count as acknowledged, and must survive a power failure.
                     store.safe = store.next() - 1 + store.going.size();

@@ -90,8 +90,7 @@ final class MemoryDisk implements LogFiles {
         durable.forEach((name, inode) -> next.durable.put(name, copies.computeIfAbsent(inode, Inode::copyAsSeen)));
         for (List<Entry> change : unsynced) {
             next.unsynced.add(change.stream()
-                    .map(e -> new Entry(
-                            e.name, e.to == null ? null : copies.computeIfAbsent(e.to, Inode::copyAsSeen)))
+                    .map(e -> new Entry(e.name, e.to == null ? null : copies.computeIfAbsent(e.to, Inode::copyAsSeen)))
                     .toList());
         }
         return next;
@@ -122,12 +121,11 @@ final class MemoryDisk implements LogFiles {
             for (int from = 0; from < write.bytes.length; ) {
                 int sectorEnd = (write.offset + from) / SECTOR_BYTES * SECTOR_BYTES + SECTOR_BYTES;
                 int to = Math.min(write.bytes.length, sectorEnd - write.offset);
-                boolean survives =
-                        switch (style) {
-                            case 0 -> false;
-                            case 1 -> true;
-                            default -> random.nextBoolean();
-                        };
+                boolean survives = switch (style) {
+                    case 0 -> false;
+                    case 1 -> true;
+                    default -> random.nextBoolean();
+                };
                 if (survives) {
                     bytes = put(bytes, write.offset + from, Arrays.copyOfRange(write.bytes, from, to));
                 }

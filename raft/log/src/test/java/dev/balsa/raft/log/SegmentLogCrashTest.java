@@ -67,7 +67,9 @@ final class SegmentLogCrashTest {
         List<Model> possible = List.of(model);
         long synced;
         long term = 1;
-        @Nullable SegmentLog log;
+
+        @Nullable
+        SegmentLog log;
 
         History(long seed) {
             random = new Random(seed);

@@ -201,7 +201,9 @@ final class SegmentLogDamageTest {
         append(SegmentLog.open(other, CONFIG, listener, new Random(8)::nextLong), 100, 1);
         one.replace(lastSegment(one), other.bytes(lastSegment(other)));
 
-        assertThatThrownBy(() -> open(one)).isInstanceOf(LogDamagedException.class).hasMessageContaining("of log");
+        assertThatThrownBy(() -> open(one))
+                .isInstanceOf(LogDamagedException.class)
+                .hasMessageContaining("of log");
     }
 
     @Test
@@ -227,7 +229,8 @@ final class SegmentLogDamageTest {
             assertThat(afterKill).as("room %d, full %s", room, full).isEqualTo(entries);
             disk.freeSpace(Long.MAX_VALUE);
             entries.addAll(append(log, 290, 2));
-            assertThat(SegmentLogCrashTest.entries(open(disk.afterPowerFailure()))).isEqualTo(entries);
+            assertThat(SegmentLogCrashTest.entries(open(disk.afterPowerFailure())))
+                    .isEqualTo(entries);
         }
     }
 
@@ -260,7 +263,8 @@ final class SegmentLogDamageTest {
         List<TestBatch.Entry> found = SegmentLogCrashTest.entries(open(next));
         assertThat(found).hasSize(4);
         for (int i = 0; i < 20; i++) {
-            assertThat(SegmentLogCrashTest.entries(open(next.afterPowerFailure()))).isEqualTo(found);
+            assertThat(SegmentLogCrashTest.entries(open(next.afterPowerFailure())))
+                    .isEqualTo(found);
         }
     }
 

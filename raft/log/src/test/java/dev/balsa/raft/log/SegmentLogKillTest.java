@@ -44,7 +44,8 @@ final class SegmentLogKillTest {
         Path log = directory.resolve("log");
         for (int round = 0; round < 2; round++) {
             Process writer = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
                             // Keep JVM warnings out of the stream of indexes.
                             "-Xlog:disable",
                             "-Xlog:all=warning:stderr",
@@ -78,7 +79,8 @@ final class SegmentLogKillTest {
             assertThat(last).isGreaterThanOrEqualTo(acknowledged);
             long first = log.firstIndex();
             for (long index = first; index <= last; index++) {
-                String payload = TestBatch.Entry.of(Objects.requireNonNull(log.read(index))).payload();
+                String payload = TestBatch.Entry.of(Objects.requireNonNull(log.read(index)))
+                        .payload();
                 assertThat(payload).startsWith("[" + index + "/1]");
             }
         }

@@ -92,9 +92,13 @@ final class SegmentLogStepTest {
                 State found = goOn(next);
                 if (halted && appends) {
                     assertThat(after.entries.subList(0, found.entries.size())).isEqualTo(found.entries);
-                    assertThat(found.entries).hasSizeGreaterThanOrEqualTo(allowed.getFirst().entries.size());
+                    assertThat(found.entries)
+                            .hasSizeGreaterThanOrEqualTo(
+                                    allowed.getFirst().entries.size());
                 } else {
-                    assertThat(halted ? allowed : List.of(after)).as("step %d", step).contains(found);
+                    assertThat(halted ? allowed : List.of(after))
+                            .as("step %d", step)
+                            .contains(found);
                 }
             }
         }

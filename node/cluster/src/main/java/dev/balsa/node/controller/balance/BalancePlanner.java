@@ -18,12 +18,14 @@ final class BalancePlanner {
      * WORTH_A_LEADER.
      */
     private static final double LEADS_MORE = 1.2;
+
     private static final double WORTH_A_LEADER = 0.2;
     /**
      * The memory difference, as a fraction of the mean, that triggers a swap. Differences below WORTH_A_COPY_BYTES are
      * ignored.
      */
     private static final double KEEPS_MORE = 0.15;
+
     private static final long WORTH_A_COPY_BYTES = 64L << 20;
     /** A group gives up slots if it uses this share of a core and twice the mean of the other groups. */
     private static final double BUSY = 0.7;
@@ -74,7 +76,8 @@ final class BalancePlanner {
     /** Balances leaders by host, because nodes on one host share its processors. */
     private @Nullable Remedy leaders() {
         Map<String, Double> busy = new TreeMap<>();
-        map.nodes().stream().filter(node -> !policy.drained().contains(node.id()))
+        map.nodes().stream()
+                .filter(node -> !policy.drained().contains(node.id()))
                 .forEach(node -> busy.put(node.host(), 0.0));
         loads.values().forEach(load -> busy.merge(host(load.leader()), load.busy(), Double::sum));
         double mean = busy.values().stream().mapToDouble(one -> one).average().orElse(0);
@@ -87,13 +90,17 @@ final class BalancePlanner {
         double gainMax = (most - mean) * GAIN_MIN;
         for (ClusterMap.Group group : map.groups()) {
             Load load = load(group);
-            boolean free = host(load.leader()).equals(busiest) && !policy.leaders().containsKey(group.id());
+            boolean free =
+                    host(load.leader()).equals(busiest) && !policy.leaders().containsKey(group.id());
             for (String node : free ? group.members() : List.<String>of()) {
                 double gain = Math.min(load.busy(), most - busy.getOrDefault(host(node), most) - load.busy());
                 if (gain > gainMax && !policy.drained().contains(node)) {
                     gainMax = gain;
-                    best = new Remedy.Lead("the groups led by " + busiest + " use " + percent(most)
-                            + " of a core, the mean is " + percent(mean), group.id(), node);
+                    best = new Remedy.Lead(
+                            "the groups led by " + busiest + " use " + percent(most) + " of a core, the mean is "
+                                    + percent(mean),
+                            group.id(),
+                            node);
                 }
             }
         }
@@ -112,7 +119,8 @@ final class BalancePlanner {
             return null;
         }
         String full = most(bytes);
-        String other = Collections.min(bytes.entrySet(), Map.Entry.comparingByValue()).getKey();
+        String other =
+                Collections.min(bytes.entrySet(), Map.Entry.comparingByValue()).getKey();
         long difference = bytes.getOrDefault(full, 0L) - bytes.getOrDefault(other, 0L);
         double mean = bytes.values().stream().mapToLong(one -> one).average().orElse(0);
         if (difference < WORTH_A_COPY_BYTES || difference <= mean * KEEPS_MORE) {
@@ -127,8 +135,12 @@ final class BalancePlanner {
                 long gain = difference - Math.abs(difference - 2 * moved);
                 if (gain > gainMax) {
                     gainMax = (double) gain;
-                    best = new Remedy.Swap("one node stores " + (difference >> 20) + " MB more than another", full,
-                            large.id(), other, small.id());
+                    best = new Remedy.Swap(
+                            "one node stores " + (difference >> 20) + " MB more than another",
+                            full,
+                            large.id(),
+                            other,
+                            small.id());
                 }
             }
         }
@@ -136,9 +148,12 @@ final class BalancePlanner {
     }
 
     private List<ClusterMap.Group> movable(String from, String to) {
-        return map.groups().stream().filter(group -> group.members().contains(from) && !group.members().contains(to)
-                && !from.equals(policy.leaders().get(group.id()))
-                && zones(exchanged(group, from, to)) >= zones(group)).toList();
+        return map.groups().stream()
+                .filter(group -> group.members().contains(from)
+                        && !group.members().contains(to)
+                        && !from.equals(policy.leaders().get(group.id()))
+                        && zones(exchanged(group, from, to)) >= zones(group))
+                .toList();
     }
 
     private long zones(ClusterMap.Group group) {
@@ -147,12 +162,17 @@ final class BalancePlanner {
 
     /** Returns the group with one member replaced by another. */
     static ClusterMap.Group exchanged(ClusterMap.Group group, String from, String to) {
-        return new ClusterMap.Group(group.id(), group.slots(),
-                group.members().stream().map(node -> node.equals(from) ? to : node).toList());
+        return new ClusterMap.Group(
+                group.id(),
+                group.slots(),
+                group.members().stream()
+                        .map(node -> node.equals(from) ? to : node)
+                        .toList());
     }
 
     private Remedy slots() {
-        Comparator<ClusterMap.Group> byLoad = Comparator.comparingDouble(group -> load(group).busy());
+        Comparator<ClusterMap.Group> byLoad =
+                Comparator.comparingDouble(group -> load(group).busy());
         ClusterMap.Group hot = Collections.max(map.groups(), byLoad);
         double most = load(hot).busy();
         if (most < BUSY) {
@@ -161,8 +181,15 @@ final class BalancePlanner {
         String why = "group " + hot.id() + " uses " + percent(most) + " of a core";
         // The metadata group is on all nodes, so it receives slots only if the other groups are on all nodes too.
         List<ClusterMap.Group> others = map.groups().stream()
-                .filter(group -> !group.equals(hot) && (group.id() != 0 || policy.spread().isAll())).toList();
-        if (most < 2 * others.stream().mapToDouble(group -> load(group).busy()).average().orElse(most)) {
+                .filter(group -> !group.equals(hot)
+                        && (group.id() != 0 || policy.spread().isAll()))
+                .toList();
+        if (most
+                < 2
+                        * others.stream()
+                                .mapToDouble(group -> load(group).busy())
+                                .average()
+                                .orElse(most)) {
             return new Remedy.None(why + ", and no other group is much less busy. More groups can use more cores: balsa"
                     + " cluster groups " + (map.groups().size() + 1));
         }

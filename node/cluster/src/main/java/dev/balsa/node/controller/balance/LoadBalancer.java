@@ -123,9 +123,10 @@ public final class LoadBalancer implements Controller {
         long left = timeout.left(remedy, TimeUnit.MILLISECONDS.toSeconds(nowMillis), after);
         Move move = switch (remedy) {
             case Remedy.None _ -> null;
-            case Remedy.Lead lead -> new Move(
-                    "transfer leadership of group " + lead.group() + " to " + map.name(lead.node()),
-                    () -> metadata.compareAndSet(plan.with(plan.policy().choose(lead.group(), lead.node()))));
+            case Remedy.Lead lead ->
+                new Move(
+                        "transfer leadership of group " + lead.group() + " to " + map.name(lead.node()),
+                        () -> metadata.compareAndSet(plan.with(plan.policy().choose(lead.group(), lead.node()))));
             case Remedy.Swap swap -> swap(swap, map, loads, now);
             case Remedy.Shed shed -> shed(shed, map, loads);
         };
@@ -152,10 +153,14 @@ public final class LoadBalancer implements Controller {
             }
             for (NodeReport group : status.list("groups")) {
                 ClusterMap.Group row = map.group((int) group.number("id"));
-                long current = 1 + group.list("followers").stream()
-                        .filter(follower -> follower.number("alive") != 0 && follower.number("lag") <= Follower.LAG_MAX)
-                        .count();
-                if (row != null && group.text("role").equals("leader") && current != row.members().size()) {
+                long current = 1
+                        + group.list("followers").stream()
+                                .filter(follower ->
+                                        follower.number("alive") != 0 && follower.number("lag") <= Follower.LAG_MAX)
+                                .count();
+                if (row != null
+                        && group.text("role").equals("leader")
+                        && current != row.members().size()) {
                     return "not all members of group " + row.id() + " are up to date";
                 }
             }
@@ -174,18 +179,20 @@ public final class LoadBalancer implements Controller {
             }
         }
         List<ClusterMap.Group> rows = map.groups().stream()
-                .map(row -> row.id() == swap.large() ? BalancePlanner.exchanged(row, swap.full(), swap.other())
+                .map(row -> row.id() == swap.large()
+                        ? BalancePlanner.exchanged(row, swap.full(), swap.other())
                         : row.id() == swap.small() ? BalancePlanner.exchanged(row, swap.other(), swap.full()) : row)
                 .toList();
-        return new Move(map.name(swap.full()) + " swaps its replica of group " + swap.large()
-                + " with the replica of group " + swap.small() + " on " + map.name(swap.other()),
+        return new Move(
+                map.name(swap.full()) + " swaps its replica of group " + swap.large() + " with the replica of group "
+                        + swap.small() + " on " + map.name(swap.other()),
                 () -> metadata.compareAndSetMap(map.withGroups(rows)));
     }
 
     private Move shed(Remedy.Shed shed, ClusterMap map, Map<Integer, Load> loads)
             throws IOException, InterruptedException {
-        ClusterMap.Node leader =
-                Objects.requireNonNull(map.node(Objects.requireNonNull(loads.get(shed.source())).leader()));
+        ClusterMap.Node leader = Objects.requireNonNull(
+                map.node(Objects.requireNonNull(loads.get(shed.source())).leader()));
         NodeReport heat = nodes.ask(leader, InternalCommand.HEAT.args(shed.source(), Math.round(shed.share() * 100)));
         BitSet slots = Slots.parse(heat.text("slots"));
         if (heat.number("percent") > ONE_SLOT_MAX * 100) {
@@ -194,10 +201,12 @@ public final class LoadBalancer implements Controller {
                     + (heat.text("key").isEmpty() ? "" : ", for example the key " + heat.text("key"))
                     + ": moving it would not help");
         }
-        String refusal = slots.isEmpty() ? "the load does not come from its keys"
+        String refusal = slots.isEmpty()
+                ? "the load does not come from its keys"
                 // A migration ends the slot keys of the feed, so only an operator may start one.
-                : cluster.policy().hasFeed() ? "slots do not migrate automatically while the change feed is enabled"
-                : cluster.policy().refusal();
+                : cluster.policy().hasFeed()
+                        ? "slots do not migrate automatically while the change feed is enabled"
+                        : cluster.policy().refusal();
         if (!refusal.isEmpty()) {
             throw new IOException(shed.why() + ", and " + refusal);
         }

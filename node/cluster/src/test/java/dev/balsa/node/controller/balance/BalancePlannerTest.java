@@ -28,8 +28,13 @@ class BalancePlannerTest {
     }
 
     private ClusterMap map() {
-        return new ClusterMap(1,
-                zones.keySet().stream().sorted().map(id -> new ClusterMap.Node(id, id, 1, 2, 3)).toList(), groups);
+        return new ClusterMap(
+                1,
+                zones.keySet().stream()
+                        .sorted()
+                        .map(id -> new ClusterMap.Node(id, id, 1, 2, 3))
+                        .toList(),
+                groups);
     }
 
     private Remedy remedy() {
@@ -43,8 +48,8 @@ class BalancePlannerTest {
         group("cab", 0.1, 0);
         group("abc", 0.4, 0);
         group("bca", 0, 0);
-        assertThat(remedy()).isEqualTo(
-                new Remedy.Lead("the groups led by a use 90 % of a core, the mean is 40 %", 3, "c"));
+        assertThat(remedy())
+                .isEqualTo(new Remedy.Lead("the groups led by a use 90 % of a core, the mean is 40 %", 3, "c"));
         assertThat(groups.stream().map(group -> PreferredLeaders.of(map(), group, policy.choose(3, "c"))))
                 .containsExactly("a", "b", "c", "c", "b");
     }
@@ -54,10 +59,14 @@ class BalancePlannerTest {
         group("abc", 0.5, 0);
         group("abc", 0.4, 0);
         policy = policy.lead(1, "a").drain("b", true);
-        assertThat(remedy()).isInstanceOfSatisfying(Remedy.Lead.class,
-                lead -> assertThat(lead.group() + lead.node()).isEqualTo("0c"));
-        assertThat(PreferredLeaders.of(map(), groups.get(1), policy.choose(1, "c"))).isEqualTo("a");
-        assertThat(PreferredLeaders.of(map(), groups.get(0), policy.choose(0, "b"))).isEqualTo("a");
+        assertThat(remedy())
+                .isInstanceOfSatisfying(
+                        Remedy.Lead.class,
+                        lead -> assertThat(lead.group() + lead.node()).isEqualTo("0c"));
+        assertThat(PreferredLeaders.of(map(), groups.get(1), policy.choose(1, "c")))
+                .isEqualTo("a");
+        assertThat(PreferredLeaders.of(map(), groups.get(0), policy.choose(0, "b")))
+                .isEqualTo("a");
     }
 
     @Test
@@ -100,9 +109,11 @@ class BalancePlannerTest {
         group("abc", 0.8, 0);
         group("bca", 0.4, 0);
         group("cab", 0.2, 0);
-        assertThat(remedy()).isInstanceOfSatisfying(Remedy.Shed.class, shed ->
-                assertThat(List.of(shed.source(), shed.target(), (int) Math.round(shed.share() * 1000)))
-                        .containsExactly(0, 2, 375));
+        assertThat(remedy())
+                .isInstanceOfSatisfying(
+                        Remedy.Shed.class,
+                        shed -> assertThat(List.of(shed.source(), shed.target(), (int) Math.round(shed.share() * 1000)))
+                                .containsExactly(0, 2, 375));
         loads.put(2, new Load("c", 0.7, 0));
         assertThat(remedy().why()).endsWith("balsa cluster groups 4");
     }

@@ -41,8 +41,8 @@ public final class EntryApplier {
     private final Keyspace keyspace;
     private final Scripting scripting;
     private final EntryReader entry = new EntryReader();
-    private final MemoryAccount account =
-            new MemoryAccount(() -> entry.budget().dataBytes(), () -> entry.budget().heapBytes());
+    private final MemoryAccount account = new MemoryAccount(
+            () -> entry.budget().dataBytes(), () -> entry.budget().heapBytes());
     private final Args args;
     private final RespWriter reply;
     private final Call call;
@@ -171,7 +171,8 @@ public final class EntryApplier {
             long changes = keyspace.changeCount();
             Execution.run(command, on);
             // A write without keys may have emptied databases or loaded functions.
-            boolean keyless = command.spec().isWrite() && command.spec().keySpecs().isEmpty();
+            boolean keyless =
+                    command.spec().isWrite() && command.spec().keySpecs().isEmpty();
             writes += keyless || keyspace.changeCount() != changes ? 1 : 0;
         }
     }

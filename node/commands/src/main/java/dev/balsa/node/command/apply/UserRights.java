@@ -27,8 +27,10 @@ public final class UserRights {
     private static final CommandIndex INDEX =
             new CommandIndex(Commands.TABLE.all().stream().map(Command::spec).toList());
     /** The same commands, except that DELEX reads its key, as its conditions do below cluster version 3. */
-    private static final CommandIndex READING_DELEX = new CommandIndex(Commands.TABLE.all().stream().map(Command::spec)
-            .map(spec -> spec.name().equals("delex") ? reading(spec) : spec).toList());
+    private static final CommandIndex READING_DELEX = new CommandIndex(Commands.TABLE.all().stream()
+            .map(Command::spec)
+            .map(spec -> spec.name().equals("delex") ? reading(spec) : spec)
+            .toList());
 
     private static final int KEPT_MAX = 64;
 
@@ -70,9 +72,18 @@ public final class UserRights {
 
     private static CommandSpec reading(CommandSpec spec) {
         KeySpec key = spec.keySpecs().getFirst();
-        return new CommandSpec(spec.name(), spec.arity(), spec.flagBits(), spec.firstKey(), spec.lastKey(),
-                spec.keyStep(), List.of(new KeySpec("RW ACCESS DELETE", null, key.begin(), key.find())),
-                spec.categories(), spec.subcommands(), spec.doc(), spec.tips());
+        return new CommandSpec(
+                spec.name(),
+                spec.arity(),
+                spec.flagBits(),
+                spec.firstKey(),
+                spec.lastKey(),
+                spec.keyStep(),
+                List.of(new KeySpec("RW ACCESS DELETE", null, key.begin(), key.find())),
+                spec.categories(),
+                spec.subcommands(),
+                spec.doc(),
+                spec.tips());
     }
 
     private static @Nullable CommandEntry find(Args args, ClusterVersion version) {
@@ -106,8 +117,14 @@ public final class UserRights {
             }
             boolean exact = version.supports(Feature.EXACT_ACCESS);
             if (IndexAccess.dependsOnIndex(user, entry, args)) {
-                return exact && IndexAccess.allows(user, entry, args, state.indexes().catalog().prefixesUsedBy(args))
-                        ? null : IndexAccess.DENIED;
+                return exact
+                                && IndexAccess.allows(
+                                        user,
+                                        entry,
+                                        args,
+                                        state.indexes().catalog().prefixesUsedBy(args))
+                        ? null
+                        : IndexAccess.DENIED;
             }
             return SortAccess.denied(user, entry, args, exact);
         }

@@ -50,6 +50,7 @@ public final class Call {
     private long start;
     /** The waiters that the command may join, or null if it must not block. */
     private @Nullable Waiters joined;
+
     private boolean touches = true;
     private Waiters.@Nullable BlockRequest blockRequest;
     private boolean sliced;
@@ -165,7 +166,8 @@ public final class Call {
         if (joined == null) {
             return false;
         }
-        long textBytes = IntStream.range(0, again.count()).mapToLong(again::length).sum();
+        long textBytes =
+                IntStream.range(0, again.count()).mapToLong(again::length).sum();
         if (!keyspace.account().fitsHeap(joined.heapBytes() + Waiters.heapBytes(1, to - from, 2 * textBytes))) {
             reply.error("OOM command not allowed when the blocked commands of the group would exceed "
                     + (keyspace.account().heapBytes() >> 20) + " MB: block on fewer keys, or raise -Xmx");

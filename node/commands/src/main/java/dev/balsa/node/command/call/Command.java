@@ -22,8 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param localState the unreplicated state that its reply, or its cost in a script, depends on
  */
 public record Command(
-        CommandSpec spec, String word, Body body, List<Command> subcommands, @Nullable String refusal,
-        KeyspaceEvents.Rule events, Export export, boolean runsScript, @Nullable Feature requires,
+        CommandSpec spec,
+        String word,
+        Body body,
+        List<Command> subcommands,
+        @Nullable String refusal,
+        KeyspaceEvents.Rule events,
+        Export export,
+        boolean runsScript,
+        @Nullable Feature requires,
         LocalState localState) {
     /** Runs the command, and reports its changes to the recorder and as keyspace notifications. */
     public void run(Call call) {

@@ -25,5 +25,6 @@ public interface CommandContext {
     boolean ownsAll();
 
     /** The recorder of command effects, or null if there is none. */
-    @Nullable ChangeRecorder recorder();
+    @Nullable
+    ChangeRecorder recorder();
 }

@@ -8,8 +8,7 @@ public final class CommandError {
     public static final String SYNTAX = "ERR syntax error";
     public static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
     public static final String NOT_A_FLOAT = "ERR value is not a valid float";
-    public static final String NOT_AN_INT =
-            "ERR value is out of range, value must between -2147483648 and 2147483647";
+    public static final String NOT_AN_INT = "ERR value is out of range, value must between -2147483648 and 2147483647";
     public static final String OUT_OF_RANGE = "ERR value is out of range";
     public static final String HASH_NOT_AN_INTEGER = "ERR hash value is not an integer";
     public static final String HASH_NOT_A_FLOAT = "ERR hash value is not a float";
@@ -18,10 +17,8 @@ public final class CommandError {
     public static final String LIMIT_NEGATIVE = "ERR LIMIT can't be negative";
     public static final String NUM_FIELDS = "ERR Parameter `numFields` should be greater than 0";
     public static final String FIELDS_NOT_POSITIVE = "ERR Number of fields must be a positive integer";
-    public static final String FIELDS_MISSING =
-            "ERR Mandatory argument FIELDS is missing or not at the right position";
-    public static final String FIELDS_MISMATCH =
-            "ERR The `numfields` parameter must match the number of arguments";
+    public static final String FIELDS_MISSING = "ERR Mandatory argument FIELDS is missing or not at the right position";
+    public static final String FIELDS_MISMATCH = "ERR The `numfields` parameter must match the number of arguments";
     public static final String NEGATIVE_EXPIRE_TIME = "ERR invalid expire time, must be >= 0";
     public static final String NO_EXPIRE_TIME = "ERR missing expire time";
     public static final String NO_FIELDS = "ERR missing FIELDS argument";
@@ -47,8 +44,7 @@ public final class CommandError {
     public static final String LCS_BOTH = "ERR If you want both the length and indexes, please just use IDX.";
     public static final String LCS_MEMORY =
             "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len";
-    public static final String NX_WITH_OTHERS =
-            "ERR NX and XX, GT or LT options at the same time are not compatible";
+    public static final String NX_WITH_OTHERS = "ERR NX and XX, GT or LT options at the same time are not compatible";
     public static final String GT_WITH_LT = "ERR GT and LT options at the same time are not compatible";
     public static final String BUSY_KEY = "BUSYKEY Target key name already exists.";
     public static final String INVALID_TTL = "ERR Invalid TTL value, must be >= 0";

@@ -128,11 +128,17 @@ public final class CommandSlots {
 
     private static void ofClientCommand(Command command, Args args, Sink to) {
         switch (command.spec().name()) {
-            case "scan" -> to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE
-                    : Slots.ofCursor(Scan.cursor(args, 1)));
+            case "scan" ->
+                to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE : Slots.ofCursor(Scan.cursor(args, 1)));
             case "sort", "sort_ro" -> ofSort(command, args, to);
-            case "keys", "dbsize", "randomkey", "balsa|search", "ft.search", "ft.aggregate",
-                    "ft.tagvals", "balsa|asindexread" -> to.read(HERE);
+            case "keys",
+                    "dbsize",
+                    "randomkey",
+                    "balsa|search",
+                    "ft.search",
+                    "ft.aggregate",
+                    "ft.tagvals",
+                    "balsa|asindexread" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
             default -> ofCommand(command, args, to);
         }

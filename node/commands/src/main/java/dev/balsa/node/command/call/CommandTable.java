@@ -22,8 +22,10 @@ public final class CommandTable {
         all = families.stream().flatMap(List::stream).toList();
         specs = new SpecTable(all.stream().map(Command::spec).toList());
         since = all.stream().map(Command::since).reduce(ClusterVersion.V1, ClusterVersion::max);
-        previous = since == ClusterVersion.V1 ? null
-                : new CommandTable(List.of(all.stream().filter(command -> command.since() != since).toList()));
+        previous = since == ClusterVersion.V1
+                ? null
+                : new CommandTable(List.of(
+                        all.stream().filter(command -> command.since() != since).toList()));
     }
 
     /** Returns the lowest cluster version that has all commands. */

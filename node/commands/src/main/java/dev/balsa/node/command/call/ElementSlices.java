@@ -22,6 +22,7 @@ public final class ElementSlices implements SlicedReply.Slices {
     private final StringView view;
     /** Grows while the elements are short. */
     private int step = 1;
+
     private long cursor;
 
     /**

@@ -31,7 +31,8 @@ final class FailedCommandRepair {
             return;
         }
         Args args = call.args();
-        if (command.spec().has(CommandFlag.MOVABLEKEYS) || command.spec().keySpecs().isEmpty()) {
+        if (command.spec().has(CommandFlag.MOVABLEKEYS)
+                || command.spec().keySpecs().isEmpty()) {
             // The keys are not all known, so any argument may be one.
             for (int i = 1; i < args.count(); i++) {
                 repair(call, i);

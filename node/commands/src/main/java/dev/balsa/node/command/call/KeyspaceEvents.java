@@ -80,8 +80,8 @@ public final class KeyspaceEvents {
         if (recorded.anyChanged() && !recorded.isQuiet()) {
             command.events().announce(new KeyspaceEvents(call, recorded.sink(), recorded.all()));
         }
-        recorded.sides().forEach(
-                side -> recorded.sink().event(side.eventClass(), side.event(), side.database(), side.key()));
+        recorded.sides()
+                .forEach(side -> recorded.sink().event(side.eventClass(), side.event(), side.database(), side.key()));
     }
 
     /** Emits keymiss for each missing read-only key, once per occurrence in the arguments. */
@@ -99,7 +99,8 @@ public final class KeyspaceEvents {
                 step = range.step();
             } else if (keys.find() instanceof KeySpec.Count) {
                 last = first < call.args().count() && call.args().text(first).matches("[0-9]{1,6}")
-                        ? first + Integer.parseInt(call.args().text(first)) : -1;
+                        ? first + Integer.parseInt(call.args().text(first))
+                        : -1;
                 first++;
             }
             for (int i = first; i <= last && i < call.args().count(); i += Math.max(1, step)) {

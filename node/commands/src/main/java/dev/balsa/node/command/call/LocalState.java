@@ -20,9 +20,11 @@ public enum LocalState {
             case KEY_INTERNALS -> true;
             case LARGE_VALUE_INTERNALS -> {
                 byte[] key = call.args().copy(command.spec().firstKey());
-                long ref = call.keyspace().atTime(call.nowMillis(), () -> call.db().find(key, 0, key.length));
+                long ref =
+                        call.keyspace().atTime(call.nowMillis(), () -> call.db().find(key, 0, key.length));
                 // Older releases converted a sorted set on loading, so its encoding may differ between replicas.
-                yield ref != Keyspace.MISSING && (call.db().isLarge(ref) || call.db().type(ref) == ValueType.ZSET);
+                yield ref != Keyspace.MISSING
+                        && (call.db().isLarge(ref) || call.db().type(ref) == ValueType.ZSET);
             }
         };
     }

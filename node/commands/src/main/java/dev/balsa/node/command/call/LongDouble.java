@@ -69,7 +69,9 @@ public final class LongDouble {
     /** A finite number times {@code factor}, rounded towards positive infinity. */
     BigInteger timesRoundedUp(int factor) {
         BigInteger product = mantissa.multiply(BigInteger.valueOf(factor));
-        return exponent >= 0 ? product.shiftLeft(exponent) : product.negate().shiftRight(-exponent).negate();
+        return exponent >= 0
+                ? product.shiftLeft(exponent)
+                : product.negate().shiftRight(-exponent).negate();
     }
 
     /** Formats as Redis does: at most 17 decimal places, no trailing zeros, no exponent, no negative zero. */

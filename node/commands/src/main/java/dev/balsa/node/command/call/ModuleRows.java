@@ -78,10 +78,17 @@ public final class ModuleRows {
         Database db = call.db();
         long ref = call.find(i);
         if (ref != Keyspace.MISSING
-                && (db.type(ref) != ValueType.MODULE || !db.entry(ref).module().type().equals(type))) {
+                && (db.type(ref) != ValueType.MODULE
+                        || !db.entry(ref).module().type().equals(type))) {
             return null;
         }
-        return new ModuleKey(db, type, call.args().array(), call.args().offset(i), call.args().length(i), ref);
+        return new ModuleKey(
+                db,
+                type,
+                call.args().array(),
+                call.args().offset(i),
+                call.args().length(i),
+                ref);
     }
 
     public static long integer(Call call, int i, String error) {
@@ -98,7 +105,8 @@ public final class ModuleRows {
     }
 
     public static double real(Call call, int i, String error) {
-        double value = Score.parse(call.args().array(), call.args().offset(i), call.args().length(i));
+        double value = Score.parse(
+                call.args().array(), call.args().offset(i), call.args().length(i));
         require(!Double.isNaN(value), error);
         return value;
     }

@@ -36,8 +36,8 @@ public final class ReadyKeys {
     }
 
     private static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
-    private static final String OTHER_LEADER = "UNBLOCKED force unblock from blocking operation, "
-            + "instance state changed (master -> replica?)";
+    private static final String OTHER_LEADER =
+            "UNBLOCKED force unblock from blocking operation, " + "instance state changed (master -> replica?)";
 
     private final ReplicaState state;
     private final Waiters waiters;
@@ -136,7 +136,8 @@ public final class ReadyKeys {
 
     /** A fence unblocks only the commands that wait on its slots, and BLMOVE does not wait on its destination. */
     private boolean hasMigratedKey() {
-        return state.slots().version() != 0 && state.supports(Feature.WAITER_OWNERSHIP)
+        return state.slots().version() != 0
+                && state.supports(Feature.WAITER_OWNERSHIP)
                 && CommandSlots.missing(call.context().commands(), args, state.slots()) != CommandSlots.HERE;
     }
 

@@ -42,7 +42,8 @@ public final class RemoteKeyRules {
     public static boolean isHere(ReplicaState state, CommandContext context, byte[] key, int offset, int length) {
         int slot = Slots.slot(key, offset, length);
         TransactionTable transactions = state.transactions();
-        return !transactions.isLocked(slot) && state.branches().allows(slot)
+        return !transactions.isLocked(slot)
+                && state.branches().allows(slot)
                 && (context.owns(slot) || transactions.remoteKeys().isOne(key, offset, length));
     }
 }

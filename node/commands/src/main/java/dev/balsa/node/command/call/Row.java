@@ -283,14 +283,22 @@ public final class Row {
         }
         String spoken = fullName.replace('|', ' ').toUpperCase(Locale.ROOT);
         String says = refusal == null ? summary : "Refused: it" + refusal;
-        var doc = new CommandSpec.Doc(says, since, group, complexity, deprecation, internal,
-                Syntax.parse(syntax));
+        var doc = new CommandSpec.Doc(says, since, group, complexity, deprecation, internal, Syntax.parse(syntax));
         var spec = new CommandSpec(
                 fullName, arity, flagBits, first, last, step, keySpecs, shownCategories(), subSpecs, doc, tips);
         String error = refusal == null ? null : "ERR " + spoken + refusal;
         Command.Body runs = body.equals(HELP) ? call -> CommandTable.help(container, siblings, call.reply()) : body;
-        return new Command(spec, name.toUpperCase(Locale.ROOT), runs, List.copyOf(subs), error, announced(), export,
-                runsScript, requires, localState);
+        return new Command(
+                spec,
+                name.toUpperCase(Locale.ROOT),
+                runs,
+                List.copyOf(subs),
+                error,
+                announced(),
+                export,
+                runsScript,
+                requires,
+                localState);
     }
 
     private KeyspaceEvents.Rule announced() {

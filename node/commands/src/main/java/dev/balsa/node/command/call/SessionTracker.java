@@ -19,6 +19,7 @@ public final class SessionTracker implements ReadyKeys.Listener {
     private final ReadyKeys.Listener requests;
     /** The session of the running command, or null if it has none, and the command's sequence number. */
     private @Nullable Session session;
+
     private long number;
 
     /** @param requests receives the events of all waiters */
@@ -54,7 +55,11 @@ public final class SessionTracker implements ReadyKeys.Listener {
     }
 
     private void keep(Session of, long under, RespWriter reply) {
-        of.ran(under, reply.array(), reply.isInArray() ? reply.length() : -1, state.keyspace().logMillis());
+        of.ran(
+                under,
+                reply.array(),
+                reply.isInArray() ? reply.length() : -1,
+                state.keyspace().logMillis());
     }
 
     /** Records that the command has blocked. */

@@ -19,6 +19,7 @@ public final class Strings {
 
     /** A slice of this size is copied in a few microseconds. */
     private static final int SLICE_BYTES = 128 << 10;
+
     private static final byte[] END = {'\r', '\n'};
 
     private Strings() {}

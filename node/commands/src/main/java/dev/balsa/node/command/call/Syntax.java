@@ -57,8 +57,16 @@ public final class Syntax {
             throw wrong("]");
         }
         boolean repeated = tryConsume("...");
-        return new Argument(inner.name(), inner.type(), inner.keySpec(), inner.token(), inner.since(), true,
-                inner.multiple() || repeated, repeated, inner.arguments());
+        return new Argument(
+                inner.name(),
+                inner.type(),
+                inner.keySpec(),
+                inner.token(),
+                inner.since(),
+                true,
+                inner.multiple() || repeated,
+                repeated,
+                inner.arguments());
     }
 
     private Argument plain() {
@@ -78,8 +86,16 @@ public final class Syntax {
         String token = word;
         if (name.isEmpty() && at < text.length() && followedByArgument()) {
             Argument inner = plain();
-            return new Argument(inner.name(), inner.type(), inner.keySpec(), token, inner.since(), false,
-                    inner.multiple(), false, inner.arguments());
+            return new Argument(
+                    inner.name(),
+                    inner.type(),
+                    inner.keySpec(),
+                    token,
+                    inner.since(),
+                    false,
+                    inner.multiple(),
+                    false,
+                    inner.arguments());
         }
         String shown = name.isEmpty() ? token.toLowerCase(Locale.ROOT) : name;
         return ended(new Argument(shown, Argument.Type.PURE_TOKEN, -1, token, "", false, false, false, List.of()));
@@ -88,9 +104,13 @@ public final class Syntax {
     /** Returns whether an argument follows the token: a word with a lower-case letter, or a named group. */
     private boolean followedByArgument() {
         int start = at;
-        boolean more = text.charAt(at) == ' ' && !startsWith("[") && !startsWith("|") && !startsWith(")")
+        boolean more = text.charAt(at) == ' '
+                && !startsWith("[")
+                && !startsWith("|")
+                && !startsWith(")")
                 && !startsWith("]")
-                && !startsWith("(") && at < text.length();
+                && !startsWith("(")
+                && at < text.length();
         String next = more ? word() : "";
         at = start;
         int equals = next.indexOf('=');
@@ -145,14 +165,22 @@ public final class Syntax {
         String since = "";
         if (takesHere("^")) {
             int start = at;
-            while (at < text.length() && (Character.isDigit(text.charAt(at))
-                    || text.charAt(at) == '.' && !text.startsWith("...", at))) {
+            while (at < text.length()
+                    && (Character.isDigit(text.charAt(at)) || text.charAt(at) == '.' && !text.startsWith("...", at))) {
                 at++;
             }
             since = text.substring(start, at);
         }
         boolean multiple = takesHere("...");
-        return new Argument(item.name(), item.type(), item.keySpec(), item.token(), since, false, multiple, false,
+        return new Argument(
+                item.name(),
+                item.type(),
+                item.keySpec(),
+                item.token(),
+                since,
+                false,
+                multiple,
+                false,
                 item.arguments());
     }
 

@@ -76,7 +76,12 @@ public final class Transaction {
         boolean unchanged = true;
         for (int i = 0; i < watched; i++) {
             int p = watchedAt(i);
-            unchanged &= marks.holds(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2),
+            unchanged &= marks.holds(
+                    number(p),
+                    all.array(),
+                    all.offset(p + 1),
+                    all.length(p + 1),
+                    id(p + 2),
                     state.keyspace().logMillis());
         }
         return unchanged;

@@ -27,7 +27,8 @@ public final class ValueCopies {
     }
 
     private static byte @Nullable [] write(Call call, Database database, long ref, int most, boolean withStatistics) {
-        return call.supports(Feature.LOSSLESS_COPIES) ? HintedPayload.copy(database, ref, most, withStatistics)
+        return call.supports(Feature.LOSSLESS_COPIES)
+                ? HintedPayload.copy(database, ref, most, withStatistics)
                 : DumpPayload.dump(database, ref, most);
     }
 

@@ -14,7 +14,8 @@ public final class WaitTimeout {
 
     /** Parses argument {@code i} into milliseconds, rounded up. Returns INVALID after replying with Redis' error. */
     public static long read(Call call, int i) {
-        LongDouble seconds = LongDouble.parse(call.args().array(), call.args().offset(i), call.args().length(i));
+        LongDouble seconds = LongDouble.parse(
+                call.args().array(), call.args().offset(i), call.args().length(i));
         if (seconds == null) {
             call.reply().error(CommandError.TIMEOUT_NOT_A_FLOAT);
             return INVALID;

@@ -23,7 +23,10 @@ record FieldList(int first, int end, int conditionAt) {
         for (int i = 3; i < args.count(); i++) {
             if (isCondition(args, i) && (conditionAt == 0 || args.text(i).equalsIgnoreCase(args.text(conditionAt)))) {
                 conditionAt = i;
-            } else if (first == 0 && args.is(i, "FIELDS") && i + 1 < args.count() && args.number(i + 1) > 0
+            } else if (first == 0
+                    && args.is(i, "FIELDS")
+                    && i + 1 < args.count()
+                    && args.number(i + 1) > 0
                     && args.number(i + 1) <= args.count() - i - 2) {
                 first = i + 2;
                 end = first + (int) args.number(i + 1);

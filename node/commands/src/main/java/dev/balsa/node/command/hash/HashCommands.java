@@ -35,67 +35,113 @@ import org.jspecify.annotations.Nullable;
 /** Hash commands. The methods are in the order of the table. */
 public final class HashCommands {
     public static final List<Command> TABLE = table(
-            write("hset", -4, HashCommands::hset, DENYOOM, FAST).of("hash").event("hset").key("RW UPDATE", 1)
+            write("hset", -4, HashCommands::hset, DENYOOM, FAST)
+                    .of("hash")
+                    .event("hset")
+                    .key("RW UPDATE", 1)
                     .syntax("key field_value=(field value)...")
-                    .doc("2.0.0", "O(N), N = fields",
+                    .doc(
+                            "2.0.0",
+                            "O(N), N = fields",
                             "Sets the values of fields in a hash. Creates the key if it does not exist."),
-            write("hmset", -4, HashCommands::hmset, DENYOOM, FAST).of("hash").event("hset").key("RW UPDATE", 1)
+            write("hmset", -4, HashCommands::hmset, DENYOOM, FAST)
+                    .of("hash")
+                    .event("hset")
+                    .key("RW UPDATE", 1)
                     .replaced("4.0.0", "`HSET` with multiple field-value pairs")
                     .syntax("key field_value=(field value)...")
-                    .doc("2.0.0", "O(N), N = fields",
+                    .doc(
+                            "2.0.0",
+                            "O(N), N = fields",
                             "Sets the values of fields in a hash. Creates the key if it does not exist."),
-            write("hsetnx", 4, HashCommands::hsetNx, DENYOOM, FAST).of("hash").event("hset").key("RW INSERT", 1)
+            write("hsetnx", 4, HashCommands::hsetNx, DENYOOM, FAST)
+                    .of("hash")
+                    .event("hset")
+                    .key("RW INSERT", 1)
                     .syntax("key field value")
                     .doc("2.0.0", "O(1)", "Sets the value of a hash field only if the field does not exist."),
-            read("hget", 3, HashCommands::hget, FAST).of("hash").key("RO ACCESS", 1)
+            read("hget", 3, HashCommands::hget, FAST)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .syntax("key field")
                     .doc("2.0.0", "O(1)", "Returns the value of a hash field."),
-            read("hmget", -3, HashCommands::hmget, FAST).of("hash").key("RO ACCESS", 1)
+            read("hmget", -3, HashCommands::hmget, FAST)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .syntax("key field...")
                     .doc("2.0.0", "O(N), N = fields requested", "Returns the values of one or more hash fields."),
-            read("hgetall", 2, HashCommands::hgetAll).of("hash").key("RO ACCESS", 1)
+            read("hgetall", 2, HashCommands::hgetAll)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
                     .doc("2.0.0", "O(N), N = fields", "Returns all fields and values of a hash."),
-            read("hkeys", 2, call -> replyAll(call, true, false)).of("hash").key("RO ACCESS", 1)
+            read("hkeys", 2, call -> replyAll(call, true, false))
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
                     .doc("2.0.0", "O(N), N = fields", "Returns all field names of a hash."),
-            read("hvals", 2, call -> replyAll(call, false, true)).of("hash").key("RO ACCESS", 1)
+            read("hvals", 2, call -> replyAll(call, false, true))
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
                     .doc("2.0.0", "O(N), N = fields", "Returns all values of a hash."),
-            read("hlen", 2, HashCommands::hlen, FAST).of("hash").key("RO", 1)
+            read("hlen", 2, HashCommands::hlen, FAST)
+                    .of("hash")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("2.0.0", "O(1)", "Returns the number of fields in a hash."),
-            read("hexists", 3, HashCommands::hexists, FAST).of("hash").key("RO", 1)
+            read("hexists", 3, HashCommands::hexists, FAST)
+                    .of("hash")
+                    .key("RO", 1)
                     .syntax("key field")
                     .doc("2.0.0", "O(1)", "Returns whether a field exists in a hash."),
-            write("hdel", -3, HashCommands::hdel, FAST).of("hash").event("hdel").key("RW DELETE", 1)
+            write("hdel", -3, HashCommands::hdel, FAST)
+                    .of("hash")
+                    .event("hdel")
+                    .key("RW DELETE", 1)
                     .syntax("key field...")
-                    .doc("2.0.0", "O(N), N = fields removed",
+                    .doc(
+                            "2.0.0",
+                            "O(N), N = fields removed",
                             "Deletes fields from a hash. Deletes the key if no fields remain."),
-            read("hstrlen", 3, HashCommands::hstrlen, FAST).of("hash").key("RO", 1)
+            read("hstrlen", 3, HashCommands::hstrlen, FAST)
+                    .of("hash")
+                    .key("RO", 1)
                     .syntax("key field")
                     .doc("3.2.0", "O(1)", "Returns the length of the value of a hash field."),
-            write("hincrby", 4, HashCommands::hincrBy, DENYOOM, FAST).of("hash").event("hincrby")
+            write("hincrby", 4, HashCommands::hincrBy, DENYOOM, FAST)
+                    .of("hash")
+                    .event("hincrby")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key field increment:integer")
                     .doc("2.0.0", "O(1)", "Increments the integer value of a hash field. A missing field counts as 0."),
-            write("hincrbyfloat", 4, HashCommands::hincrByFloat, DENYOOM, FAST).of("hash").event("hincrbyfloat")
+            write("hincrbyfloat", 4, HashCommands::hincrByFloat, DENYOOM, FAST)
+                    .of("hash")
+                    .event("hincrbyfloat")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key field increment:double")
-                    .doc("2.6.0", "O(1)",
+                    .doc(
+                            "2.6.0",
+                            "O(1)",
                             "Increments the floating-point value of a hash field. A missing field counts as 0."),
-            read("hrandfield", -2, HashCommands::hrandField).of("hash").key("RO ACCESS", 1)
+            read("hrandfield", -2, HashCommands::hrandField)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key [options=(count:integer [WITHVALUES])]")
                     .doc("6.2.0", "O(N), N = fields returned", "Returns one or more random fields of a hash."),
-            read("hscan", -3, HashCommands::hscan).of("hash").key("RO ACCESS", 1)
+            read("hscan", -3, HashCommands::hscan)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .observes(LocalState.EXPIRED_DATA)
                     .tips("nondeterministic_output")
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOVALUES^7.4.0]")
-                    .doc("2.8.0", "O(1) per call, O(N) for all fields",
+                    .doc(
+                            "2.8.0",
+                            "O(1) per call, O(N) for all fields",
                             "Iterates over the fields and values of a hash."));
 
     private HashCommands() {}
@@ -257,7 +303,8 @@ public final class HashCommands {
         long ref = call.findOrZero(1, ValueType.HASH);
         if (ref != MISSING) {
             Hashes hashes = call.db().hashes();
-            call.reply().integer(finds(hashes, ref, call.args(), 2) ? hashes.value().length() : 0);
+            call.reply()
+                    .integer(finds(hashes, ref, call.args(), 2) ? hashes.value().length() : 0);
         }
     }
 

@@ -35,67 +35,110 @@ public final class HashExpireCommands {
     private static final KeyspaceEvents.Rule BY_OUTCOME = _ -> {};
 
     public static final List<Command> TABLE = table(
-            write("hexpire", -6, call -> expire(call, Unit.SECONDS, "hexpire"), DENYOOM, FAST).of("hash")
-                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hexpire", -6, call -> expire(call, Unit.SECONDS, "hexpire"), DENYOOM, FAST)
+                    .of("hash")
+                    .events(BY_OUTCOME)
+                    .export(Export.FIELDS)
+                    .key("RW UPDATE", 1)
                     .syntax("key seconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of hash fields in seconds."),
-            write("hpexpire", -6, call -> expire(call, Unit.MILLIS, "hpexpire"), DENYOOM, FAST).of("hash")
-                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hpexpire", -6, call -> expire(call, Unit.MILLIS, "hpexpire"), DENYOOM, FAST)
+                    .of("hash")
+                    .events(BY_OUTCOME)
+                    .export(Export.FIELDS)
+                    .key("RW UPDATE", 1)
                     .syntax("key milliseconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of hash fields in milliseconds."),
-            write("hexpireat", -6, call -> expire(call, Unit.SECONDS_AT, "hexpireat"), DENYOOM, FAST).of("hash")
-                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hexpireat", -6, call -> expire(call, Unit.SECONDS_AT, "hexpireat"), DENYOOM, FAST)
+                    .of("hash")
+                    .events(BY_OUTCOME)
+                    .export(Export.FIELDS)
+                    .key("RW UPDATE", 1)
                     .syntax("key unix-time-seconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields",
+                    .doc(
+                            "7.4.0",
+                            "O(N), N = fields",
                             "Sets the expiry time of hash fields as a Unix timestamp in seconds."),
-            write("hpexpireat", -6, call -> expire(call, Unit.MILLIS_AT, "hpexpireat"), DENYOOM, FAST).of("hash")
-                    .events(BY_OUTCOME).export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hpexpireat", -6, call -> expire(call, Unit.MILLIS_AT, "hpexpireat"), DENYOOM, FAST)
+                    .of("hash")
+                    .events(BY_OUTCOME)
+                    .export(Export.FIELDS)
+                    .key("RW UPDATE", 1)
                     .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields",
+                    .doc(
+                            "7.4.0",
+                            "O(N), N = fields",
                             "Sets the expiry time of hash fields as a Unix timestamp in milliseconds."),
-            read("httl", -5, call -> replyExpiries(call, true, true), FAST).of("hash").key("RO ACCESS", 1)
+            read("httl", -5, call -> replyExpiries(call, true, true), FAST)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Returns the time to live of hash fields in seconds."),
-            read("hpttl", -5, call -> replyExpiries(call, false, true), FAST).of("hash").key("RO ACCESS", 1)
+            read("hpttl", -5, call -> replyExpiries(call, false, true), FAST)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields",
-                            "Returns the time to live of hash fields in milliseconds."),
-            read("hexpiretime", -5, call -> replyExpiries(call, true, false), FAST).of("hash").key("RO ACCESS", 1)
+                    .doc("7.4.0", "O(N), N = fields", "Returns the time to live of hash fields in milliseconds."),
+            read("hexpiretime", -5, call -> replyExpiries(call, true, false), FAST)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields",
+                    .doc(
+                            "7.4.0",
+                            "O(N), N = fields",
                             "Returns the expiry time of hash fields as a Unix timestamp in seconds."),
-            read("hpexpiretime", -5, call -> replyExpiries(call, false, false), FAST).of("hash").key("RO ACCESS", 1)
+            read("hpexpiretime", -5, call -> replyExpiries(call, false, false), FAST)
+                    .of("hash")
+                    .key("RO ACCESS", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields",
+                    .doc(
+                            "7.4.0",
+                            "O(N), N = fields",
                             "Returns the expiry time of hash fields as a Unix timestamp in milliseconds."),
-            write("hpersist", -5, HashExpireCommands::hpersist, FAST).of("hash").event("hpersist")
-                    .export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hpersist", -5, HashExpireCommands::hpersist, FAST)
+                    .of("hash")
+                    .event("hpersist")
+                    .export(Export.FIELDS)
+                    .key("RW UPDATE", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Removes the expiry time of hash fields."),
-            write("hgetdel", -5, HashExpireCommands::hgetDel, FAST).of("hash").event("hdel")
-                    .export(Export.FIELDS).key("RW ACCESS DELETE", 1)
+            write("hgetdel", -5, HashExpireCommands::hgetDel, FAST)
+                    .of("hash")
+                    .event("hdel")
+                    .export(Export.FIELDS)
+                    .key("RW ACCESS DELETE", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("8.0.0", "O(N), N = fields", "Returns the values of hash fields and deletes the fields."),
-            write("hgetex", -5, HashExpireCommands::hgetEx, FAST).of("hash").events(BY_OUTCOME)
-                    .export(Export.FIELDS).key("RW ACCESS UPDATE", 1)
+            write("hgetex", -5, HashExpireCommands::hgetEx, FAST)
+                    .of("hash")
+                    .events(BY_OUTCOME)
+                    .export(Export.FIELDS)
+                    .key("RW ACCESS UPDATE", 1)
                     .syntax("key [expiration=(EX seconds:integer | PX milliseconds:integer | EXAT "
                             + "unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | PERSIST)] "
                             + "FIELDS fields=(numfields:integer field...)")
-                    .doc("8.0.0", "O(N), N = fields",
+                    .doc(
+                            "8.0.0",
+                            "O(N), N = fields",
                             "Returns the values of hash fields and optionally changes their expiry time."),
-            write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST).of("hash")
-                    .events(HashExpireCommands::announceSet).export(Export.FIELDS).key("RW UPDATE", 1)
+            write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST)
+                    .of("hash")
+                    .events(HashExpireCommands::announceSet)
+                    .export(Export.FIELDS)
+                    .key("RW UPDATE", 1)
                     .syntax("key [key-condition=(NX | XX)^9.1.0] [condition=(FNX | FXX)] [expiration=(EX "
                             + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
                             + "unix-time-milliseconds:unix-time | KEEPTTL)] FIELDS fields=(numfields:integer "
                             + "data=(field value)...)")
-                    .doc("8.0.0", "O(N), N = fields",
+                    .doc(
+                            "8.0.0",
+                            "O(N), N = fields",
                             "Sets the values of hash fields and optionally their expiry time."));
 
     /** The latest expiry time of a field, in milliseconds since 1970. Redis reserves two of its 48 bits. */

@@ -18,8 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param firstField the index of the first field
  * @param end the index after the last field or value
  */
-record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, Condition condition,
-        Condition keyCondition, int firstField, int end) {
+record HashFieldOptions(
+        long deadlineMillis,
+        boolean persist,
+        boolean keepTtl,
+        Condition condition,
+        Condition keyCondition,
+        int firstField,
+        int end) {
     /** A precondition of HSETEX. */
     enum Condition {
         NONE,
@@ -51,8 +57,11 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
                     return refused(call, sets ? CommandError.HSETEX_TIMES : CommandError.HGETEX_TIMES);
                 }
                 keeps = unit == null;
-                deadline = unit == null ? 0 : i + 1 == args.count() ? missingTime(call)
-                        : HashExpireCommands.readExpiry(call, ++i, unit, sets ? "hsetex" : "hgetex");
+                deadline = unit == null
+                        ? 0
+                        : i + 1 == args.count()
+                                ? missingTime(call)
+                                : HashExpireCommands.readExpiry(call, ++i, unit, sets ? "hsetex" : "hgetex");
                 if (deadline < 0) {
                     return null;
                 }
@@ -67,12 +76,14 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
                 }
                 keyCondition = args.is(i, "XX") ? Condition.ALL_EXIST : Condition.NONE_EXISTS;
             } else {
-                return refused(call, fields != null ? CommandError.FIELD_ARGUMENTS
-                        : "ERR unknown argument: " + call.cText(i));
+                return refused(
+                        call, fields != null ? CommandError.FIELD_ARGUMENTS : "ERR unknown argument: " + call.cText(i));
             }
         }
-        return fields == null ? refused(call, CommandError.NO_FIELDS) : new HashFieldOptions(deadline, keeps && !sets,
-                keeps && sets, condition, keyCondition, fields.first(), fields.end());
+        return fields == null
+                ? refused(call, CommandError.NO_FIELDS)
+                : new HashFieldOptions(
+                        deadline, keeps && !sets, keeps && sets, condition, keyCondition, fields.first(), fields.end());
     }
 
     private static @Nullable HashFieldOptions refused(Call call, String error) {

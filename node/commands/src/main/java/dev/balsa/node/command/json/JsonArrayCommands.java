@@ -25,18 +25,23 @@ public final class JsonArrayCommands {
     private static final String COST = "O(log N) for each match, N = elements";
 
     public static final List<Command> TABLE = Row.table(
-            write("json.arrappend", -4, JsonArrayCommands::append, DENYOOM).syntax("key path json...")
+            write("json.arrappend", -4, JsonArrayCommands::append, DENYOOM)
+                    .syntax("key path json...")
                     .doc("1.0.0", COST, "Appends values to the arrays at a path."),
             read("json.arrindex", -4, JsonArrayCommands::index)
                     .syntax("key path json [range=(start:integer [stop:integer])]")
                     .doc("1.0.0", "O(N), N = elements", "Finds a value in the arrays at a path."),
-            write("json.arrinsert", -5, JsonArrayCommands::insert, DENYOOM).syntax("key path index:integer json...")
+            write("json.arrinsert", -5, JsonArrayCommands::insert, DENYOOM)
+                    .syntax("key path index:integer json...")
                     .doc("1.0.0", COST, "Inserts values into the arrays at a path."),
-            read("json.arrlen", -2, JsonArrayCommands::length).syntax("key [path]")
+            read("json.arrlen", -2, JsonArrayCommands::length)
+                    .syntax("key [path]")
                     .doc("1.0.0", "O(1) for each match", "Replies with the lengths of the arrays at a path."),
-            write("json.arrpop", -2, JsonArrayCommands::pop).syntax("key [location=(path [index:integer])]")
+            write("json.arrpop", -2, JsonArrayCommands::pop)
+                    .syntax("key [location=(path [index:integer])]")
                     .doc("1.0.0", COST, "Removes an element from the arrays at a path, and replies with it."),
-            write("json.arrtrim", 5, JsonArrayCommands::trim).syntax("key path start:integer stop:integer")
+            write("json.arrtrim", 5, JsonArrayCommands::trim)
+                    .syntax("key path start:integer stop:integer")
                     .doc("1.0.0", "O(N), N = removed elements", "Trims the arrays at a path to a range."));
 
     private JsonArrayCommands() {}
@@ -58,7 +63,11 @@ public final class JsonArrayCommands {
     private static void append(Call call) {
         JsonPath path = JsonCall.path(call, 2);
         List<JsonValue> values = values(call, 3);
-        JsonCall.changeAndReply(call, path, JsonValue.Type.ARRAY, node -> insert(node, node.value().size(), values));
+        JsonCall.changeAndReply(
+                call,
+                path,
+                JsonValue.Type.ARRAY,
+                node -> insert(node, node.value().size(), values));
     }
 
     // JSON.ARRINDEX key path json [start [stop]]
@@ -102,7 +111,11 @@ public final class JsonArrayCommands {
 
     // JSON.ARRLEN key [path]
     private static void length(Call call) {
-        JsonCall.inspect(call, JsonCall.lastPath(call, 2), JsonValue.Type.ARRAY, true,
+        JsonCall.inspect(
+                call,
+                JsonCall.lastPath(call, 2),
+                JsonValue.Type.ARRAY,
+                true,
                 array -> JsonCall.Result.of(array.size()));
     }
 

@@ -51,7 +51,9 @@ final class JsonCall {
     private JsonCall() {}
 
     static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("json", name, arity, body, flags).key("RW ACCESS UPDATE", 1).event(name);
+        return ModuleRows.write("json", name, arity, body, flags)
+                .key("RW ACCESS UPDATE", 1)
+                .event(name);
     }
 
     static Row read(String name, int arity, Command.Body body) {
@@ -84,7 +86,8 @@ final class JsonCall {
     }
 
     static JsonValue value(Call call, int i) {
-        return JsonParser.parse(call.args().array(), call.args().offset(i), call.args().length(i));
+        return JsonParser.parse(
+                call.args().array(), call.args().offset(i), call.args().length(i));
     }
 
     static Budget budget(Call call) {
@@ -109,7 +112,9 @@ final class JsonCall {
 
     /** An integer counts as a number. */
     private static boolean has(JsonValue.Type type, Node node) {
-        return type == JsonValue.Type.NUMBER ? node.value().isNumeric() : node.value().type() == type;
+        return type == JsonValue.Type.NUMBER
+                ? node.value().isNumeric()
+                : node.value().type() == type;
     }
 
     /**
@@ -117,8 +122,8 @@ final class JsonCall {
      *
      * @param needsMatch whether a legacy path without a match gets an error instead of nil
      */
-    static void inspect(Call call, JsonPath path, JsonValue.Type type, boolean needsMatch,
-            Function<JsonValue, Result> reader) {
+    static void inspect(
+            Call call, JsonPath path, JsonValue.Type type, boolean needsMatch, Function<JsonValue, Result> reader) {
         JsonDocument document = document(call, 1);
         require(document.exists() || path.isLegacy(), NO_KEY);
         List<Node> nodes = document.exists() ? path.select(document.root(), budget(call)) : List.of();
@@ -151,12 +156,13 @@ final class JsonCall {
                 }
             }
             if (path.isLegacy() && results.isEmpty()) {
-                throw new ModuleException(noMatch(path).line() + switch (type) {
-                    case ARRAY -> " or not an array";
-                    case BOOLEAN -> " or not a bool";
-                    case STRING -> " or not a string";
-                    default -> " or does not contains a number"; // The wording is that of Redis.
-                });
+                throw new ModuleException(noMatch(path).line()
+                        + switch (type) {
+                            case ARRAY -> " or not an array";
+                            case BOOLEAN -> " or not a bool";
+                            case STRING -> " or not a string";
+                            default -> " or does not contains a number"; // The wording is that of Redis.
+                        });
             }
             document.apply();
             document.commit();

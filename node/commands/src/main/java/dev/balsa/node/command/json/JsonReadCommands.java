@@ -32,24 +32,35 @@ public final class JsonReadCommands {
     private static final String LOOKUP = "O(1) for each match";
 
     public static final List<Command> TABLE = Row.table(
-            Row.container("json.debug", -2).group("json").requires(Feature.MODULE_TYPES)
-                    .doc("1.0.0", "depends on the subcommand", "Inspects JSON documents.").subs(
-                    Row.help("1.0.0").of("json"),
-                    ModuleRows.read("json", "memory", -3, JsonReadCommands::memory).key("RO", 2).syntax("key [path]")
-                            .doc("1.0.0", COST, "Estimates the bytes of the JSON values at a path.")),
+            Row.container("json.debug", -2)
+                    .group("json")
+                    .requires(Feature.MODULE_TYPES)
+                    .doc("1.0.0", "depends on the subcommand", "Inspects JSON documents.")
+                    .subs(
+                            Row.help("1.0.0").of("json"),
+                            ModuleRows.read("json", "memory", -3, JsonReadCommands::memory)
+                                    .key("RO", 2)
+                                    .syntax("key [path]")
+                                    .doc("1.0.0", COST, "Estimates the bytes of the JSON values at a path.")),
             read("json.get", -2, JsonReadCommands::get)
                     .syntax("key [INDENT indent] [NEWLINE newline] [SPACE space] [path...]")
                     .doc("1.0.0", COST, "Replies with the text of the JSON values at some paths."),
-            ModuleRows.read("json", "json.mget", -3, JsonReadCommands::mget).keys("RO ACCESS", 1, -2, 1)
-                    .tips("request_policy:multi_shard").syntax("key... path")
+            ModuleRows.read("json", "json.mget", -3, JsonReadCommands::mget)
+                    .keys("RO ACCESS", 1, -2, 1)
+                    .tips("request_policy:multi_shard")
+                    .syntax("key... path")
                     .doc("1.0.0", COST, "Replies with the text of the values at a path in several documents."),
-            read("json.objkeys", -2, JsonReadCommands::objKeys).syntax("key [path]")
+            read("json.objkeys", -2, JsonReadCommands::objKeys)
+                    .syntax("key [path]")
                     .doc("1.0.0", "O(N), N = members", "Replies with the names in the objects at a path."),
-            read("json.objlen", -2, JsonReadCommands::objLen).syntax("key [path]")
+            read("json.objlen", -2, JsonReadCommands::objLen)
+                    .syntax("key [path]")
                     .doc("1.0.0", LOOKUP, "Replies with the number of members of the objects at a path."),
-            read("json.resp", -2, JsonReadCommands::resp).syntax("key [path]")
+            read("json.resp", -2, JsonReadCommands::resp)
+                    .syntax("key [path]")
                     .doc("1.0.0", COST, "Replies with the JSON values at a path as nested arrays."),
-            read("json.type", -2, JsonReadCommands::type).syntax("key [path]")
+            read("json.type", -2, JsonReadCommands::type)
+                    .syntax("key [path]")
                     .doc("1.0.0", LOOKUP, "Replies with the types of the JSON values at a path."));
 
     private static final List<String> LAYOUT_OPTIONS = List.of("INDENT", "NEWLINE", "SPACE");
@@ -118,18 +129,22 @@ public final class JsonReadCommands {
             if (several) {
                 printEach(paths, document, JsonCall.budget(call), printer);
             } else {
-                JsonPath path = paths.isEmpty() ? JsonPath.LEGACY_ROOT : paths.values().iterator().next();
+                JsonPath path = paths.isEmpty()
+                        ? JsonPath.LEGACY_ROOT
+                        : paths.values().iterator().next();
                 print(select(path, document, path.isLegacy(), JsonCall.budget(call)), path.isLegacy(), printer);
             }
         });
     }
 
     /** Prints an object with a member for each path. One JSONPath among them makes all values arrays. */
-    private static void printEach(Map<String, JsonPath> paths, JsonDocument document, Budget budget,
-            JsonPrinter printer) {
+    private static void printEach(
+            Map<String, JsonPath> paths, JsonDocument document, Budget budget, JsonPrinter printer) {
         boolean legacy = paths.values().stream().allMatch(JsonPath::isLegacy);
         // All paths are evaluated first, so that their errors do not depend on the limit of the reply.
-        List<List<Node>> matches = paths.values().stream().map(path -> select(path, document, legacy, budget)).toList();
+        List<List<Node>> matches = paths.values().stream()
+                .map(path -> select(path, document, legacy, budget))
+                .toList();
         printer.open('{');
         int i = 0;
         for (String text : paths.keySet()) {
@@ -176,7 +191,11 @@ public final class JsonReadCommands {
 
     // JSON.OBJLEN key [path]
     private static void objLen(Call call) {
-        JsonCall.inspect(call, JsonCall.lastPath(call, 2), JsonValue.Type.OBJECT, false,
+        JsonCall.inspect(
+                call,
+                JsonCall.lastPath(call, 2),
+                JsonValue.Type.OBJECT,
+                false,
                 object -> JsonCall.Result.of(object.size()));
     }
 

@@ -23,16 +23,22 @@ public final class JsonScalarCommands {
 
     public static final List<Command> TABLE = Row.table(
             write("json.numincrby", 4, call -> calculate(call, Math::addExact, Double::sum))
-                    .syntax("key path value:double").doc("1.0.0", COST, "Adds to the numbers at a path."),
+                    .syntax("key path value:double")
+                    .doc("1.0.0", COST, "Adds to the numbers at a path."),
             write("json.nummultby", 4, call -> calculate(call, Math::multiplyExact, (a, b) -> a * b))
-                    .syntax("key path value:double").doc("1.0.0", COST, "Multiplies the numbers at a path."),
+                    .syntax("key path value:double")
+                    .doc("1.0.0", COST, "Multiplies the numbers at a path."),
             write("json.numpowby", 4, call -> calculate(call, JsonScalarCommands::power, StrictMath::pow))
-                    .syntax("key path value:double").doc("2.0.0", COST, "Raises the numbers at a path to a power."),
-            write("json.strappend", -3, JsonScalarCommands::strAppend, DENYOOM).syntax("key [path] json")
+                    .syntax("key path value:double")
+                    .doc("2.0.0", COST, "Raises the numbers at a path to a power."),
+            write("json.strappend", -3, JsonScalarCommands::strAppend, DENYOOM)
+                    .syntax("key [path] json")
                     .doc("1.0.0", COST, "Appends to the strings at a path."),
-            read("json.strlen", -2, JsonScalarCommands::strLen).syntax("key [path]")
+            read("json.strlen", -2, JsonScalarCommands::strLen)
+                    .syntax("key [path]")
                     .doc("1.0.0", COST, "Replies with the number of bytes of the strings at a path."),
-            write("json.toggle", 3, JsonScalarCommands::toggle).syntax("key path")
+            write("json.toggle", 3, JsonScalarCommands::toggle)
+                    .syntax("key path")
                     .doc("2.0.0", COST, "Negates the booleans at a path."));
 
     private static final String NOT_A_NUMBER = "ERR result is not a number";
@@ -61,8 +67,8 @@ public final class JsonScalarCommands {
     }
 
     /** The result is an integer if both operands are. */
-    private static JsonValue calculate(JsonValue a, JsonValue b, LongBinaryOperator exact,
-            DoubleBinaryOperator inexact) {
+    private static JsonValue calculate(
+            JsonValue a, JsonValue b, LongBinaryOperator exact, DoubleBinaryOperator inexact) {
         if (a.isLong() && b.isLong()) {
             try {
                 return JsonValue.of(exact.applyAsLong(a.longValue(), b.longValue()));
@@ -95,7 +101,11 @@ public final class JsonScalarCommands {
 
     // JSON.STRLEN key [path]
     private static void strLen(Call call) {
-        JsonCall.inspect(call, JsonCall.lastPath(call, 2), JsonValue.Type.STRING, true,
+        JsonCall.inspect(
+                call,
+                JsonCall.lastPath(call, 2),
+                JsonValue.Type.STRING,
+                true,
                 string -> JsonCall.Result.of(string.size()));
     }
 

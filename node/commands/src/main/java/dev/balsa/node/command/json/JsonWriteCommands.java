@@ -28,16 +28,23 @@ public final class JsonWriteCommands {
     private static final String COST = "O(N), N = size of the old and the new values";
 
     public static final List<Command> TABLE = Row.table(
-            write("json.clear", -2, JsonWriteCommands::clear).syntax("key [path]")
+            write("json.clear", -2, JsonWriteCommands::clear)
+                    .syntax("key [path]")
                     .doc("2.0.0", COST, "Empties the arrays and objects at a path, and sets the numbers to 0."),
-            write("json.del", -2, JsonWriteCommands::del).syntax("key [path]")
+            write("json.del", -2, JsonWriteCommands::del)
+                    .syntax("key [path]")
                     .doc("1.0.0", COST, "Deletes the values at a path. The root deletes the key."),
-            write("json.forget", -2, JsonWriteCommands::del).event("json.del").syntax("key [path]")
+            write("json.forget", -2, JsonWriteCommands::del)
+                    .event("json.del")
+                    .syntax("key [path]")
                     .doc("1.0.0", COST, "Deletes the values at a path, like JSON.DEL."),
-            write("json.merge", 4, JsonWriteCommands::merge, DENYOOM).syntax("key path json")
+            write("json.merge", 4, JsonWriteCommands::merge, DENYOOM)
+                    .syntax("key path json")
                     .doc("2.6.0", COST, "Applies a merge patch (RFC 7396) to the values at a path."),
             ModuleRows.write("json", "json.mset", -4, JsonWriteCommands::mset, DENYOOM)
-                    .keys("RW ACCESS UPDATE", 1, -1, 3).event("json.mset").syntax("triplet=(key path json)...")
+                    .keys("RW ACCESS UPDATE", 1, -1, 3)
+                    .event("json.mset")
+                    .syntax("triplet=(key path json)...")
                     .doc("2.6.0", COST, "Sets values in several JSON documents atomically."),
             write("json.set", -4, JsonWriteCommands::set, DENYOOM)
                     .syntax("key path json [condition=(NX | XX)] [FPHA precision=(BF16 | FP16 | FP32 | FP64)]")
@@ -51,14 +58,17 @@ public final class JsonWriteCommands {
         try (JsonDocument document = JsonCall.document(call, 1)) {
             require(document.exists(), JsonCall.NO_KEY);
             List<Node> nodes = JsonCall.distinct(path, document, JsonCall.budget(call));
-            nodes.removeIf(node -> node.value().isContainer() ? node.value().size() == 0
+            nodes.removeIf(node -> node.value().isContainer()
+                    ? node.value().size() == 0
                     : !node.value().isNumeric() || node.value().doubleValue() == 0);
             for (Node node : nodes) {
-                node.change().replace(switch (node.value().type()) {
-                    case ARRAY -> JsonValue.EMPTY_ARRAY;
-                    case OBJECT -> JsonValue.EMPTY_OBJECT;
-                    default -> JsonValue.of(0);
-                });
+                node.change()
+                        .replace(
+                                switch (node.value().type()) {
+                                    case ARRAY -> JsonValue.EMPTY_ARRAY;
+                                    case OBJECT -> JsonValue.EMPTY_OBJECT;
+                                    default -> JsonValue.of(0);
+                                });
             }
             commitAndCount(call, document, nodes);
         }
@@ -82,7 +92,10 @@ public final class JsonWriteCommands {
     private static void commitAndCount(Call call, JsonDocument document, List<Node> changed) {
         document.apply();
         document.commit();
-        call.reply().integer(changed.stream().filter(node -> !node.change().isOverridden()).count());
+        call.reply()
+                .integer(changed.stream()
+                        .filter(node -> !node.change().isOverridden())
+                        .count());
     }
 
     // JSON.MERGE key path json
@@ -100,7 +113,8 @@ public final class JsonWriteCommands {
                     MergePatch.apply(node, patch, budget::spend);
                 }
             }
-            boolean done = !nodes.isEmpty() || removes && document.exists()
+            boolean done = !nodes.isEmpty()
+                    || removes && document.exists()
                     || add(document, path, MergePatch.withoutNulls(patch), budget);
             commitAndReply(call, document, done);
         }
@@ -147,8 +161,15 @@ public final class JsonWriteCommands {
         JsonPath path = JsonCall.path(call, 2);
         JsonValue value = JsonCall.value(call, 3);
         try (JsonDocument document = JsonCall.document(call, 1)) {
-            commitAndReply(call, document,
-                    set(document, path, precision == null ? value : precision.round(value), replaces, adds,
+            commitAndReply(
+                    call,
+                    document,
+                    set(
+                            document,
+                            path,
+                            precision == null ? value : precision.round(value),
+                            replaces,
+                            adds,
                             JsonCall.budget(call)));
         }
     }
@@ -163,8 +184,8 @@ public final class JsonWriteCommands {
     }
 
     /** Replaces the matches of a path, or adds the value if there is none. Returns false if nothing changes. */
-    private static boolean set(JsonDocument document, JsonPath path, JsonValue value, boolean replaces, boolean adds,
-            Budget budget) {
+    private static boolean set(
+            JsonDocument document, JsonPath path, JsonValue value, boolean replaces, boolean adds, Budget budget) {
         if (document.exists() && path.isRoot()) {
             if (replaces) {
                 document.replace(value);
@@ -190,7 +211,9 @@ public final class JsonWriteCommands {
         }
         require(path.isSingular(), "ERR wrong static path");
         List<Node> parents = path.parent().select(document.root(), budget);
-        JsonValue.Type type = parents.isEmpty() ? JsonValue.Type.NULL : parents.getFirst().value().type();
+        JsonValue.Type type = parents.isEmpty()
+                ? JsonValue.Type.NULL
+                : parents.getFirst().value().type();
         JsonValue name = path.lastName();
         require(name != null || type != JsonValue.Type.ARRAY, "ERR array index out of range");
         if (name == null || type != JsonValue.Type.OBJECT) {

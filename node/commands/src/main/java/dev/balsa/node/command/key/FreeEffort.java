@@ -18,15 +18,16 @@ final class FreeEffort {
     /** Returns whether the value at {@code ref}, of the key in argument {@code i}, has more than a few parts. */
     static boolean isLarge(Call call, int i, long ref) {
         Database db = call.db();
-        return db.isLarge(ref) && switch (db.type(ref)) {
-            case STRING -> false;
-            case MODULE -> true;
-            case LIST -> call.list(i, ref).size() > SMALL;
-            case SET -> db.sets().size(ref) > SMALL;
-            case HASH -> db.hashes().size(ref) > SMALL;
-            case ZSET -> members(call, ref) > SMALL;
-            case STREAM -> parts(Streams.at(db, ref)) > SMALL;
-        };
+        return db.isLarge(ref)
+                && switch (db.type(ref)) {
+                    case STRING -> false;
+                    case MODULE -> true;
+                    case LIST -> call.list(i, ref).size() > SMALL;
+                    case SET -> db.sets().size(ref) > SMALL;
+                    case HASH -> db.hashes().size(ref) > SMALL;
+                    case ZSET -> members(call, ref) > SMALL;
+                    case STREAM -> parts(Streams.at(db, ref)) > SMALL;
+                };
     }
 
     private static int members(Call call, long ref) {

@@ -42,94 +42,139 @@ import java.util.List;
 /** Commands on keys of any type. The methods are in the order of the table. */
 public final class KeyCommands {
     public static final List<Command> TABLE = table(
-            write("del", -2, KeyCommands::del).of("generic").eventOrDel("del").keys("RM DELETE", 1, -1, 1)
-                    .tips("request_policy:multi_shard", "response_policy:agg_sum")
-                    .syntax("key...")
-                    .doc("1.0.0", "O(N), N = keys and their nested items",
-                            "Deletes keys. Atomic across groups if cross-group-atomicity is atomic."),
-            write("unlink", -2, KeyCommands::unlink, FAST).of("generic").eventOrDel("del")
+            write("del", -2, KeyCommands::del)
+                    .of("generic")
+                    .eventOrDel("del")
                     .keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
-                    .doc("4.0.0", "O(1) per key; memory is freed asynchronously",
+                    .doc(
+                            "1.0.0",
+                            "O(N), N = keys and their nested items",
+                            "Deletes keys. Atomic across groups if cross-group-atomicity is atomic."),
+            write("unlink", -2, KeyCommands::unlink, FAST)
+                    .of("generic")
+                    .eventOrDel("del")
+                    .keys("RM DELETE", 1, -1, 1)
+                    .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                    .syntax("key...")
+                    .doc(
+                            "4.0.0",
+                            "O(1) per key; memory is freed asynchronously",
                             "Deletes keys and frees their memory asynchronously. Atomic across groups if"
                                     + " cross-group-atomicity is atomic."),
-            read("exists", -2, KeyCommands::exists, FAST).of("generic").keys("RO", 1, -1, 1)
+            read("exists", -2, KeyCommands::exists, FAST)
+                    .of("generic")
+                    .keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys", "Returns how many of the given keys exist."),
-            read("touch", -2, KeyCommands::touch, FAST).of("generic").keys("RO", 1, -1, 1)
+            read("touch", -2, KeyCommands::touch, FAST)
+                    .of("generic")
+                    .keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
-                    .doc("3.2.1", "O(N), N = keys",
+                    .doc(
+                            "3.2.1",
+                            "O(N), N = keys",
                             "Updates the last access time of keys and returns how many of them exist."),
-            read("type", 2, KeyCommands::type, FAST).of("generic").key("RO", 1)
+            read("type", 2, KeyCommands::type, FAST)
+                    .of("generic")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Returns the type of the value of a key."),
-            write("rename", 3, KeyCommands::rename).of("generic")
+            write("rename", 3, KeyCommands::rename)
+                    .of("generic")
                     .events(moved -> announceMoved(moved, "rename_from", "rename_to"))
-                    .key("RW ACCESS DELETE", 1).key("OW UPDATE", 2)
+                    .key("RW ACCESS DELETE", 1)
+                    .key("OW UPDATE", 2)
                     .syntax("key newkey:key@1")
                     .doc("1.0.0", "O(1)", "Renames a key and overwrites the destination."),
-            write("renamenx", 3, KeyCommands::renameNx, FAST).of("generic")
+            write("renamenx", 3, KeyCommands::renameNx, FAST)
+                    .of("generic")
                     .events(moved -> announceMoved(moved, "rename_from", "rename_to"))
                     .key("RW ACCESS DELETE", 1)
                     .key("OW INSERT", 2)
                     .syntax("key newkey:key@1")
                     .doc("1.0.0", "O(1)", "Renames a key only if the destination does not exist."),
-            write("copy", -3, KeyCommands::copy, DENYOOM).of("generic")
-                    .events(placed -> announcePlaced(placed, "copy_to")).key("RO ACCESS", 1).key("OW UPDATE", 2)
+            write("copy", -3, KeyCommands::copy, DENYOOM)
+                    .of("generic")
+                    .events(placed -> announcePlaced(placed, "copy_to"))
+                    .key("RO ACCESS", 1)
+                    .key("OW UPDATE", 2)
                     .syntax("source:key destination:key@1 [DB destination-db:integer] [REPLACE]")
-                    .doc("6.2.0", "O(N), N = nested items",
+                    .doc(
+                            "6.2.0",
+                            "O(N), N = nested items",
                             "Copies the value and the time to live of a key to another key."),
-            write("move", 3, KeyCommands::move, FAST).of("generic")
-                    .events(moved -> announceMoved(moved, "move_from", "move_to")).key("RW ACCESS UPDATE", 1)
+            write("move", 3, KeyCommands::move, FAST)
+                    .of("generic")
+                    .events(moved -> announceMoved(moved, "move_from", "move_to"))
+                    .key("RW ACCESS UPDATE", 1)
                     .syntax("key db:integer")
                     .doc("1.0.0", "O(1)", "Moves a key to another database."),
-            read("dump", 2, KeyCommands::dump).of("generic").key("RO ACCESS", 1).tips("nondeterministic_output")
+            read("dump", 2, KeyCommands::dump)
+                    .of("generic")
+                    .key("RO ACCESS", 1)
+                    .tips("nondeterministic_output")
                     .syntax("key")
                     .doc("2.6.0", "O(N), N = size of the value", "Returns the serialized value of a key."),
-            write("restore", -4, KeyCommands::restore, DENYOOM).of("generic")
-                    .events(placed -> announcePlaced(placed, "restore")).export(Export.TIMED).acl("dangerous")
+            write("restore", -4, KeyCommands::restore, DENYOOM)
+                    .of("generic")
+                    .events(placed -> announcePlaced(placed, "restore"))
+                    .export(Export.TIMED)
+                    .acl("dangerous")
                     .key("OW UPDATE", 1)
                     .syntax("key ttl:integer serialized-value [REPLACE^3.0.0] [ABSTTL^5.0.0] [IDLETIME "
                             + "seconds:integer^5.0.0] [FREQ frequency:integer^5.0.0]")
                     .doc("2.6.0", "O(N), N = size of the value", "Creates a key from a serialized value."),
-            read("randomkey", 1, KeyCommands::randomKey).of("generic")
+            read("randomkey", 1, KeyCommands::randomKey)
+                    .of("generic")
                     .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
                     .doc("1.0.0", "O(1)", "Returns a random key name."),
-            read("keys", 2, Scan::keys).of("generic").acl("dangerous")
+            read("keys", 2, Scan::keys)
+                    .of("generic")
+                    .acl("dangerous")
                     .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "nondeterministic_output_order")
                     .syntax("pattern")
                     .doc("1.0.0", "O(N), N = keys in the database", "Returns all key names that match a pattern."),
-            read("scan", -2, Scan::scan).of("generic")
+            read("scan", -2, Scan::scan)
+                    .of("generic")
                     .observes(LocalState.EXPIRED_DATA)
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type^6.0.0]")
-                    .doc("2.8.0", "O(1) per call, O(N) for all keys",
-                            "Iterates over the key names of the database."),
-            read("dbsize", 1, KeyCommands::dbSize, FAST).of("server").acl("keyspace")
+                    .doc("2.8.0", "O(1) per call, O(N) for all keys", "Iterates over the key names of the database."),
+            read("dbsize", 1, KeyCommands::dbSize, FAST)
+                    .of("server")
+                    .acl("keyspace")
                     .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "response_policy:agg_sum")
                     .doc("1.0.0", "O(1)", "Returns the number of keys in the database."),
-            write("flushdb", -1, KeyCommands::flushDb).of("server").acl("keyspace", "dangerous")
+            write("flushdb", -1, KeyCommands::flushDb)
+                    .of("server")
+                    .acl("keyspace", "dangerous")
                     .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
                     .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of the current database."),
-            write("flushall", -1, KeyCommands::flushAll).of("server").acl("keyspace", "dangerous")
+            write("flushall", -1, KeyCommands::flushAll)
+                    .of("server")
+                    .acl("keyspace", "dangerous")
                     .observes(LocalState.EXPIRED_DATA)
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
                     .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of all databases."),
-            write("swapdb", 3, KeyCommands::swapDb, FAST).of("server").acl("keyspace", "dangerous")
+            write("swapdb", 3, KeyCommands::swapDb, FAST)
+                    .of("server")
+                    .acl("keyspace", "dangerous")
                     .syntax("index1:integer index2:integer")
                     .doc("4.0.0", "O(1)", "Swaps two databases."));
 
     /** Proposed by a leader to its own group. */
     public static final Row EVICT = write("evict", -4, KeyCommands::evict, NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server")
+            .internal()
             .doc("7.2.0", "O(N), N = keys", "Evicts keys to free memory.");
 
     private KeyCommands() {}
@@ -141,10 +186,12 @@ public final class KeyCommands {
         for (int i = 1; i < args.count(); i++) {
             int at = i;
             removed += call.db().remove(args.array(), args.offset(i), args.length(i), ref -> {
-                if (FreeEffort.isLarge(call, at, ref)) {
-                    call.keyspace().listener().freedLater(1);
-                }
-            }) ? 1 : 0;
+                        if (FreeEffort.isLarge(call, at, ref)) {
+                            call.keyspace().listener().freedLater(1);
+                        }
+                    })
+                    ? 1
+                    : 0;
         }
         call.reply().integer(removed);
     }
@@ -177,7 +224,8 @@ public final class KeyCommands {
             // A prepared branch relies on its watched keys.
             boolean locked = call.supports(Feature.TRANSACTION_BRANCHES)
                     && call.state().transactions().isLocked(Slots.slot(args, i + 1));
-            boolean there = !fenced && !locked
+            boolean there = !fenced
+                    && !locked
                     && call.keyspace().evict(database, args.array(), args.offset(i + 1), args.length(i + 1));
             evicted += there ? 1 : 0;
         }
@@ -269,8 +317,8 @@ public final class KeyCommands {
         }
         Database target = call.keyspace().database(targetIndex);
         long ref = call.find(1);
-        boolean copies = ref != MISSING
-                && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
+        boolean copies =
+                ref != MISSING && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
         if (copies) {
             if (!call.reserve(ContentSize.of(call.db(), ref))
                     || !call.reserveObjects(ContentSize.objects(call.db(), ref), 0)) {
@@ -309,8 +357,10 @@ public final class KeyCommands {
             return;
         }
         int most = call.reply().most();
-        call.replyPayload(call.supports(Feature.LOSSLESS_COPIES) ? HintedPayload.dump(call.db(), ref, most)
-                : DumpPayload.dump(call.db(), ref, most));
+        call.replyPayload(
+                call.supports(Feature.LOSSLESS_COPIES)
+                        ? HintedPayload.dump(call.db(), ref, most)
+                        : DumpPayload.dump(call.db(), ref, most));
     }
 
     // RESTORE key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency] [INPLACE]
@@ -337,7 +387,8 @@ public final class KeyCommands {
         }
         long deadline = ttl == 0 || options.absoluteTtl() ? ttl : ttl + call.nowMillis();
         boolean past = deadline != 0 && call.isPast(deadline);
-        switch (options.inPlace() ? ModulePayload.restoreInPlace(call.db(), args.copy(1), past ? 0 : deadline)
+        switch (options.inPlace()
+                ? ModulePayload.restoreInPlace(call.db(), args.copy(1), past ? 0 : deadline)
                 : restore(call, past ? 0 : deadline)) {
             case DONE -> {
                 if (past) {
@@ -354,10 +405,13 @@ public final class KeyCommands {
 
     private static DumpPayload.Restored restore(Call call, long deadlineMillis) {
         Args args = call.args();
-        var refusal = call.supports(Feature.REDIS_8) ? null
+        var refusal = call.supports(Feature.REDIS_8)
+                ? null
                 : DumpPayload.refusalBeforeRedis8(args.array(), args.offset(3), args.length(3));
-        return refusal != null ? refusal : ValueCopies.restore(
-                call, args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), deadlineMillis);
+        return refusal != null
+                ? refusal
+                : ValueCopies.restore(
+                        call, args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), deadlineMillis);
     }
 
     // RANDOMKEY
@@ -454,16 +508,18 @@ public final class KeyCommands {
     /** Emits the events of a move. The changed key that still exists is the destination. */
     private static void announceMoved(KeyspaceEvents events, String from, String to) {
         events.eachThereIsNew();
-        events.changes().stream().filter(events::isGone)
+        events.changes().stream()
+                .filter(events::isGone)
                 .forEach(change -> events.event(change, KeyspaceEvents.GENERIC, from));
-        events.changes().stream().filter(change -> !events.isGone(change))
+        events.changes().stream()
+                .filter(change -> !events.isGone(change))
                 .forEach(change -> events.event(change, KeyspaceEvents.GENERIC, to));
     }
 
     /** Any previous value was removed first, so the key always counts as new. */
     private static void announcePlaced(KeyspaceEvents events, String event) {
         events.eachThereIsNew();
-        events.changes().forEach(
-                change -> events.event(change, KeyspaceEvents.GENERIC, events.isGone(change) ? "del" : event));
+        events.changes()
+                .forEach(change -> events.event(change, KeyspaceEvents.GENERIC, events.isGone(change) ? "del" : event));
     }
 }

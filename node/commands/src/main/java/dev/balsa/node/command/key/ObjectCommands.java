@@ -18,24 +18,41 @@ import java.util.List;
 
 /** The subcommands of OBJECT, which inspect how a value is stored. The methods are in the order of the table. */
 public final class ObjectCommands {
-    public static final List<Command> TABLE = table(
-            container("object", -2).group("generic")
-                    .doc("2.2.3", "depends on the subcommand", "Inspects how a value is stored.").subs(
-                    read("encoding", 3, ObjectCommands::encoding).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
+    public static final List<Command> TABLE = table(container("object", -2)
+            .group("generic")
+            .doc("2.2.3", "depends on the subcommand", "Inspects how a value is stored.")
+            .subs(
+                    read("encoding", 3, ObjectCommands::encoding)
+                            .of("generic")
+                            .silent()
+                            .key("RO", 2)
+                            .tips("nondeterministic_output")
+                            .observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("2.2.3", "O(1)", "Replies with the encoding of the value of a key."),
-                    read("freq", 3, ObjectCommands::freq).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
+                    read("freq", 3, ObjectCommands::freq)
+                            .of("generic")
+                            .silent()
+                            .key("RO", 2)
+                            .tips("nondeterministic_output")
+                            .observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("4.0.0", "O(1)", "Replies with the logarithmic access counter of a key."),
                     help("6.2.0").of("generic"),
-                    read("idletime", 3, ObjectCommands::idletime).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
+                    read("idletime", 3, ObjectCommands::idletime)
+                            .of("generic")
+                            .silent()
+                            .key("RO", 2)
+                            .tips("nondeterministic_output")
+                            .observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("2.2.3", "O(1)", "Replies with the seconds since a key was last accessed."),
-                    read("refcount", 3, ObjectCommands::refcount).of("generic").silent().key("RO", 2)
-                            .tips("nondeterministic_output").observes(LocalState.KEY_INTERNALS)
+                    read("refcount", 3, ObjectCommands::refcount)
+                            .of("generic")
+                            .silent()
+                            .key("RO", 2)
+                            .tips("nondeterministic_output")
+                            .observes(LocalState.KEY_INTERNALS)
                             .syntax("key")
                             .doc("2.2.3", "O(1)", "Replies with the number of references to the value of a key.")));
 

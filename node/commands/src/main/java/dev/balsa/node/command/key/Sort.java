@@ -93,20 +93,23 @@ final class Sort {
 
     private void run(WorkingMemory memory) {
         long ref = call.find(1);
-        LongRows rows = ref == MISSING ? table(memory, 0) : switch (call.db().type(ref)) {
-            case LIST -> ofList(memory, call.list(1, ref));
-            case SET -> ofSet(memory, ref);
-            case ZSET -> ofSortedSet(memory, ref);
-            default -> null;
-        };
+        LongRows rows = ref == MISSING
+                ? table(memory, 0)
+                : switch (call.db().type(ref)) {
+                    case LIST -> ofList(memory, call.list(1, ref));
+                    case SET -> ofSet(memory, ref);
+                    case ZSET -> ofSortedSet(memory, ref);
+                    default -> null;
+                };
         if (rows == null) {
             call.reply().error(CommandError.WRONG_TYPE);
             return;
         }
         if (call.state().transactions().remoteKeys().areHere()
                 && (leadsAway(rows, by) || gets.stream().anyMatch(get -> leadsAway(rows, get)))) {
-            call.reply().error("TRYAGAIN a pattern of SORT leads to a key of another group that was not known before:"
-                    + " give the pattern the hash tag of the sorted key");
+            call.reply()
+                    .error("TRYAGAIN a pattern of SORT leads to a key of another group that was not known before:"
+                            + " give the pattern the hash tag of the sorted key");
             return;
         }
         if (!unsorted && !sort(rows)) {

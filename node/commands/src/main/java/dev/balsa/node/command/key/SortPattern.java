@@ -31,7 +31,8 @@ final class SortPattern {
     }
 
     /** The value for an element, or null if there is none. The element's view may be reused for it. */
-    @Nullable StringView value(Database db, StringView element) {
+    @Nullable
+    StringView value(Database db, StringView element) {
         if (self) {
             return element;
         }
@@ -45,8 +46,8 @@ final class SortPattern {
         }
         db.touch(ref);
         if (keyEnd < text.length) {
-            boolean found = db.type(ref) == ValueType.HASH
-                    && db.hashes().find(ref, text, keyEnd + 2, text.length - keyEnd - 2);
+            boolean found =
+                    db.type(ref) == ValueType.HASH && db.hashes().find(ref, text, keyEnd + 2, text.length - keyEnd - 2);
             return found ? db.hashes().value() : null;
         }
         return db.type(ref) == ValueType.STRING ? Strings.view(db, ref, element) : null;

@@ -29,56 +29,96 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListCommands {
     public static final List<Command> TABLE = table(
-            write("lpush", -3, call -> push(call, true, true), DENYOOM, FAST).of("list")
-                    .event("lpush").key("RW INSERT", 1)
+            write("lpush", -3, call -> push(call, true, true), DENYOOM, FAST)
+                    .of("list")
+                    .event("lpush")
+                    .key("RW INSERT", 1)
                     .syntax("key element...")
-                    .doc("1.0.0", "O(1) per element",
+                    .doc(
+                            "1.0.0",
+                            "O(1) per element",
                             "Prepends elements to a list. Creates the key if it does not exist."),
-            write("rpush", -3, call -> push(call, false, true), DENYOOM, FAST).of("list")
-                    .event("rpush").key("RW INSERT", 1)
+            write("rpush", -3, call -> push(call, false, true), DENYOOM, FAST)
+                    .of("list")
+                    .event("rpush")
+                    .key("RW INSERT", 1)
                     .syntax("key element...")
-                    .doc("1.0.0", "O(1) per element",
+                    .doc(
+                            "1.0.0",
+                            "O(1) per element",
                             "Appends elements to a list. Creates the key if it does not exist."),
-            write("lpushx", -3, call -> push(call, true, false), DENYOOM, FAST).of("list").event("lpush")
+            write("lpushx", -3, call -> push(call, true, false), DENYOOM, FAST)
+                    .of("list")
+                    .event("lpush")
                     .key("RW INSERT", 1)
                     .syntax("key element...")
                     .doc("2.2.0", "O(1) per element", "Prepends elements to a list only if the list exists."),
-            write("rpushx", -3, call -> push(call, false, false), DENYOOM, FAST).of("list").event("rpush")
+            write("rpushx", -3, call -> push(call, false, false), DENYOOM, FAST)
+                    .of("list")
+                    .event("rpush")
                     .key("RW INSERT", 1)
                     .syntax("key element...")
                     .doc("2.2.0", "O(1) per element", "Appends elements to a list only if the list exists."),
-            write("lpop", -2, call -> pop(call, true, "lpop"), FAST).of("list").event("lpop").key("RW ACCESS DELETE", 1)
+            write("lpop", -2, call -> pop(call, true, "lpop"), FAST)
+                    .of("list")
+                    .event("lpop")
+                    .key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer^6.2.0]")
                     .doc("1.0.0", "O(N), N = elements returned", "Removes and returns the first elements of a list."),
-            write("rpop", -2, call -> pop(call, false, "rpop"), FAST).of("list")
-                    .event("rpop").key("RW ACCESS DELETE", 1)
+            write("rpop", -2, call -> pop(call, false, "rpop"), FAST)
+                    .of("list")
+                    .event("rpop")
+                    .key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer^6.2.0]")
                     .doc("1.0.0", "O(N), N = elements returned", "Removes and returns the last elements of a list."),
-            read("llen", 2, ListCommands::llen, FAST).of("list").key("RO", 1)
+            read("llen", 2, ListCommands::llen, FAST)
+                    .of("list")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Returns the length of a list."),
-            read("lrange", 4, ListCommands::lrange).of("list").key("RO ACCESS", 1)
+            read("lrange", 4, ListCommands::lrange)
+                    .of("list")
+                    .key("RO ACCESS", 1)
                     .syntax("key start:integer stop:integer")
-                    .doc("1.0.0", "O(log N + M), N = elements, M = elements returned",
+                    .doc(
+                            "1.0.0",
+                            "O(log N + M), N = elements, M = elements returned",
                             "Returns a range of elements of a list."),
-            read("lindex", 3, ListCommands::lindex).of("list").key("RO ACCESS", 1)
+            read("lindex", 3, ListCommands::lindex)
+                    .of("list")
+                    .key("RO ACCESS", 1)
                     .syntax("key index:integer")
                     .doc("1.0.0", "O(log N), N = elements", "Returns the element at an index of a list."),
-            write("lset", 4, ListCommands::lset, DENYOOM).of("list").event("lset").key("RW UPDATE", 1)
+            write("lset", 4, ListCommands::lset, DENYOOM)
+                    .of("list")
+                    .event("lset")
+                    .key("RW UPDATE", 1)
                     .syntax("key index:integer element")
                     .doc("1.0.0", "O(log N), N = elements", "Sets the element at an index of a list."),
-            write("linsert", 5, ListCommands::linsert, DENYOOM).of("list").event("linsert").key("RW INSERT", 1)
+            write("linsert", 5, ListCommands::linsert, DENYOOM)
+                    .of("list")
+                    .event("linsert")
+                    .key("RW INSERT", 1)
                     .syntax("key where=(BEFORE | AFTER) pivot element")
-                    .doc("2.2.0", "O(N), N = elements before the pivot",
+                    .doc(
+                            "2.2.0",
+                            "O(N), N = elements before the pivot",
                             "Inserts an element before or after another element of a list."),
-            write("lrem", 4, ListCommands::lrem).of("list").event("lrem").key("RW DELETE", 1)
+            write("lrem", 4, ListCommands::lrem)
+                    .of("list")
+                    .event("lrem")
+                    .key("RW DELETE", 1)
                     .syntax("key count:integer element")
                     .doc("1.0.0", "O(N), N = elements", "Removes occurrences of an element from a list."),
-            write("ltrim", 4, ListCommands::ltrim).of("list").event("ltrim").key("RW DELETE", 1)
+            write("ltrim", 4, ListCommands::ltrim)
+                    .of("list")
+                    .event("ltrim")
+                    .key("RW DELETE", 1)
                     .syntax("key start:integer stop:integer")
-                    .doc("1.0.0", "O(N), N = elements removed",
-                            "Trims a list to a range of elements."),
-            read("lpos", -3, ListCommands::lpos).of("list").key("RO ACCESS", 1)
+                    .doc("1.0.0", "O(N), N = elements removed", "Trims a list to a range of elements."),
+            read("lpos", -3, ListCommands::lpos)
+                    .of("list")
+                    .key("RO ACCESS", 1)
                     .syntax("key element [RANK rank:integer] [COUNT num-matches:integer] [MAXLEN len:integer]")
                     .doc("6.0.6", "O(N), N = elements", "Returns the indexes of matching elements in a list."));
 
@@ -140,7 +180,8 @@ public final class ListCommands {
             Args args = call.args();
             Lists list = call.list(1, ref);
             // Redis truncates the index to 32 bits, and a replay must match the source.
-            long index = index(call.isReplay() && call.supports(Feature.REDIS_8) ? (int) call.number() : call.number(),
+            long index = index(
+                    call.isReplay() && call.supports(Feature.REDIS_8) ? (int) call.number() : call.number(),
                     list.size());
             if (index < 0) {
                 call.reply().error(INDEX);
@@ -193,8 +234,8 @@ public final class ListCommands {
         long ref = call.findOrZero(1, ValueType.LIST);
         if (ref != MISSING) {
             long most = count == 0 ? Long.MAX_VALUE : Math.abs(count);
-            call.reply().integer(
-                    call.list(1, ref).remove(args.array(), args.offset(3), args.length(3), most, count < 0));
+            call.reply()
+                    .integer(call.list(1, ref).remove(args.array(), args.offset(3), args.length(3), most, count < 0));
         }
     }
 

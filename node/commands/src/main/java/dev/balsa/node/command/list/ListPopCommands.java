@@ -27,56 +27,86 @@ import java.util.List;
  */
 public final class ListPopCommands {
     public static final List<Command> TABLE = table(
-            write("lmove", 5, ListPopCommands::lmove, DENYOOM).of("list")
-                    .events(ListPopCommands::announceMoved).key("RW ACCESS DELETE", 1)
+            write("lmove", 5, ListPopCommands::lmove, DENYOOM)
+                    .of("list")
+                    .events(ListPopCommands::announceMoved)
+                    .key("RW ACCESS DELETE", 1)
                     .key("RW INSERT", 2)
                     .syntax("source:key destination:key@1 wherefrom=(LEFT | RIGHT) whereto=(LEFT | RIGHT)")
                     .doc("6.2.0", "O(1)", "Pops an element from one list, pushes it to another and returns it."),
-            write("rpoplpush", 3, call -> move(call, false, true), DENYOOM).of("list")
-                    .events(moved -> announceMoved(moved, "rpop", "lpush")).key("RW ACCESS DELETE", 1)
-                    .key("RW INSERT", 2).replaced("6.2.0", "LMOVE with the RIGHT and LEFT arguments")
+            write("rpoplpush", 3, call -> move(call, false, true), DENYOOM)
+                    .of("list")
+                    .events(moved -> announceMoved(moved, "rpop", "lpush"))
+                    .key("RW ACCESS DELETE", 1)
+                    .key("RW INSERT", 2)
+                    .replaced("6.2.0", "LMOVE with the RIGHT and LEFT arguments")
                     .syntax("source:key destination:key@1")
                     .doc("1.2.0", "O(1)", "Pops the last element of one list, prepends it to another and returns it."),
-            write("lmpop", -4, call -> popFirst(call, 1, false), MOVABLEKEYS).of("list")
+            write("lmpop", -4, call -> popFirst(call, 1, false), MOVABLEKEYS)
+                    .of("list")
                     .events(popped -> announcePopped(popped, 1))
                     .countedKeys("RW ACCESS DELETE", 1)
                     .syntax("numkeys:integer key... where=(LEFT | RIGHT) [COUNT count:integer]")
-                    .doc("7.0.0", "O(N + M), N = keys, M = elements returned",
+                    .doc(
+                            "7.0.0",
+                            "O(N + M), N = keys, M = elements returned",
                             "Removes and returns elements from the first non-empty list."),
-            write("blpop", -3, call -> blockingPop(call, true), BLOCKING).of("list").event("lpop")
+            write("blpop", -3, call -> blockingPop(call, true), BLOCKING)
+                    .of("list")
+                    .event("lpop")
                     .export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
-                    .doc("2.0.0", "O(N), N = keys",
+                    .doc(
+                            "2.0.0",
+                            "O(N), N = keys",
                             "Removes and returns the first element of the first non-empty list. Blocks if all are"
                                     + " empty."),
-            write("brpop", -3, call -> blockingPop(call, false), BLOCKING).of("list").event("rpop")
+            write("brpop", -3, call -> blockingPop(call, false), BLOCKING)
+                    .of("list")
+                    .event("rpop")
                     .export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
-                    .doc("2.0.0", "O(N), N = keys",
+                    .doc(
+                            "2.0.0",
+                            "O(N), N = keys",
                             "Removes and returns the last element of the first non-empty list. Blocks if all are"
                                     + " empty."),
-            write("blmove", 6, ListPopCommands::blmove, DENYOOM, BLOCKING).of("list")
-                    .events(ListPopCommands::announceMoved).export(Export.WITHOUT_WAITING)
-                    .key("RW ACCESS DELETE", 1).key("RW INSERT", 2)
+            write("blmove", 6, ListPopCommands::blmove, DENYOOM, BLOCKING)
+                    .of("list")
+                    .events(ListPopCommands::announceMoved)
+                    .export(Export.WITHOUT_WAITING)
+                    .key("RW ACCESS DELETE", 1)
+                    .key("RW INSERT", 2)
                     .syntax("source:key destination:key@1 wherefrom=(LEFT | RIGHT) whereto=(LEFT | RIGHT) "
                             + "timeout:double")
-                    .doc("6.2.0", "O(1)",
+                    .doc(
+                            "6.2.0",
+                            "O(1)",
                             "Pops an element from one list, pushes it to another and returns it. Blocks if the source"
                                     + " is empty."),
-            write("blmpop", -5, call -> popFirst(call, 2, true), BLOCKING, MOVABLEKEYS).of("list")
-                    .events(popped -> announcePopped(popped, 2)).export(Export.WITHOUT_WAITING)
+            write("blmpop", -5, call -> popFirst(call, 2, true), BLOCKING, MOVABLEKEYS)
+                    .of("list")
+                    .events(popped -> announcePopped(popped, 2))
+                    .export(Export.WITHOUT_WAITING)
                     .countedKeys("RW ACCESS DELETE", 2)
                     .syntax("timeout:double numkeys:integer key... where=(LEFT | RIGHT) [COUNT count:integer]")
-                    .doc("7.0.0", "O(N + M), N = keys, M = elements returned",
+                    .doc(
+                            "7.0.0",
+                            "O(N + M), N = keys, M = elements returned",
                             "Removes and returns elements from the first non-empty list. Blocks if all are empty."),
-            write("brpoplpush", 4, call -> blockingMove(call, false, true, 3), DENYOOM, BLOCKING).of("list")
-                    .events(moved -> announceMoved(moved, "rpop", "lpush")).export(Export.WITHOUT_WAITING)
-                    .key("RW ACCESS DELETE", 1).key("RW INSERT", 2)
+            write("brpoplpush", 4, call -> blockingMove(call, false, true, 3), DENYOOM, BLOCKING)
+                    .of("list")
+                    .events(moved -> announceMoved(moved, "rpop", "lpush"))
+                    .export(Export.WITHOUT_WAITING)
+                    .key("RW ACCESS DELETE", 1)
+                    .key("RW INSERT", 2)
                     .replaced("6.2.0", "BLMOVE with the RIGHT and LEFT arguments")
                     .syntax("source:key destination:key@1 timeout:double")
-                    .doc("2.2.0", "O(1)",
+                    .doc(
+                            "2.2.0",
+                            "O(1)",
                             "Moves the last element of one list to the head of another. Blocks if the source is"
                                     + " empty."));
 
@@ -229,7 +259,9 @@ public final class ListPopCommands {
     // -- events ---------------------------------------------------------------------------------------------------
 
     private static void announceMoved(KeyspaceEvents events) {
-        announceMoved(events, events.args().is(3, "LEFT") ? "lpop" : "rpop",
+        announceMoved(
+                events,
+                events.args().is(3, "LEFT") ? "lpop" : "rpop",
                 events.args().is(4, "LEFT") ? "lpush" : "rpush");
     }
 

@@ -49,6 +49,7 @@ public final class DryRun {
     static final long INSTRUCTIONS_MAX = 10_000_000;
     /** The limit for copies, where no cross-group transaction sets one. */
     private static final int COPY_MAX_BYTES = 32 << 20;
+
     private static final int TRUSTED_COPY_MAX_BYTES = 16 << 10;
     private static final int REPLY_MAX_BYTES = 1024;
     private static final int RECLAIM_BLOBS = 1 << 16;
@@ -82,7 +83,8 @@ public final class DryRun {
             return run;
         }
         UndeclaredKeyUses uses = call.state().undeclaredKeyUses();
-        run.trusted = call.state().transactions().remoteKeys().isEmpty() && scripts.stream().allMatch(uses::isTrusted);
+        run.trusted = call.state().transactions().remoteKeys().isEmpty()
+                && scripts.stream().allMatch(uses::isTrusted);
         run.run(steps);
         if (run.copiedBytes > TRUSTED_COPY_MAX_BYTES) {
             scripts.forEach(uses::trust);
@@ -102,8 +104,10 @@ public final class DryRun {
      */
     static boolean rejectIfKeyUnavailable(Call call) {
         Scripting scripting = Scripting.of(call);
-        if (scripting.dryRun() != null || scripting.surroundings().ownsAll()
-                || call.state().transactions().remoteKeys().areHere() || ScriptKeys.shareHashTag(call.args())) {
+        if (scripting.dryRun() != null
+                || scripting.surroundings().ownsAll()
+                || call.state().transactions().remoteKeys().areHere()
+                || ScriptKeys.shareHashTag(call.args())) {
             return false;
         }
         byte[] key = of(call, COPY_MAX_BYTES).unavailable;
@@ -128,7 +132,10 @@ public final class DryRun {
      * remote keys there is no error: the script may well need only this group.
      */
     public @Nullable String refusal() {
-        return obstacle.isEmpty() || undeclared == null || call.state().transactions().remoteKeys().isEmpty() ? null
+        return obstacle.isEmpty()
+                        || undeclared == null
+                        || call.state().transactions().remoteKeys().isEmpty()
+                ? null
                 : "ERR " + ScriptKeys.nonLocal(undeclared, "is not declared, and " + obstacle);
     }
 
@@ -157,7 +164,8 @@ public final class DryRun {
     }
 
     private static boolean runsScript(Command command) {
-        return command.runsScript() || InternalCommand.AS_USER_READ.is(command.spec().name());
+        return command.runsScript()
+                || InternalCommand.AS_USER_READ.is(command.spec().name());
     }
 
     private List<String> scriptsThatMayLeaveSlot(List<Step> steps) {
@@ -165,7 +173,8 @@ public final class DryRun {
         for (Step step : steps) {
             Args args = ScriptRequests.withoutUser(step.args);
             String name = runsScript(step.command) && !ScriptKeys.shareHashTag(args)
-                    ? ScriptCommands.nameIfBuildsKeys(call, args) : null;
+                    ? ScriptCommands.nameIfBuildsKeys(call, args)
+                    : null;
             if (name != null) {
                 names.add(name);
             }
@@ -195,8 +204,11 @@ public final class DryRun {
         if (state != null) {
             RespWriter discarded = new RespWriter(REPLY_MAX_BYTES);
             discarded.limit(REPLY_MAX_BYTES);
-            Execution.run(step.command, new Call(state, step.args, discarded, scripting).touches(false)
-                    .next(step.database, step.seed));
+            Execution.run(
+                    step.command,
+                    new Call(state, step.args, discarded, scripting)
+                            .touches(false)
+                            .next(step.database, step.seed));
         }
     }
 
@@ -210,7 +222,8 @@ public final class DryRun {
     }
 
     /** Returns the state on which a command runs, or null if the run has become inconclusive. */
-    @Nullable ReplicaState stateFor(Command command, Args args) {
+    @Nullable
+    ReplicaState stateFor(Command command, Args args) {
         if (!command.isServedElsewhere()
                 && (command.writesWithoutKeys() || CommandSlots.needsAll(scripting.commands(), args))) {
             giveUp("the use of " + command.word() + " hides which other keys are needed");

@@ -37,41 +37,61 @@ public final class FunctionCommands {
             ScriptCommands.reading("fcall_ro", call -> call(call, true), "Calls a read-only function.")
                     .notes(ScriptCommands.KEYS_ONLY_READ)
                     .syntax("function numkeys:integer [key...] [arg...]"),
-            container("function", -2).group("scripting")
-                    .doc("7.0.0", "depends on the subcommand", "Manages function libraries.").subs(
-                    write("delete", 3, FunctionCommands::delete, NOSCRIPT).group("scripting").acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                            .syntax("library-name")
-                            .doc("7.0.0", "O(1)", "Deletes a library."),
-                    plain("dump", 2, FunctionCommands::dump, NOSCRIPT).group("scripting").acl("scripting")
-                            .doc("7.0.0", "O(N), N = libraries", "Replies with all libraries as one payload."),
-                    write("flush", -2, FunctionCommands::flush, NOSCRIPT).group("scripting").acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                            .syntax("[flush-type=(ASYNC | SYNC)]")
-                            .doc("7.0.0", "O(N), N = libraries", "Deletes all libraries."),
-                    help("7.0.0").group("scripting").acl("scripting"),
-                    plain("kill", 2, call -> call.reply().error(ScriptCommands.NOT_BUSY), NOSCRIPT, ALLOW_BUSY)
-                            .group("scripting").acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:one_succeeded")
-                            .doc("7.0.0", "O(1)", "Ends the function that runs if it has not written yet."),
-                    plain("list", -2, FunctionCommands::list, NOSCRIPT).group("scripting").acl("scripting")
-                            .tips("nondeterministic_output_order")
-                            .syntax("[LIBRARYNAME library-name-pattern] [WITHCODE]")
-                            .doc("7.0.0", "O(N), N = functions", "Lists libraries with their functions."),
-                    write("load", -3, FunctionCommands::load, DENYOOM, NOSCRIPT).group("scripting")
-                            .acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                            .syntax("[REPLACE] function-code")
-                            .doc("7.0.0", "depends on the library's code", "Adds a library and replies with its name."),
-                    write("restore", -3, FunctionCommands::restore, DENYOOM, NOSCRIPT)
-                            .group("scripting").acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                            .syntax("serialized-value [policy=(FLUSH | APPEND | REPLACE)]")
-                            .doc("7.0.0", "O(N), N = libraries", "Adds the libraries of a payload."),
-                    plain("stats", 2, FunctionCommands::stats, NOSCRIPT, ALLOW_BUSY)
-                            .group("scripting").acl("scripting")
-                            .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-                            .doc("7.0.0", "O(1)", "Counts libraries and functions.")));
+            container("function", -2)
+                    .group("scripting")
+                    .doc("7.0.0", "depends on the subcommand", "Manages function libraries.")
+                    .subs(
+                            write("delete", 3, FunctionCommands::delete, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                                    .syntax("library-name")
+                                    .doc("7.0.0", "O(1)", "Deletes a library."),
+                            plain("dump", 2, FunctionCommands::dump, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .doc("7.0.0", "O(N), N = libraries", "Replies with all libraries as one payload."),
+                            write("flush", -2, FunctionCommands::flush, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                                    .syntax("[flush-type=(ASYNC | SYNC)]")
+                                    .doc("7.0.0", "O(N), N = libraries", "Deletes all libraries."),
+                            help("7.0.0").group("scripting").acl("scripting"),
+                            plain("kill", 2, call -> call.reply().error(ScriptCommands.NOT_BUSY), NOSCRIPT, ALLOW_BUSY)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:one_succeeded")
+                                    .doc("7.0.0", "O(1)", "Ends the function that runs if it has not written yet."),
+                            plain("list", -2, FunctionCommands::list, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("nondeterministic_output_order")
+                                    .syntax("[LIBRARYNAME library-name-pattern] [WITHCODE]")
+                                    .doc("7.0.0", "O(N), N = functions", "Lists libraries with their functions."),
+                            write("load", -3, FunctionCommands::load, DENYOOM, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                                    .syntax("[REPLACE] function-code")
+                                    .doc(
+                                            "7.0.0",
+                                            "depends on the library's code",
+                                            "Adds a library and replies with its name."),
+                            write("restore", -3, FunctionCommands::restore, DENYOOM, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                                    .syntax("serialized-value [policy=(FLUSH | APPEND | REPLACE)]")
+                                    .doc("7.0.0", "O(N), N = libraries", "Adds the libraries of a payload."),
+                            plain("stats", 2, FunctionCommands::stats, NOSCRIPT, ALLOW_BUSY)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips(
+                                            "nondeterministic_output",
+                                            "request_policy:all_shards",
+                                            "response_policy:special")
+                                    .doc("7.0.0", "O(1)", "Counts libraries and functions.")));
 
     private FunctionCommands() {}
 
@@ -93,7 +113,9 @@ public final class FunctionCommands {
         int keys = (int) call.number();
         boolean buildsKeys = index(call).mayBuildKeys(function, Scripting.of(call));
         if (reads || function.flags().noWrites() || !buildsKeys || !DryRun.rejectIfKeyUnavailable(call)) {
-            Scripting.of(call).run(call, function.name(), function.flags(), reads).function(function, keys, buildsKeys);
+            Scripting.of(call)
+                    .run(call, function.name(), function.flags(), reads)
+                    .function(function, keys, buildsKeys);
         }
     }
 
@@ -115,7 +137,8 @@ public final class FunctionCommands {
 
     // FUNCTION DUMP
     private static void dump(Call call) {
-        call.reply().bulk(FunctionPayload.dump(call.state().scripts().libraries().values()));
+        call.reply()
+                .bulk(FunctionPayload.dump(call.state().scripts().libraries().values()));
     }
 
     // FUNCTION FLUSH [ASYNC | SYNC]
@@ -218,8 +241,11 @@ public final class FunctionCommands {
             throw new FunctionIndex.Refused("ERR Library " + quote + named + quote + " already exists");
         }
         MemoryAccount account = call.keyspace().account();
-        long bytes = code.length + all.entrySet().stream().filter(other -> !other.getKey().equals(named))
-                .mapToLong(other -> other.getValue().length).sum();
+        long bytes = code.length
+                + all.entrySet().stream()
+                        .filter(other -> !other.getKey().equals(named))
+                        .mapToLong(other -> other.getValue().length)
+                        .sum();
         if (!account.fitsHeap(Scripts.COMPILED_FACTOR * bytes)) {
             throw new FunctionIndex.Refused(Scripting.tooLong("the libraries", account));
         }
@@ -229,8 +255,9 @@ public final class FunctionCommands {
             if (other.getKey().equals(library.name())) {
                 continue;
             }
-            FunctionIndex.Library known = index(call).library(other.getKey(), other.getValue(),
-                    Scripting.of(call).functionGlobals());
+            FunctionIndex.Library known = index(call)
+                    .library(
+                            other.getKey(), other.getValue(), Scripting.of(call).functionGlobals());
             library.functions().forEach((name, function) -> {
                 if (known.functions().containsKey(name)) {
                     throw new FunctionIndex.Refused("ERR Function " + function.name() + " already exists");
@@ -254,9 +281,10 @@ public final class FunctionCommands {
             call.reply().error("ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
             return;
         }
-        if (!FunctionPayload.verify(args.copy(2)) || !call.supports(Feature.REDIS_8)
-                && DumpPayload.refusalBeforeRedis8(args.array(), args.offset(2), args.length(2))
-                        == DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM) {
+        if (!FunctionPayload.verify(args.copy(2))
+                || !call.supports(Feature.REDIS_8)
+                        && DumpPayload.refusalBeforeRedis8(args.array(), args.offset(2), args.length(2))
+                                == DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM) {
             call.reply().error(CommandError.DUMP_CHECKSUM);
             return;
         }

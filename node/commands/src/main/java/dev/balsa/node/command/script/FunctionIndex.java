@@ -76,7 +76,8 @@ final class FunctionIndex {
         now.forEach((name, code) -> {
             Library known = before.get(name);
             try {
-                Library library = known != null && java.util.Arrays.equals(known.code(), code) ? known
+                Library library = known != null && java.util.Arrays.equals(known.code(), code)
+                        ? known
                         : open(code, globals, OPEN_BYTES);
                 libraries.put(name, library);
                 functions.putAll(library.functions());
@@ -98,14 +99,18 @@ final class FunctionIndex {
         return libraries;
     }
 
-    @Nullable Function find(String name) {
+    @Nullable
+    Function find(String name) {
         return functions.get(key(name));
     }
 
     /** Returns whether the library of a function may access keys that a call does not declare. */
     boolean mayBuildKeys(Function function, Scripting scripting) {
-        return buildsKeys.computeIfAbsent(function.name(), name -> libraries.values().stream().anyMatch(
-                library -> library.functions().containsKey(key(name)) && scripting.mayBuildKeys(library.code(), true)));
+        return buildsKeys.computeIfAbsent(
+                function.name(),
+                name -> libraries.values().stream()
+                        .anyMatch(library -> library.functions().containsKey(key(name))
+                                && scripting.mayBuildKeys(library.code(), true)));
     }
 
     int size() {
@@ -147,8 +152,8 @@ final class FunctionIndex {
             throw new Refused("ERR No functions registered");
         }
         Map<String, Function> functions = new LinkedHashMap<>();
-        opening.functions.forEach((key, one) -> functions.put(key,
-                new Function(one.name(), one.description(), one.flags(), chunk)));
+        opening.functions.forEach(
+                (key, one) -> functions.put(key, new Function(one.name(), one.description(), one.flags(), chunk)));
         return new Library(name, code, functions);
     }
 
@@ -279,7 +284,8 @@ final class FunctionIndex {
             if (name == null) {
                 return "redis.register_function must get a function name argument";
             }
-            return body == null || said == null ? "redis.register_function must get a callback argument"
+            return body == null || said == null
+                    ? "redis.register_function must get a callback argument"
                     : add(name, description, said, body);
         }
 

@@ -14,6 +14,7 @@ import java.util.Locale;
 final class LuaReply {
     /** The links between processes do not accept replies nested more deeply. */
     private static final int DEPTH_MAX = 60;
+
     private static final LuaString DOUBLE = LuaString.of("double");
     private static final LuaString BIG_NUMBER = LuaString.of("big_number");
     private static final LuaString VERBATIM = LuaString.of("verbatim_string");
@@ -90,7 +91,8 @@ final class LuaReply {
             out.real(d);
         } else if (table.get(BIG_NUMBER) instanceof LuaString digits) {
             out.bigNumber(oneLine(digits));
-        } else if (table.get(VERBATIM) instanceof LuaTable inner && inner.get(FORMAT) instanceof LuaString format
+        } else if (table.get(VERBATIM) instanceof LuaTable inner
+                && inner.get(FORMAT) instanceof LuaString format
                 && inner.get(STRING) instanceof LuaString text) {
             verbatim(format, text);
         } else if (table.get(MAP) instanceof LuaTable map) {
@@ -111,7 +113,9 @@ final class LuaReply {
             out.bulk(text.bytes());
             return;
         }
-        byte[] three = (format.toString() + "   ").substring(0, 3).toLowerCase(Locale.ROOT)
+        byte[] three = (format.toString() + "   ")
+                .substring(0, 3)
+                .toLowerCase(Locale.ROOT)
                 .getBytes(StandardCharsets.ISO_8859_1);
         byte[] head = ("=" + (text.length() + 4) + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
         out.raw(head, 0, head.length);

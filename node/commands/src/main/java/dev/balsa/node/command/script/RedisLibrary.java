@@ -83,8 +83,8 @@ final class RedisLibrary {
         if (args.length != 1) {
             throw raised(x, "wrong number of arguments");
         }
-        LuaString text = args[0] instanceof LuaString s ? s
-                : args[0] instanceof Double d ? Numbers.format(d) : LuaString.EMPTY;
+        LuaString text =
+                args[0] instanceof LuaString s ? s : args[0] instanceof Double d ? Numbers.format(d) : LuaString.EMPTY;
         x.budget().step(text.length() >> 2);
         x.budget().string(Scripts.shaOf(new byte[0], 0, 0).length());
         return LuaString.of(Scripts.shaOf(text.bytes(), 0, text.length()));
@@ -159,8 +159,8 @@ final class RedisLibrary {
         if (args.length < 1 || args.length > 2) {
             throw raised(x, "wrong number of arguments to redis.register_function");
         }
-        String problem = args.length == 1 ? opening.named(Arguments.value(args, 1))
-                : opening.positional(args[0], args[1]);
+        String problem =
+                args.length == 1 ? opening.named(Arguments.value(args, 1)) : opening.positional(args[0], args[1]);
         if (!problem.isEmpty()) {
             throw raised(x, problem);
         }

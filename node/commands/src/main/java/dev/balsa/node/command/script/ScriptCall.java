@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptCall {
     /** The base cost of a command in instructions: about a microsecond. */
     private static final int COST = 100;
+
     private static final double EXACT = 1e15;
     private static final int PRECISION = 17;
     private static final String WORDS = "Lua redis lib command arguments must be strings or integers";
@@ -56,7 +57,8 @@ final class ScriptCall {
         x.budget().checkString(length);
         x.budget().step(length >> 6);
         byte[] all = into.array().length >= length && into.array().length <= Math.max(1024, 4 * length)
-                ? into.array() : new byte[(int) Math.max(256, length + length / 2)];
+                ? into.array()
+                : new byte[(int) Math.max(256, length + length / 2)];
         into.reset(all);
         int at = 0;
         for (byte[] word : words) {
@@ -92,8 +94,10 @@ final class ScriptCall {
         }
         boolean redis72 = run.scripting().supports(Feature.REDIS_7_2);
         boolean tests = redis72
-                && (command.spec().name().equals("debug|protocol") || command.spec().name().equals("debug|sleep"));
-        if (command.spec().has(CommandFlag.NOSCRIPT) && !tests || InternalCommand.isInternal(command.spec().name())
+                && (command.spec().name().equals("debug|protocol")
+                        || command.spec().name().equals("debug|sleep"));
+        if (command.spec().has(CommandFlag.NOSCRIPT) && !tests
+                || InternalCommand.isInternal(command.spec().name())
                 || command.isServedElsewhere() && !isServed(command) && !(redis72 && asksNode(command))
                 || !redis72 && isNewInScripts(command)) {
             return "This Redis command is not allowed from script";
@@ -115,8 +119,11 @@ final class ScriptCall {
         if (run.scripting().surroundings().ownsAll() || run.scripting().dryRun() != null) {
             return null;
         }
-        byte[] key = firstKey(command, args, at ->
-                !RemoteKeyRules.isHere(run.state(), run.scripting(), args.array(), args.offset(at), args.length(at)));
+        byte[] key = firstKey(
+                command,
+                args,
+                at -> !RemoteKeyRules.isHere(
+                        run.state(), run.scripting(), args.array(), args.offset(at), args.length(at)));
         return key == null ? null : run.nonLocal(key);
     }
 
@@ -124,7 +131,8 @@ final class ScriptCall {
         Scripting scripting = run.scripting();
         ClusterVersion version = scripting.version();
         // A dry run must not write to the ACL log.
-        String why = scripting.dryRun() == null ? rights.denied(args, version)
+        String why = scripting.dryRun() == null
+                ? rights.denied(args, version)
                 : rights.allows(args, version) ? null : "no permission";
         if (why != null) {
             return "ACL failure in script: " + why;
@@ -159,7 +167,8 @@ final class ScriptCall {
             return COST;
         }
         return switch (command.spec().name()) {
-            case "keys", "scan", "flushall", "flushdb", "dbsize" -> COST + call.db().size();
+            case "keys", "scan", "flushall", "flushdb", "dbsize" ->
+                COST + call.db().size();
             default -> COST;
         };
     }

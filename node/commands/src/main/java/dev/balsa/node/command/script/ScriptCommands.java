@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** EVAL, SCRIPT and related commands. The methods are in the order of the table. */
 public final class ScriptCommands {
-    static final String KEYS_UNKNOWN =
-            "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE";
+    static final String KEYS_UNKNOWN = "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE";
     static final String KEYS_ONLY_READ =
             "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS";
     private static final String OVER_GROUPS =
@@ -49,43 +48,64 @@ public final class ScriptCommands {
             reading("eval_ro", call -> eval(call, true), "Runs a read-only Lua script.")
                     .notes(KEYS_ONLY_READ)
                     .syntax("script numkeys:integer [key...] [arg...]"),
-            reading("evalsha_ro", call -> evalSha(call, true),
-                    "Runs a cached read-only Lua script by its SHA-1 digest.")
+            reading(
+                            "evalsha_ro",
+                            call -> evalSha(call, true),
+                            "Runs a cached read-only Lua script by its SHA-1 digest.")
                     .syntax("sha1 numkeys:integer [key...] [arg...]"),
-            container("script", -2).group("scripting")
-                    .doc("2.6.0", "depends on the subcommand", "Manages the script cache.").subs(
-                    refused("debug", 3, "a debugger would hold every replica up. Use redis.log, or EVAL with less",
-                            NOSCRIPT).group("scripting").acl("scripting").since("3.2.0"),
-                    plain("exists", -3, ScriptCommands::exists, NOSCRIPT).group("scripting").acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:agg_logical_and")
-                            .syntax("sha1...")
-                            .doc("2.6.0", "O(N), N = scripts checked", "Tells which scripts are known."),
-                    logged("flush", -2, ScriptCommands::flush, NOSCRIPT)
-                            .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                            .syntax("[flush-type=(ASYNC | SYNC)^6.2.0]")
-                            .doc("2.6.0", "O(N), N = scripts", "Forgets all scripts."),
-                    help("5.0.0").group("scripting").acl("scripting"),
-                    plain("kill", 2, call -> call.reply().error(NOT_BUSY), NOSCRIPT, ALLOW_BUSY)
-                            .group("scripting").acl("scripting")
-                            .tips("request_policy:all_shards", "response_policy:one_succeeded")
-                            .doc("2.6.0", "O(1)", "Ends the script that runs if it has not written yet."),
-                    logged("load", 3, ScriptCommands::load, NOSCRIPT, STALE)
-                            .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                            .syntax("script")
-                            .doc("2.6.0", "O(N), N = bytes", "Keeps a script and replies with its SHA-1."),
-                    plain("show", 3, ScriptCommands::show, NOSCRIPT).group("scripting").acl("scripting")
-                            .syntax("sha1")
-                            .doc("7.2.0", "O(1)", "Replies with the text of a script.")));
+            container("script", -2)
+                    .group("scripting")
+                    .doc("2.6.0", "depends on the subcommand", "Manages the script cache.")
+                    .subs(
+                            refused(
+                                            "debug",
+                                            3,
+                                            "a debugger would hold every replica up. Use redis.log, or EVAL with less",
+                                            NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .since("3.2.0"),
+                            plain("exists", -3, ScriptCommands::exists, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:agg_logical_and")
+                                    .syntax("sha1...")
+                                    .doc("2.6.0", "O(N), N = scripts checked", "Tells which scripts are known."),
+                            logged("flush", -2, ScriptCommands::flush, NOSCRIPT)
+                                    .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                                    .syntax("[flush-type=(ASYNC | SYNC)^6.2.0]")
+                                    .doc("2.6.0", "O(N), N = scripts", "Forgets all scripts."),
+                            help("5.0.0").group("scripting").acl("scripting"),
+                            plain("kill", 2, call -> call.reply().error(NOT_BUSY), NOSCRIPT, ALLOW_BUSY)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .tips("request_policy:all_shards", "response_policy:one_succeeded")
+                                    .doc("2.6.0", "O(1)", "Ends the script that runs if it has not written yet."),
+                            logged("load", 3, ScriptCommands::load, NOSCRIPT, STALE)
+                                    .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                                    .syntax("script")
+                                    .doc("2.6.0", "O(N), N = bytes", "Keeps a script and replies with its SHA-1."),
+                            plain("show", 3, ScriptCommands::show, NOSCRIPT)
+                                    .group("scripting")
+                                    .acl("scripting")
+                                    .syntax("sha1")
+                                    .doc("7.2.0", "O(1)", "Replies with the text of a script.")));
 
     // Internal subcommands of BALSA, sent by frontends to groups.
     public static final Row AS = logged("as", -7, call -> as(call, false), NOSCRIPT, NO_MULTI, MOVABLEKEYS)
-            .internal().runsScript().countedKeys("RW ACCESS UPDATE", 6)
+            .internal()
+            .runsScript()
+            .countedKeys("RW ACCESS UPDATE", 6)
             .doc("7.2.0", "depends on the script", "Runs a script with the ACL permissions of its user.");
     public static final Row ASREAD = read("asread", -7, call -> as(call, true), NOSCRIPT, NO_MULTI, MOVABLEKEYS)
-            .group("scripting").acl("scripting").internal().countedKeys("RO ACCESS", 6)
+            .group("scripting")
+            .acl("scripting")
+            .internal()
+            .countedKeys("RO ACCESS", 6)
             .doc("7.2.0", "depends on the script", "Runs a read-only script with the ACL permissions of its user.");
     public static final Row FULL = logged("full", -5, ScriptCommands::full, NOSCRIPT, NO_MULTI)
-            .internal().runsScript()
+            .internal()
+            .runsScript()
             .doc("7.2.0", "depends on the script", "Runs a script while the leader is out of memory.");
 
     public static final Row VERDICT = logged("verdict", -4, call -> call.reply().ok(), NOSCRIPT, NO_MULTI)
@@ -96,7 +116,9 @@ public final class ScriptCommands {
             .internal()
             .doc("7.2.0", "O(N), N = bytes", "Caches a script from another group as if it had been evaluated.");
     public static final Row SCRIPT = read("script", -3, ScriptCommands::about, NOSCRIPT, NO_MULTI)
-            .group("scripting").acl("scripting").internal()
+            .group("scripting")
+            .acl("scripting")
+            .internal()
             .doc("7.2.0", "O(1)", "Returns the status of a script or function, or lists those with undeclared keys.");
 
     private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
@@ -108,14 +130,18 @@ public final class ScriptCommands {
     /** Builds the row of a command that runs a script that may write. */
     static Row writing(String name, Command.Body body, String since, String summary) {
         return logged(name, -3, body, NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, MOVABLEKEYS)
-                .runsScript().countedKeys("RW ACCESS UPDATE", 2)
+                .runsScript()
+                .countedKeys("RW ACCESS UPDATE", 2)
                 .doc(since, "depends on the script", summary + OVER_GROUPS);
     }
 
     /** Builds the row of a command that runs a read-only script. */
     static Row reading(String name, Command.Body body, String summary) {
         return read(name, -3, body, NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, MOVABLEKEYS)
-                .group("scripting").acl("scripting").runsScript().countedKeys("RO ACCESS", 2)
+                .group("scripting")
+                .acl("scripting")
+                .runsScript()
+                .countedKeys("RO ACCESS", 2)
                 .doc("7.0.0", "depends on the script", summary + OVER_GROUPS);
     }
 
@@ -131,7 +157,9 @@ public final class ScriptCommands {
         Args args = call.args();
         Args words = tail(args, 4);
         Command command = call.context().commands().find(words);
-        if (command == null || !isOfClient(command) || command.spec().isReadOnly() != reads
+        if (command == null
+                || !isOfClient(command)
+                || command.spec().isReadOnly() != reads
                 || !command.spec().accepts(words.count())) {
             call.reply().error(CommandError.SYNTAX);
             return;
@@ -149,7 +177,9 @@ public final class ScriptCommands {
     private static void full(Call call) {
         Args words = tail(call.args(), 2);
         Command command = call.context().commands().find(words);
-        if (command == null || !command.runsScript() || command.equals(call.context().commands().find(call.args()))
+        if (command == null
+                || !command.runsScript()
+                || command.equals(call.context().commands().find(call.args()))
                 || !command.spec().accepts(words.count())) {
             call.reply().error(CommandError.SYNTAX);
             return;
@@ -195,7 +225,8 @@ public final class ScriptCommands {
             return 0;
         }
         CompiledScript compiled = Scripting.compiled(call, text);
-        return ScriptRequests.CACHED | (call.state().scripts().find(sha) == null ? 0 : ScriptRequests.REPLICATED)
+        return ScriptRequests.CACHED
+                | (call.state().scripts().find(sha) == null ? 0 : ScriptRequests.REPLICATED)
                 | (compiled.flags().noWrites() ? ScriptRequests.READ_ONLY : 0)
                 | (compiled.buildsKeys() ? ScriptRequests.BUILDS_KEYS : 0);
     }
@@ -204,8 +235,10 @@ public final class ScriptCommands {
         Scripting scripting = Scripting.of(call);
         FunctionIndex index = scripting.functions(call.state().scripts());
         FunctionIndex.Function function = index.find(name);
-        return function == null ? 0 : ScriptRequests.REPLICATED
-                | (index.mayBuildKeys(function, scripting) ? ScriptRequests.BUILDS_KEYS : 0);
+        return function == null
+                ? 0
+                : ScriptRequests.REPLICATED
+                        | (index.mayBuildKeys(function, scripting) ? ScriptRequests.BUILDS_KEYS : 0);
     }
 
     private static void listUndeclared(Call call) {
@@ -220,7 +253,8 @@ public final class ScriptCommands {
     }
 
     private static boolean isOfClient(Command command) {
-        return command.runsScript() && !InternalCommand.isInternal(command.spec().name());
+        return command.runsScript()
+                && !InternalCommand.isInternal(command.spec().name());
     }
 
     private static Args tail(Args args, int from) {
@@ -288,8 +322,8 @@ public final class ScriptCommands {
             call.reply().error("ERR Unknown lua shebang option");
             return;
         }
-        String refusal = compiled.error().isEmpty() ? ScriptRun.refusal(call, compiled.flags(), reads)
-                : compiled.error();
+        String refusal =
+                compiled.error().isEmpty() ? ScriptRun.refusal(call, compiled.flags(), reads) : compiled.error();
         if (refusal != null) {
             call.reply().error(refusal);
             return;
@@ -308,8 +342,8 @@ public final class ScriptCommands {
             return function != null && index.mayBuildKeys(function, scripting) ? function.name() : null;
         }
         Scripts.Script script = request.is(0, "EVAL") || request.is(0, "EVAL_RO")
-                ? new Scripts.Script(Scripts.shaOf(request.array(), request.offset(1), request.length(1)),
-                        request.copy(1))
+                ? new Scripts.Script(
+                        Scripts.shaOf(request.array(), request.offset(1), request.length(1)), request.copy(1))
                 : call.state().scripts().find(sha(request, 1));
         return script != null && Scripting.compiled(call, script).buildsKeys() ? script.sha() : null;
     }
@@ -381,8 +415,9 @@ public final class ScriptCommands {
         if (call.state().scripts().tryLoad(script, call.keyspace().account())) {
             call.reply().bulk(script.sha());
         } else {
-            call.reply().error("OOM command not allowed when the loaded scripts fill their share of the Java heap: run"
-                    + " SCRIPT FLUSH, pass changing values as arguments, or raise -Xmx");
+            call.reply()
+                    .error("OOM command not allowed when the loaded scripts fill their share of the Java heap: run"
+                            + " SCRIPT FLUSH, pass changing values as arguments, or raise -Xmx");
         }
     }
 

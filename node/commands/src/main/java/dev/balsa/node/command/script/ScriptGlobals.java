@@ -32,6 +32,7 @@ final class ScriptGlobals {
     private @Nullable ScriptRun run;
     /** For functions: the metatable whose {@code __index} selects the visible globals, and its two possible values. */
     private @Nullable LuaTable switching;
+
     private Object whileRunning = NOBODY;
     private Object whileOpening = NOBODY;
     private FunctionIndex.@Nullable Opening opening;
@@ -51,8 +52,8 @@ final class ScriptGlobals {
     }
 
     private LuaState.Environment found(LuaState.Environment now) {
-        return new LuaState.Environment(now.globals(), now.stringMetatable(), now.lastId(),
-                !supports(Feature.REDIS_7_2));
+        return new LuaState.Environment(
+                now.globals(), now.stringMetatable(), now.lastId(), !supports(Feature.REDIS_7_2));
     }
 
     /** The globals of EVAL. */
@@ -86,8 +87,11 @@ final class ScriptGlobals {
         made.switching = switching;
         made.whileOpening = opened.table();
         made.whileRunning = made.library.table();
-        made.environment = new LuaState.Environment(globals, made.environment.stringMetatable(),
-                made.environment.lastId(), !made.supports(Feature.REDIS_7_2));
+        made.environment = new LuaState.Environment(
+                globals,
+                made.environment.stringMetatable(),
+                made.environment.lastId(),
+                !made.supports(Feature.REDIS_7_2));
         made.opening(null);
         return made;
     }
@@ -176,7 +180,8 @@ final class ScriptGlobals {
         if (!LuaReply.isText(args[1])) {
             throw x.error("Second argument to luaProtectedTableError must be a string or number");
         }
-        if (supports(Feature.REDIS_8) && args[0] instanceof LuaTable globals
+        if (supports(Feature.REDIS_8)
+                && args[0] instanceof LuaTable globals
                 && LuaReply.text(args[1]).equals("server")) {
             return globals.get(LuaString.of("redis"));
         }
@@ -187,7 +192,9 @@ final class ScriptGlobals {
     private static Builtin caught(LuaFunction pcall) {
         return new Builtin("pcall", (x, args) -> {
             Object[] results = LuaState.several(pcall.call(x, args));
-            if (results.length == 2 && Boolean.FALSE.equals(results[0]) && results[1] instanceof LuaTable table
+            if (results.length == 2
+                    && Boolean.FALSE.equals(results[0])
+                    && results[1] instanceof LuaTable table
                     && LuaReply.isText(table.get(ReplyValues.ERR))) {
                 results[1] = table.get(ReplyValues.ERR);
             }

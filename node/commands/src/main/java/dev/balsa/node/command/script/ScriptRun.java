@@ -45,6 +45,7 @@ final class ScriptRun implements RunningScript {
     private static final int REPLY_ROOM_BYTES = 64;
     /** A few milliseconds of execution. */
     private static final long PAUSE_INSTRUCTIONS = 1_000_000;
+
     private static final double MILLIS_A_SECOND = 1000;
     private static final LuaString SOURCE = LuaString.of("source");
     private static final LuaString LINE = LuaString.of("line");
@@ -63,6 +64,7 @@ final class ScriptRun implements RunningScript {
     private boolean function;
     /** The number of times the script has requested more memory. */
     private long grown;
+
     private int declaredKeys;
     /** True until the run has accessed a key outside the slots of its declared keys, if that is to be recorded. */
     private boolean watchesKeys;
@@ -70,6 +72,7 @@ final class ScriptRun implements RunningScript {
     private final BitSet declaredSlots = new BitSet();
     /** The last key that the script could not reach. */
     private byte @Nullable [] nonLocalKey;
+
     ScriptRun(Call call) {
         this.call = call;
     }
@@ -100,7 +103,8 @@ final class ScriptRun implements RunningScript {
             return "OOM command not allowed when used memory > 'maxmemory'.";
         }
         return mayOnlyRead && !flags.noWrites()
-                ? "ERR Can not execute a script with write flag using *_ro command." : null;
+                ? "ERR Can not execute a script with write flag using *_ro command."
+                : null;
     }
 
     /** Runs a script and writes the reply. */
@@ -109,7 +113,8 @@ final class ScriptRun implements RunningScript {
         watchKeys(keys, script.buildsKeys());
         ScriptGlobals globals = Scripting.of(call).globals();
         run(globals, x -> {
-            globals.arguments(array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()), x);
+            globals.arguments(
+                    array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()), x);
             return x.run(java.util.Objects.requireNonNull(script.chunk()));
         });
     }
@@ -121,7 +126,8 @@ final class ScriptRun implements RunningScript {
         ScriptGlobals globals = Scripting.of(call).functionGlobals();
         run(globals, x -> {
             LuaFunction body = called.open(globals, x);
-            return x.call(body, array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()));
+            return x.call(
+                    body, array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()));
         });
     }
 
@@ -129,7 +135,8 @@ final class ScriptRun implements RunningScript {
     private void watchKeys(int keys, boolean buildsKeys) {
         declaredKeys = keys;
         declaredSlots.clear();
-        watchesKeys = buildsKeys && (!readOnly || scripting().dryRun() != null)
+        watchesKeys = buildsKeys
+                && (!readOnly || scripting().dryRun() != null)
                 && call.state().supports(Feature.UNDECLARED_KEYS);
     }
 
@@ -215,7 +222,8 @@ final class ScriptRun implements RunningScript {
             source = LuaReply.isText(table.get(SOURCE)) ? LuaReply.text(table.get(SOURCE)) : "";
             line = LuaReply.isText(table.get(LINE)) ? LuaReply.text(table.get(LINE)) : "";
         }
-        return source.isEmpty() || line.isEmpty() ? message
+        return source.isEmpty() || line.isEmpty()
+                ? message
                 : message + " script: " + name + ", on " + source + ":" + line + ".";
     }
 
@@ -225,13 +233,14 @@ final class ScriptRun implements RunningScript {
             Object text = table.get(ReplyValues.ERR);
             return LuaReply.isText(text) ? LuaReply.text(text) : "ERR unknown error";
         }
-        return "ERR " + switch (value) {
-            case LuaString s -> s.toString();
-            case Double d -> LuaReply.text(d);
-            case Boolean b -> b.toString();
-            case Nil _ -> "nil";
-            default -> "(error object is a " + dev.balsa.node.lua.TypeNames.of(value) + " value)";
-        };
+        return "ERR "
+                + switch (value) {
+                    case LuaString s -> s.toString();
+                    case Double d -> LuaReply.text(d);
+                    case Boolean b -> b.toString();
+                    case Nil _ -> "nil";
+                    default -> "(error object is a " + dev.balsa.node.lua.TypeNames.of(value) + " value)";
+                };
     }
 
     private static String shownSource(String shown) {
@@ -253,7 +262,8 @@ final class ScriptRun implements RunningScript {
     }
 
     private boolean isError(Object result) {
-        return result instanceof LuaTable table && (reply.length() == 0 || reply.array()[0] == '-')
+        return result instanceof LuaTable table
+                && (reply.length() == 0 || reply.array()[0] == '-')
                 && table.get(ReplyValues.ERR) != Nil.NIL;
     }
 
@@ -275,8 +285,8 @@ final class ScriptRun implements RunningScript {
             return ReplyValues.refusal(x, line);
         }
         Call on = inner(command).next(database, Transaction.seedOf(call.seed(), calls));
-        boolean hidesLocalState = command.localState() != LocalState.NONE
-                && call.supports(Feature.REPRODUCIBLE_SCRIPTS) && !mayDiverge();
+        boolean hidesLocalState =
+                command.localState() != LocalState.NONE && call.supports(Feature.REPRODUCIBLE_SCRIPTS) && !mayDiverge();
         if (hidesLocalState && command.localState() != LocalState.KEY_INTERNALS) {
             on.db().purgeExpired();
         }
@@ -423,7 +433,8 @@ final class ScriptRun implements RunningScript {
     }
 
     /** Returns whether the user may run the command, or null if the command is unknown. */
-    @Nullable Boolean allows(LuaState x, Object[] values) {
+    @Nullable
+    Boolean allows(LuaState x, Object[] values) {
         Args words = new Args();
         String problem = ScriptCall.arguments(x, values, words, scripting().supports(Feature.REDIS_7_2));
         if (problem != null) {

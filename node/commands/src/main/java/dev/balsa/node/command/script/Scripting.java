@@ -24,6 +24,7 @@ public final class Scripting implements CommandContext {
     private static final int COMPILED_MAX = 1024;
     /** Bounds of the source code in each cache, whose size follows the heap budget. */
     private static final long CACHE_MIN_BYTES = 256 << 10;
+
     private static final long CACHE_MAX_BYTES = 16L << 20;
     private static final int READ_MAX = 500;
 
@@ -122,10 +123,12 @@ public final class Scripting implements CommandContext {
         boolean allows(Args args, ClusterVersion version);
 
         /** Returns and records the reason a command is denied, or returns null if it is allowed. */
-        @Nullable String denied(Args args, ClusterVersion version);
+        @Nullable
+        String denied(Args args, ClusterVersion version);
 
         /** Returns the error line if a command is denied for the keys that its options refer to, otherwise null. */
-        @Nullable String problem(Args args, ReplicaState state, ClusterVersion version);
+        @Nullable
+        String problem(Args args, ReplicaState state, ClusterVersion version);
     }
 
     public Scripting(CommandTable commands, Surroundings surroundings) {
@@ -198,7 +201,8 @@ public final class Scripting implements CommandContext {
     }
 
     /** The dry run in progress, if any. */
-    @Nullable DryRun dryRun() {
+    @Nullable
+    DryRun dryRun() {
         return dryRun;
     }
 
@@ -220,8 +224,9 @@ public final class Scripting implements CommandContext {
         MemoryAccount account = call.keyspace().account();
         Scripts scripts = call.state().scripts();
         return account.fitsHeap((long) Scripts.COMPILED_FACTOR * script.body().length)
-                || scripts.find(script.sha()) != null
-                ? of(call).compiled(script, scripts, account) : CompiledScript.failed(tooLong("the script", account));
+                        || scripts.find(script.sha()) != null
+                ? of(call).compiled(script, scripts, account)
+                : CompiledScript.failed(tooLong("the script", account));
     }
 
     /** Returns the error for source code whose compilation exceeds the heap budget. */
@@ -298,7 +303,8 @@ public final class Scripting implements CommandContext {
 
     /** Returns whether the function exists and has the no-writes flag. */
     public boolean onlyReads(Scripts of, String function) {
-        FunctionIndex.Function found = of.libraries().isEmpty() ? null : functions(of).find(function);
+        FunctionIndex.Function found =
+                of.libraries().isEmpty() ? null : functions(of).find(function);
         return found != null && found.flags().noWrites();
     }
 
@@ -334,7 +340,8 @@ public final class Scripting implements CommandContext {
     }
 
     /** The ACL permissions of the user who runs the script; null if unrestricted. */
-    @Nullable Rights rights() {
+    @Nullable
+    Rights rights() {
         return rights;
     }
 

@@ -55,27 +55,40 @@ public final class SearchCommands {
             read("ft.aggregate", -3, SearchCommands::inline)
                     .syntax("index query [LOAD load=(count:integer field...)] [step...] [ADDSCORES]"
                             + " [cursor=(WITHCURSOR [COUNT rows:integer] [MAXIDLE idle:integer])]" + COMMON)
-                    .doc("1.1.0", "O(N), N = matches",
-                    "Transforms, groups and sorts the documents that match a query."),
+                    .doc(
+                            "1.1.0",
+                            "O(N), N = matches",
+                            "Transforms, groups and sorts the documents that match a query."),
             change("ft.aliasadd", 3, (catalog, args) -> catalog.alias(args.text(1), args.text(2), false))
-                    .syntax("alias index").doc("1.0.0", "O(1)", "Adds an alias of an index."),
+                    .syntax("alias index")
+                    .doc("1.0.0", "O(1)", "Adds an alias of an index."),
             change("ft.aliasdel", 2, (catalog, args) -> catalog.unalias(args.text(1)))
-                    .syntax("alias").doc("1.0.0", "O(1)", "Removes an alias."),
+                    .syntax("alias")
+                    .doc("1.0.0", "O(1)", "Removes an alias."),
             change("ft.aliasupdate", 3, (catalog, args) -> catalog.alias(args.text(1), args.text(2), true))
-                    .syntax("alias index").doc("1.0.0", "O(1)", "Adds an alias, or moves it to another index."),
-            change("ft.alter", -6, SearchCommands::alter, DENYOOM).syntax("index SCHEMA ADD field...")
+                    .syntax("alias index")
+                    .doc("1.0.0", "O(1)", "Adds an alias, or moves it to another index."),
+            change("ft.alter", -6, SearchCommands::alter, DENYOOM)
+                    .syntax("index SCHEMA ADD field...")
                     .doc("1.0.0", "O(N) in the background, N = keys", "Adds fields to an index."),
             change("ft.create", -5, (catalog, args) -> catalog.create(definition(Words.of(args, 1))), DENYOOM)
                     .syntax("index [ON type=(HASH | JSON)] [PREFIX prefixes=(count:integer prefix...)] [FILTER filter]"
                             + " [LANGUAGE language] [STOPWORDS stopwords=(count:integer word...)] SCHEMA field...")
                     .doc("1.0.0", "O(N) in the background, N = keys", "Creates an index of hashes or JSON documents."),
-            Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.SEARCH)
+            Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI)
+                    .of("search")
+                    .acl("read")
+                    .requires(Feature.SEARCH)
                     .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
                     .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
-            change("ft.dropindex", -2, SearchCommands::drop).acl("dangerous")
+            change("ft.dropindex", -2, SearchCommands::drop)
+                    .acl("dangerous")
                     .syntax("index [DD]")
                     .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
-            Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI).of("search").acl("read").requires(Feature.SEARCH)
+            Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI)
+                    .of("search")
+                    .acl("read")
+                    .requires(Feature.SEARCH)
                     .syntax("index")
                     .doc("1.0.0", "O(1)", "Replies with the definition and the size of an index."),
             read("ft.search", -3, SearchCommands::inline)
@@ -84,24 +97,38 @@ public final class SearchCommands {
                             + " [SLOP slop:integer] [INORDER] [SORTBY sort=(field [order=(ASC | DESC)])]"
                             + " [LIMIT range=(offset:integer count:integer)]" + COMMON)
                     .doc("1.0.0", "O(N), N = matches", "Replies with the documents that match a query."),
-            read("ft.tagvals", 3, SearchCommands::inline).syntax("index field")
+            read("ft.tagvals", 3, SearchCommands::inline)
+                    .syntax("index field")
                     .doc("1.0.0", "O(N), N = documents", "Replies with the distinct values of a tag field."));
 
     /** BALSA SEARCH id statistics command...: the group's {@link Partial} answer to a query. */
     public static final Row PART = internal(Row.read("search", -5, SearchCommands::part, NOSCRIPT, NO_MULTI, COSTLY))
             .doc("7.4.0", "O(N), N = matches", "Returns one group's part of a search.");
-    public static final Row GET_CATALOG = internal(Row.read("getindexes", 2,
-            call -> call.reply().bulk(call.state().indexes().catalog().toBytes()), NOSCRIPT, NO_MULTI))
+
+    public static final Row GET_CATALOG = internal(Row.read(
+                    "getindexes",
+                    2,
+                    call -> call.reply().bulk(call.state().indexes().catalog().toBytes()),
+                    NOSCRIPT,
+                    NO_MULTI))
             .doc("7.4.0", "O(1)", "Returns the definitions of the search indexes.");
-    public static final Row SET_CATALOG = internal(Row.write("setindexes", 3,
-            changing((_, args) -> Catalog.of(args.copy(2))), NOSCRIPT, NO_MULTI)).silent()
+    public static final Row SET_CATALOG = internal(
+                    Row.write("setindexes", 3, changing((_, args) -> Catalog.of(args.copy(2))), NOSCRIPT, NO_MULTI))
+            .silent()
             .doc("7.4.0", "O(1)", "Replaces a group's copy of the definitions of the search indexes.");
 
-    public static final Row AS_USER = Row.write("asindex", -5, refusing(call -> asUser(call, false)), NOSCRIPT,
-            NO_MULTI).of("server").internal().requires(Feature.EXACT_ACCESS).silent()
+    public static final Row AS_USER = Row.write(
+                    "asindex", -5, refusing(call -> asUser(call, false)), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.EXACT_ACCESS)
+            .silent()
             .doc("7.4.0", "O(1)", "Changes an index with the ACL permissions of a user.");
-    public static final Row AS_USER_READ = Row.read("asindexread", -5, refusing(call -> asUser(call, true)), NOSCRIPT,
-            NO_MULTI).of("server").internal().requires(Feature.EXACT_ACCESS)
+    public static final Row AS_USER_READ = Row.read(
+                    "asindexread", -5, refusing(call -> asUser(call, true)), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.EXACT_ACCESS)
             .doc("7.4.0", "O(N), N = matches", "Queries an index with the ACL permissions of a user.");
 
     private SearchCommands() {}
@@ -115,7 +142,8 @@ public final class SearchCommands {
     }
 
     private static Row change(String name, int arity, BiFunction<Catalog, Args, Catalog> change, CommandFlag... more) {
-        CommandFlag[] flags = Stream.concat(Stream.of(NOSCRIPT), Stream.of(more)).toArray(CommandFlag[]::new);
+        CommandFlag[] flags =
+                Stream.concat(Stream.of(NOSCRIPT), Stream.of(more)).toArray(CommandFlag[]::new);
         return ModuleRows.write("search", name, arity, changing(change), flags).silent();
     }
 
@@ -150,8 +178,8 @@ public final class SearchCommands {
     private static Command.Body changing(BiFunction<Catalog, Args, Catalog> change) {
         return refusing(call -> {
             Indexes indexes = call.state().indexes();
-            SearchException.require(call.databaseIndex() == 0 || !call.args().is(0, "FT.CREATE"),
-                    "Cannot create index on db != 0");
+            SearchException.require(
+                    call.databaseIndex() == 0 || !call.args().is(0, "FT.CREATE"), "Cannot create index on db != 0");
             indexes.catalog(change.apply(indexes.catalog(), call.args()));
             call.reply().ok();
         });
@@ -165,15 +193,16 @@ public final class SearchCommands {
 
     private static Catalog alter(Catalog catalog, Args args) {
         List<String> words = new ArrayList<>(catalog.index(args.text(1)).words());
-        SearchException.require(args.is(2, "SCHEMA") && args.is(3, "ADD"),
-                "ERR the name of the index must be followed by SCHEMA ADD");
+        SearchException.require(
+                args.is(2, "SCHEMA") && args.is(3, "ADD"), "ERR the name of the index must be followed by SCHEMA ADD");
         words.addAll(Words.of(args, 4));
         return catalog.with(definition(words));
     }
 
     /** A frontend deletes the keys for DD itself, so an option arrives here only in a transaction. */
     private static Catalog drop(Catalog catalog, Args args) {
-        SearchException.require(args.count() == 2 || args.count() == 3 && args.length(2) == 0,
+        SearchException.require(
+                args.count() == 2 || args.count() == 3 && args.length(2) == 0,
                 "ERR FT.DROPINDEX with DD is not supported inside a transaction");
         return catalog.drop(args.text(1));
     }
@@ -188,7 +217,8 @@ public final class SearchCommands {
 
     /** Every replica may run this, so it completes the index and searches it exactly. */
     private static void inline(Call call) {
-        SearchException.require(call.context().ownsAll(),
+        SearchException.require(
+                call.context().ownsAll(),
                 "ERR a search in a transaction or a script needs a cluster with one group: send it by itself");
         List<String> words = Words.of(call.args(), 0);
         Indexes indexes = call.state().indexes();
@@ -196,14 +226,17 @@ public final class SearchCommands {
         boolean _ = indexes.complete(index, true);
         HeapBudget limit = new HeapBudget(call.keyspace().account().heapBytes());
         if (call.args().is(0, "FT.TAGVALS")) {
-            IndexInfo.replyTags(List.of((Partial.Counts) Search.ofTags(index, words.get(2), limit).finish()),
+            IndexInfo.replyTags(
+                    List.of((Partial.Counts)
+                            Search.ofTags(index, words.get(2), limit).finish()),
                     call.reply());
             return;
         }
         SearchRequest request = new SearchRequest(words);
-        SearchException.require(!request.has(SearchRequest.Flag.WITHCURSOR),
-                "ERR a transaction or a script cannot open a cursor");
-        Partial.Rows rows = (Partial.Rows) Search.reproducible(index, request, limit).finish();
+        SearchException.require(
+                !request.has(SearchRequest.Flag.WITHCURSOR), "ERR a transaction or a script cannot open a cursor");
+        Partial.Rows rows =
+                (Partial.Rows) Search.reproducible(index, request, limit).finish();
         SearchResult.merge(request, List.of(rows), limit).reply(call.reply());
     }
 
@@ -234,19 +267,31 @@ public final class SearchCommands {
         if (call.args().is(4, "FT.INFO")) {
             return index.counts();
         }
-        Search search = call.args().is(4, "FT.TAGVALS") ? Search.ofTags(index, words.getLast(), share(call))
-                : Search.of(index, new SearchRequest(words), statistics(call), call.context().ownsAll(), share(call));
+        Search search = call.args().is(4, "FT.TAGVALS")
+                ? Search.ofTags(index, words.getLast(), share(call))
+                : Search.of(
+                        index,
+                        new SearchRequest(words),
+                        statistics(call),
+                        call.context().ownsAll(),
+                        share(call));
         // A read that has met an expired document is repeated at a later log time.
-        boolean isRepeated = call.state().keyspace().sawDue() && !call.state().source().isFollowed();
-        return complete && !isRepeated ? indexes.searches().start(call.args().text(2), search, answer)
+        boolean isRepeated =
+                call.state().keyspace().sawDue() && !call.state().source().isFollowed();
+        return complete && !isRepeated
+                ? indexes.searches().start(call.args().text(2), search, answer)
                 : new Partial.Building();
     }
 
     /** The groups of a node search at the same time, so each gets a little more of the heap than of the slots. */
     private static HeapBudget share(Call call) {
-        long owned = call.context().ownsAll() ? SAMPLED_SLOTS : IntStream.range(0, SAMPLED_SLOTS)
-                .filter(i -> call.context().owns(i * (Slots.COUNT / SAMPLED_SLOTS))).count();
-        return new HeapBudget(call.keyspace().account().heapBytes() / SAMPLED_SLOTS
+        long owned = call.context().ownsAll()
+                ? SAMPLED_SLOTS
+                : IntStream.range(0, SAMPLED_SLOTS)
+                        .filter(i -> call.context().owns(i * (Slots.COUNT / SAMPLED_SLOTS)))
+                        .count();
+        return new HeapBudget(call.keyspace().account().heapBytes()
+                / SAMPLED_SLOTS
                 * Math.clamp(owned + owned / 4, SAMPLED_SLOTS / 8, SAMPLED_SLOTS));
     }
 
@@ -263,6 +308,7 @@ public final class SearchCommands {
     /** Returns null in the first round. */
     private static Partial.@Nullable Counts statistics(Call call) {
         return call.args().length(3) > 0 && Partial.of(call.args().copy(3), 0).outcome() instanceof Partial.Counts sums
-                ? sums : null;
+                ? sums
+                : null;
     }
 }

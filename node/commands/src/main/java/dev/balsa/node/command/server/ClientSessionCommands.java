@@ -23,9 +23,13 @@ import java.util.SequencedMap;
 /** Executes the {@link SessionMessages} in the state machine. {@link SessionTable} explains the protocol. */
 final class ClientSessionCommands {
     /** A subcommand of BALSA. */
-    static final Row SESSION = write("sender", 5, ClientSessionCommands::session, NOSCRIPT, NO_MULTI).of("server")
-            .internal().requires(Feature.SESSIONS)
-            .doc("7.2.0", "O(N), N = cached replies",
+    static final Row SESSION = write("sender", 5, ClientSessionCommands::session, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.SESSIONS)
+            .doc(
+                    "7.2.0",
+                    "O(N), N = cached replies",
                     "Opens, acknowledges or recovers a client session, which caches the replies to writes.");
 
     private ClientSessionCommands() {}
@@ -66,7 +70,10 @@ final class ClientSessionCommands {
             state.waiters().end(waiter, Waiters.End.GONE);
         }
         SequencedMap<Long, Optional<byte[]>> replies = new LinkedHashMap<>();
-        long forgotten = senders.resume(id, from, state.keyspace().logMillis(),
+        long forgotten = senders.resume(
+                id,
+                from,
+                state.keyspace().logMillis(),
                 (number, reply) -> replies.put(number, Optional.ofNullable(reply)));
         if (forgotten < 0) {
             call.reply().nilArray();

@@ -24,96 +24,161 @@ public final class ClusterCommands {
     private static final String EPOCHS = "epochs are Raft terms, which advance automatically";
 
     public static final List<Command> TABLE = table(
-            container("cluster", -2).of("cluster")
-                    .doc("3.0.0", "depends on the subcommand", "Inspects and manages the cluster.").subs(
-                    fixed(SLOTS, "addslots", -3, "3.0.0"),
-                    fixed(SLOTS, "addslotsrange", -4, "7.0.0"),
-                    fixed(EPOCHS, "bumpepoch", 2, "3.0.0").tips("nondeterministic_output"),
-                    elsewhere("cancelslotmigrations", 2, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
-                            .doc("9.0.0", "O(N), N = groups",
-                                    "Cancels the slot migrations that were requested on this node."),
-                    elsewhere("count-failure-reports", 3, ADMIN, STALE).of("cluster")
-                            .tips("nondeterministic_output")
-                            .syntax("node-id")
-                            .doc("3.0.0", "O(1)",
-                                    "Returns the number of failure reports for a node. Always 0, because there is no"
-                                            + " gossip."),
-                    elsewhere("countkeysinslot", 3, STALE).of("cluster")
-                            .syntax("slot:integer")
-                            .doc("3.0.0", "O(1)", "Returns the number of keys in a hash slot."),
-                    fixed(SLOTS, "delslots", -3, "3.0.0"),
-                    fixed(SLOTS, "delslotsrange", -4, "7.0.0"),
-                    elsewhere("failover", -2, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
-                            .syntax("[options=(FORCE | TAKEOVER)]")
-                            .doc("3.0.0", "O(1)", "Transfers leadership to this node."),
-                    fixed(SLOTS, "flushslots", 2, "3.0.0"),
-                    elsewhere("forget", 3, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
-                            .syntax("node-id")
-                            .doc("3.0.0", "O(1)", "Removes a drained or unreachable node from the cluster."),
-                    elsewhere("getkeysinslot", 4, STALE).of("cluster").tips("nondeterministic_output")
-                            .syntax("slot:integer count:integer")
-                            .doc("3.0.0", "O(N), N = keys returned", "Returns key names in a hash slot."),
-                    elsewhere("getslotmigrations", 2, ADMIN, STALE).of("cluster").tips("nondeterministic_output")
-                            .doc("9.0.0", "O(N), N = groups",
-                                    "Lists the slot migrations that were requested on this node."),
-                    elsewhere("help", 2, LOADING, STALE).of("cluster")
-                            .doc("5.0.0", "O(1)", "Lists the subcommands."),
-                    elsewhere("info", 2, STALE).of("cluster").tips("nondeterministic_output")
-                            .doc("3.0.0", "O(1)", "Returns information about the state of the cluster."),
-                    elsewhere("keyslot", 3, STALE).of("cluster")
-                            .syntax("key:string")
-                            .doc("3.0.0", "O(N), N = bytes of the key", "Returns the hash slot of a key."),
-                    elsewhere("links", 2, STALE).of("cluster").tips("nondeterministic_output")
-                            .doc("7.0.0", "O(1)",
-                                    "Lists the cluster bus links. Always empty, because there is no gossip."),
-                    elsewhere("meet", -4, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
-                            .syntax("ip:string port:integer [cluster-bus-port:integer^4.0.0]")
-                            .doc("3.0.0", "O(1)", "Makes an empty standalone server join a cluster."),
-                    elsewhere("migrateslots", -7, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
-                            .syntax("move=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE node-id)...")
-                            .doc("9.0.0", "O(N), N = groups", "Migrates slots to a group that the given node leads."),
-                    elsewhere("migration", -3, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
-                            .syntax("subcommand=(IMPORT range=(start-slot:integer end-slot:integer)... | CANCEL "
-                                    + "cancelled=(ID task-id | ALL) | STATUS shown=(ID task-id | ALL))")
-                            .doc("8.4.0", "O(N), N = groups", "Migrates slots to a group that this node leads."),
-                    elsewhere("myid", 2, STALE).of("cluster")
-                            .doc("3.0.0", "O(1)", "Returns the ID of the node."),
-                    elsewhere("myshardid", 2, STALE).of("cluster").tips("nondeterministic_output")
-                            .doc("7.2.0", "O(1)", "Returns the ID of the node's shard."),
-                    elsewhere("nodes", 2, STALE).of("cluster").tips("nondeterministic_output")
-                            .doc("3.0.0", "O(N), N = nodes",
-                                    "Returns the nodes of the cluster and their configuration."),
-                    elsewhere("replicas", 3, ADMIN, STALE).of("cluster").tips("nondeterministic_output")
-                            .syntax("node-id")
-                            .doc("5.0.0", "O(N), N = nodes", "Lists the replicas of a node."),
-                    fixed(PLACES, "replicate", 3, "3.0.0"),
-                    refused("reset", -2, REMOVE, ADMIN, NOSCRIPT, STALE)
-                            .of("cluster").since("3.0.0"),
-                    refused("saveconfig", 2,
-                            "there is no nodes.conf. Membership changes are persisted immediately",
-                            ADMIN, STALE, NO_ASYNC_LOADING)
-                            .of("cluster").since("3.0.0"),
-                    fixed(EPOCHS, "set-config-epoch", 3, "3.0.0"),
-                    fixed(SLOTS, "setslot", -4, "3.0.0"),
-                    elsewhere("shards", 2, LOADING, STALE).of("cluster").tips("nondeterministic_output")
-                            .doc("7.0.0", "O(N), N = nodes", "Returns the mapping of hash slots to nodes."),
-                    elsewhere("slaves", 3, ADMIN, STALE).of("cluster").tips("nondeterministic_output")
-                            .replaced("5.0.0", "CLUSTER REPLICAS")
-                            .syntax("node-id")
-                            .doc("3.0.0", "O(N), N = nodes", "Lists the replicas of a node."),
-                    elsewhere("slots", 2, LOADING, STALE).of("cluster").tips("nondeterministic_output")
-                            .replaced("7.0.0", "CLUSTER SHARDS")
-                            .doc("3.0.0", "O(N), N = nodes", "Returns the mapping of hash slots to nodes.")),
-            elsewhere("readonly", 1, LOADING, STALE, FAST).of("cluster").acl("connection")
+            container("cluster", -2)
+                    .of("cluster")
+                    .doc("3.0.0", "depends on the subcommand", "Inspects and manages the cluster.")
+                    .subs(
+                            fixed(SLOTS, "addslots", -3, "3.0.0"),
+                            fixed(SLOTS, "addslotsrange", -4, "7.0.0"),
+                            fixed(EPOCHS, "bumpepoch", 2, "3.0.0").tips("nondeterministic_output"),
+                            elsewhere("cancelslotmigrations", 2, ADMIN, STALE, NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .doc(
+                                            "9.0.0",
+                                            "O(N), N = groups",
+                                            "Cancels the slot migrations that were requested on this node."),
+                            elsewhere("count-failure-reports", 3, ADMIN, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .syntax("node-id")
+                                    .doc(
+                                            "3.0.0",
+                                            "O(1)",
+                                            "Returns the number of failure reports for a node. Always 0, because there is no"
+                                                    + " gossip."),
+                            elsewhere("countkeysinslot", 3, STALE)
+                                    .of("cluster")
+                                    .syntax("slot:integer")
+                                    .doc("3.0.0", "O(1)", "Returns the number of keys in a hash slot."),
+                            fixed(SLOTS, "delslots", -3, "3.0.0"),
+                            fixed(SLOTS, "delslotsrange", -4, "7.0.0"),
+                            elsewhere("failover", -2, ADMIN, STALE, NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .syntax("[options=(FORCE | TAKEOVER)]")
+                                    .doc("3.0.0", "O(1)", "Transfers leadership to this node."),
+                            fixed(SLOTS, "flushslots", 2, "3.0.0"),
+                            elsewhere("forget", 3, ADMIN, STALE, NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .syntax("node-id")
+                                    .doc("3.0.0", "O(1)", "Removes a drained or unreachable node from the cluster."),
+                            elsewhere("getkeysinslot", 4, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .syntax("slot:integer count:integer")
+                                    .doc("3.0.0", "O(N), N = keys returned", "Returns key names in a hash slot."),
+                            elsewhere("getslotmigrations", 2, ADMIN, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .doc(
+                                            "9.0.0",
+                                            "O(N), N = groups",
+                                            "Lists the slot migrations that were requested on this node."),
+                            elsewhere("help", 2, LOADING, STALE)
+                                    .of("cluster")
+                                    .doc("5.0.0", "O(1)", "Lists the subcommands."),
+                            elsewhere("info", 2, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .doc("3.0.0", "O(1)", "Returns information about the state of the cluster."),
+                            elsewhere("keyslot", 3, STALE)
+                                    .of("cluster")
+                                    .syntax("key:string")
+                                    .doc("3.0.0", "O(N), N = bytes of the key", "Returns the hash slot of a key."),
+                            elsewhere("links", 2, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .doc(
+                                            "7.0.0",
+                                            "O(1)",
+                                            "Lists the cluster bus links. Always empty, because there is no gossip."),
+                            elsewhere("meet", -4, ADMIN, STALE, NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .syntax("ip:string port:integer [cluster-bus-port:integer^4.0.0]")
+                                    .doc("3.0.0", "O(1)", "Makes an empty standalone server join a cluster."),
+                            elsewhere("migrateslots", -7, ADMIN, STALE, NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .syntax(
+                                            "move=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE node-id)...")
+                                    .doc(
+                                            "9.0.0",
+                                            "O(N), N = groups",
+                                            "Migrates slots to a group that the given node leads."),
+                            elsewhere("migration", -3, ADMIN, STALE, NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .syntax(
+                                            "subcommand=(IMPORT range=(start-slot:integer end-slot:integer)... | CANCEL "
+                                                    + "cancelled=(ID task-id | ALL) | STATUS shown=(ID task-id | ALL))")
+                                    .doc(
+                                            "8.4.0",
+                                            "O(N), N = groups",
+                                            "Migrates slots to a group that this node leads."),
+                            elsewhere("myid", 2, STALE)
+                                    .of("cluster")
+                                    .doc("3.0.0", "O(1)", "Returns the ID of the node."),
+                            elsewhere("myshardid", 2, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .doc("7.2.0", "O(1)", "Returns the ID of the node's shard."),
+                            elsewhere("nodes", 2, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .doc(
+                                            "3.0.0",
+                                            "O(N), N = nodes",
+                                            "Returns the nodes of the cluster and their configuration."),
+                            elsewhere("replicas", 3, ADMIN, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .syntax("node-id")
+                                    .doc("5.0.0", "O(N), N = nodes", "Lists the replicas of a node."),
+                            fixed(PLACES, "replicate", 3, "3.0.0"),
+                            refused("reset", -2, REMOVE, ADMIN, NOSCRIPT, STALE)
+                                    .of("cluster")
+                                    .since("3.0.0"),
+                            refused(
+                                            "saveconfig",
+                                            2,
+                                            "there is no nodes.conf. Membership changes are persisted immediately",
+                                            ADMIN,
+                                            STALE,
+                                            NO_ASYNC_LOADING)
+                                    .of("cluster")
+                                    .since("3.0.0"),
+                            fixed(EPOCHS, "set-config-epoch", 3, "3.0.0"),
+                            fixed(SLOTS, "setslot", -4, "3.0.0"),
+                            elsewhere("shards", 2, LOADING, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .doc("7.0.0", "O(N), N = nodes", "Returns the mapping of hash slots to nodes."),
+                            elsewhere("slaves", 3, ADMIN, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .replaced("5.0.0", "CLUSTER REPLICAS")
+                                    .syntax("node-id")
+                                    .doc("3.0.0", "O(N), N = nodes", "Lists the replicas of a node."),
+                            elsewhere("slots", 2, LOADING, STALE)
+                                    .of("cluster")
+                                    .tips("nondeterministic_output")
+                                    .replaced("7.0.0", "CLUSTER SHARDS")
+                                    .doc("3.0.0", "O(N), N = nodes", "Returns the mapping of hash slots to nodes.")),
+            elsewhere("readonly", 1, LOADING, STALE, FAST)
+                    .of("cluster")
+                    .acl("connection")
                     .doc("3.0.0", "O(1)", "Allows followers to serve the reads of this connection."),
-            elsewhere("readwrite", 1, LOADING, STALE, FAST).of("cluster").acl("connection")
+            elsewhere("readwrite", 1, LOADING, STALE, FAST)
+                    .of("cluster")
+                    .acl("connection")
                     .doc("3.0.0", "O(1)", "Reverts READONLY for this connection."),
-            elsewhere("asking", 1, FAST).of("cluster").acl("connection")
+            elsewhere("asking", 1, FAST)
+                    .of("cluster")
+                    .acl("connection")
                     .doc("3.0.0", "O(1)", "Has no effect. Accepted for compatibility with cluster clients."));
 
     private ClusterCommands() {}
 
     private static Row fixed(String why, String name, int arity, String since) {
-        return refused(name, arity, why, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster").since(since);
+        return refused(name, arity, why, ADMIN, STALE, NO_ASYNC_LOADING)
+                .of("cluster")
+                .since(since);
     }
 }

@@ -184,12 +184,22 @@ public final class CommandCommands {
         }
         if (spec.name().equals("bitfield")) {
             return has(request, 2, "SET") || has(request, 2, "INCRBY") || request.count() % 3 != 2
-                    ? "RW ACCESS UPDATE" : "RO ACCESS";
+                    ? "RW ACCESS UPDATE"
+                    : "RO ACCESS";
         }
         for (KeySpec keys : spec.keySpecs()) {
             CommandSpec one = new CommandSpec(
-                    spec.name(), spec.arity(), spec.flagBits() | CommandFlag.MOVABLEKEYS.bit(), 0, 0, 0, List.of(keys),
-                    List.of(), List.of(), CommandSpec.Doc.NONE, List.of());
+                    spec.name(),
+                    spec.arity(),
+                    spec.flagBits() | CommandFlag.MOVABLEKEYS.bit(),
+                    0,
+                    0,
+                    0,
+                    List.of(keys),
+                    List.of(),
+                    List.of(),
+                    CommandSpec.Doc.NONE,
+                    List.of());
             boolean[] found = new boolean[1];
             KeyPositions.find(one, request, at -> found[0] |= at == position);
             if (found[0]) {
@@ -202,8 +212,8 @@ public final class CommandCommands {
     // COMMAND LIST [FILTERBY MODULE module | ACLCAT category | PATTERN pattern]
     private void list(Args args, RespWriter reply) {
         boolean filtered = args.count() == 5 && args.is(2, "FILTERBY");
-        if (args.count() != 2 && !(filtered && (args.is(3, "MODULE") || args.is(3, "ACLCAT") || args.is(3,
-                "PATTERN")))) {
+        if (args.count() != 2
+                && !(filtered && (args.is(3, "MODULE") || args.is(3, "ACLCAT") || args.is(3, "PATTERN")))) {
             reply.error(CommandError.SYNTAX);
             return;
         }

@@ -36,16 +36,16 @@ final class CommandDocs {
         CommandSpec.Doc doc = spec.doc();
         CommandSpec.Deprecation deprecation = doc.deprecation();
         Map<String, List<String>> history = history(doc.arguments());
-        List<String> flags = present(
-                deprecation == null ? null : "deprecated", doc.internal() ? "syscmd" : null);
-        reply.map(3 + count(
-                !doc.complexity().isEmpty(),
-                !flags.isEmpty(),
-                deprecation != null,
-                deprecation != null,
-                !history.isEmpty(),
-                !doc.arguments().isEmpty(),
-                !spec.subcommands().isEmpty()));
+        List<String> flags = present(deprecation == null ? null : "deprecated", doc.internal() ? "syscmd" : null);
+        reply.map(3
+                + count(
+                        !doc.complexity().isEmpty(),
+                        !flags.isEmpty(),
+                        deprecation != null,
+                        deprecation != null,
+                        !history.isEmpty(),
+                        !doc.arguments().isEmpty(),
+                        !spec.subcommands().isEmpty()));
         text("summary", doc.summary(), reply);
         text("since", doc.since(), reply);
         text("group", doc.group(), reply);
@@ -90,12 +90,13 @@ final class CommandDocs {
                 argument.optional() ? "optional" : null,
                 argument.multiple() ? "multiple" : null,
                 argument.multipleToken() ? "multiple_token" : null);
-        reply.map(2 + count(
-                argument.keySpec() >= 0,
-                !argument.token().isEmpty(),
-                !argument.since().isEmpty(),
-                !flags.isEmpty(),
-                !argument.arguments().isEmpty()));
+        reply.map(2
+                + count(
+                        argument.keySpec() >= 0,
+                        !argument.token().isEmpty(),
+                        !argument.since().isEmpty(),
+                        !flags.isEmpty(),
+                        !argument.arguments().isEmpty()));
         text("name", argument.name(), reply);
         text("type", argument.type().shown(), reply);
         if (argument.keySpec() >= 0) {
@@ -137,7 +138,8 @@ final class CommandDocs {
         for (Argument argument : arguments) {
             if (!argument.since().isEmpty()) {
                 List<String> names = history.computeIfAbsent(argument.since(), _ -> new ArrayList<>());
-                boolean choice = argument.type() == Argument.Type.ONEOF && argument.token().isEmpty();
+                boolean choice = argument.type() == Argument.Type.ONEOF
+                        && argument.token().isEmpty();
                 for (Argument named : choice ? argument.arguments() : List.of(argument)) {
                     if (!choice || named.since().isEmpty()) {
                         names.add(named.token().isEmpty() ? named.name() : named.token());

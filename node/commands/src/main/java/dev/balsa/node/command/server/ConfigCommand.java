@@ -17,10 +17,12 @@ import java.util.stream.IntStream;
 
 /** The command that changes the {@link SharedConfig} in the metadata group. */
 final class ConfigCommand {
-    static final Row SETCONFIG =
-            write("setconfig", -3, ConfigCommand::set, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
-                    .of("server").internal().requires(Feature.SHARED_CONFIG)
-                    .doc("7.4.0", "O(N), N = settings", "Changes the settings that all nodes share.");
+    static final Row SETCONFIG = write(
+                    "setconfig", -3, ConfigCommand::set, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
+            .of("server")
+            .internal()
+            .requires(Feature.SHARED_CONFIG)
+            .doc("7.4.0", "O(N), N = settings", "Changes the settings that all nodes share.");
 
     private ConfigCommand() {}
 
@@ -37,8 +39,12 @@ final class ConfigCommand {
         for (int i = 3; i < end; i += 2) {
             set.put(args.text(i), args.text(i + 1));
         }
-        SharedConfig next = call.state().cluster().config()
-                .with(set, IntStream.range(end, args.count()).mapToObj(args::text).toList());
+        SharedConfig next = call.state()
+                .cluster()
+                .config()
+                .with(
+                        set,
+                        IntStream.range(end, args.count()).mapToObj(args::text).toList());
         call.state().cluster(call.state().cluster().with(next));
         call.reply().bulk(next.toBytes());
     }

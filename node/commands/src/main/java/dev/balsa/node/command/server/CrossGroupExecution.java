@@ -37,6 +37,7 @@ final class CrossGroupExecution {
     private static final byte[] NOTHING = {};
     /** The changes may consist of the remote values, renamed local values, and the command's arguments. */
     private static final int RETURNED_TIMES = 3;
+
     private static final int RETURNED_MIN_BYTES = 1 << 20;
 
     private final Call call;
@@ -47,6 +48,7 @@ final class CrossGroupExecution {
     private final BitSet wholes;
     private final BitSet branches;
     private int replyAt;
+
     CrossGroupExecution(Call call, CommitRequest commitRequest) {
         this.call = call;
         this.commitRequest = commitRequest;
@@ -58,7 +60,8 @@ final class CrossGroupExecution {
     }
 
     /** Writes the reply to the commit message. Returns null if the command has not run. */
-    @Nullable Outcome run() {
+    @Nullable
+    Outcome run() {
         TreeSet<Integer> participants = new TreeSet<>();
         wholes.stream().forEach(participants::add);
         branches.stream().forEach(participants::add);
@@ -107,8 +110,8 @@ final class CrossGroupExecution {
             remoteKeys.end();
             state.keyspace().changes(null);
             takeOut(null);
-            before.forEach(one -> put(call, state.keyspace().database(one.database()), one.key(), one.expireAtMillis(),
-                    one.value()));
+            before.forEach(one ->
+                    put(call, state.keyspace().database(one.database()), one.key(), one.expireAtMillis(), one.value()));
             state.slots().visited(new BitSet());
             state.keyspace().changes(noted);
         }
@@ -143,9 +146,13 @@ final class CrossGroupExecution {
     private void runInside(Args words) {
         Command command = call.context().commands().find(words);
         String name = command == null ? "" : command.spec().name();
-        boolean inside = InternalCommand.isInternal(name) && !InternalCommand.isExec(name)
+        boolean inside = InternalCommand.isInternal(name)
+                && !InternalCommand.isExec(name)
                 && !name.startsWith(InternalCommand.AS_USER.fullName());
-        if (command == null || inside || command.isServedElsewhere() || !command.spec().accepts(words.count())) {
+        if (command == null
+                || inside
+                || command.isServedElsewhere()
+                || !command.spec().accepts(words.count())) {
             call.reply().error("ERR '" + words.text(0) + "' cannot run with keys of several groups");
         } else {
             Execution.run(command, call.with(words));
@@ -157,11 +164,14 @@ final class CrossGroupExecution {
     /** Returns the changes that start the branches; none if a key that is watched in this group has changed. */
     private List<Change> branchStarts() {
         Transaction own = new Transaction();
-        if (branches.isEmpty() || !own.open(commitRequest.command(), state.keyspace().databases())
+        if (branches.isEmpty()
+                || !own.open(commitRequest.command(), state.keyspace().databases())
                 || !own.isUnchanged(state)) {
             return List.of();
         }
-        return branches.stream().mapToObj(group -> new Change(group, 0, NOTHING, Change.RUN_BRANCH, NOTHING)).toList();
+        return branches.stream()
+                .mapToObj(group -> new Change(group, 0, NOTHING, Change.RUN_BRANCH, NOTHING))
+                .toList();
     }
 
     /** Records a command on whole databases or on scripts, which fully locked participants must repeat. */
@@ -187,8 +197,9 @@ final class CrossGroupExecution {
         if (command != null && command.writesWithoutKeys()) {
             Args laid = words.laidOut();
             byte[] text = Arrays.copyOfRange(laid.array(), laid.start(), laid.end());
-            wholes.stream().forEach(participant ->
-                    commands.add(new Change(participant, database, NOTHING, TransactionTable.COMMAND, text)));
+            wholes.stream()
+                    .forEach(participant ->
+                            commands.add(new Change(participant, database, NOTHING, TransactionTable.COMMAND, text)));
         }
     }
 
@@ -206,8 +217,8 @@ final class CrossGroupExecution {
             byte[] value = ref == Keyspace.MISSING ? NOTHING : ValueCopies.encode(call, database, ref, left);
             if (value == null || value.length > left) {
                 call.reply().truncate(replyAt);
-                call.reply().error("ERR " + RemoteKeyRules.tooLarge(key, left)
-                        + ". It stays as it was; all else was done");
+                call.reply()
+                        .error("ERR " + RemoteKeyRules.tooLarge(key, left) + ". It stays as it was; all else was done");
             } else {
                 left -= value.length;
                 long deadline = ref == Keyspace.MISSING ? 0 : database.expireAtMillis(ref);
@@ -227,8 +238,8 @@ final class CrossGroupExecution {
                 }
                 if (noted != null) {
                     long deadline = database.expireAtMillis(ref);
-                    noted.add(new Change(0, i, args.copy(at), deadline,
-                            ValueCopies.encodeWithStatistics(call, database, ref)));
+                    noted.add(new Change(
+                            0, i, args.copy(at), deadline, ValueCopies.encodeWithStatistics(call, database, ref)));
                 }
                 database.remove(args.array(), args.offset(at), args.length(at));
             }
@@ -240,7 +251,8 @@ final class CrossGroupExecution {
         Args args = call.args();
         ReplicaState state = call.state();
         for (int i = from; i < to; i += VALUE_WORDS) {
-            Database database = state.keyspace().database((int) number(args, i, state.keyspace().databases() - 1L));
+            Database database = state.keyspace()
+                    .database((int) number(args, i, state.keyspace().databases() - 1L));
             put(call, database, args.copy(i + 1), number(args, i + 2, Long.MAX_VALUE), args.copy(i + 3));
         }
     }

@@ -23,49 +23,75 @@ final class DebugRows {
     /** The summary of switches for Redis internals, which test suites set and which have no counterpart in Balsa. */
     public static final String SWITCH = "Has no effect. Accepted for compatibility.";
 
-    static final Row DEBUG = container("debug", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("server").internal()
-            .doc("1.0.0", "depends on the subcommand", "Provides helpers for testing servers and clients.").subs(
-                    elsewhere("aof-flush-sleep", 3, ADMIN, NOSCRIPT).of("server").doc("7.0.0", "O(1)", SWITCH),
+    static final Row DEBUG = container("debug", -2, ADMIN, NOSCRIPT, LOADING, STALE)
+            .of("server")
+            .internal()
+            .doc("1.0.0", "depends on the subcommand", "Provides helpers for testing servers and clients.")
+            .subs(
+                    elsewhere("aof-flush-sleep", 3, ADMIN, NOSCRIPT)
+                            .of("server")
+                            .doc("7.0.0", "O(1)", SWITCH),
                     elsewhere("change-repl-id", 2, ADMIN, NOSCRIPT).of("server").doc("4.0.0", "O(1)", SWITCH),
-                    elsewhere("digest", 2, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("digest", 2, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("1.0.0", "O(N), N = size of the data", "Returns a digest of all data on this node."),
-                    read("digest-value", -2, DebugRows::digestValue, ADMIN, NOSCRIPT).of("server")
+                    read("digest-value", -2, DebugRows::digestValue, ADMIN, NOSCRIPT)
+                            .of("server")
                             .keys("RO", 2, -1, 1)
                             .doc("5.0.0", "O(N), N = elements", "Returns the digest of the value of each key."),
-                    elsewhere("error", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("error", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("3.0.0", "O(1)", "Returns the given error."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("1.0.0", "O(1)", "Lists the subcommands."),
-                    elsewhere("jmap", 2, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("jmap", 2, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("1.0.0", "O(N), N = bytes of the heap", "Returns a class histogram of the Java heap."),
-                    elsewhere("loadaof", 2, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(1)",
+                    elsewhere("loadaof", 2, ADMIN, NOSCRIPT)
+                            .of("server")
+                            .doc(
+                                    "1.0.0",
+                                    "O(1)",
                                     "Returns immediately, because all acknowledged writes are already in the log."),
-                    elsewhere("log", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("log", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("5.0.0", "O(1)", "Writes a line to the server's log."),
-                    read("object", 3, DebugRows::object, ADMIN, NOSCRIPT).of("server").key("RO", 2)
-                            .doc("1.0.0", "O(N), N = size of the value",
+                    read("object", 3, DebugRows::object, ADMIN, NOSCRIPT)
+                            .of("server")
+                            .key("RO", 2)
+                            .doc(
+                                    "1.0.0",
+                                    "O(N), N = size of the value",
                                     "Returns low-level information about how a value is stored."),
                     elsewhere("pause-cron", 3, ADMIN, NOSCRIPT).of("server").doc("7.2.0", "O(1)", SWITCH),
-                    elsewhere("protocol", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("protocol", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("6.0.0", "O(1)", "Returns a sample reply of the given protocol type."),
-                    elsewhere("quicklist-packed-threshold", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("quicklist-packed-threshold", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("7.0.0", "O(1)", SWITCH),
-                    elsewhere("reload", -2, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("reload", -2, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("1.0.0", "O(N), N = keys", "Writes a dump, as SAVE does. The data stays in memory."),
                     elsewhere("replybuffer", 4, ADMIN, NOSCRIPT).of("server").doc("7.0.0", "O(1)", SWITCH),
-                    read("sdslen", 3, DebugRows::sdsLength, ADMIN, NOSCRIPT).of("server").key("RO", 2)
+                    read("sdslen", 3, DebugRows::sdsLength, ADMIN, NOSCRIPT)
+                            .of("server")
+                            .key("RO", 2)
                             .doc("1.0.0", "O(1)", "Returns the lengths of a key name and its string value."),
-                    elsewhere("set-active-expire", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("set-active-expire", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("1.0.0", "O(1)", "Enables or disables the background deletion of expired keys."),
-                    elsewhere("set-disable-deny-scripts", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("set-disable-deny-scripts", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("7.0.0", "O(1)", SWITCH),
-                    elsewhere("set-skip-checksum-validation", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("set-skip-checksum-validation", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("6.2.0", "O(1)", SWITCH),
-                    elsewhere("sleep", 3, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("sleep", 3, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("1.0.0", "O(1)", "Replies after the given number of seconds."),
-                    elsewhere("stringmatch-len", 4, ADMIN, NOSCRIPT).of("server")
+                    elsewhere("stringmatch-len", 4, ADMIN, NOSCRIPT)
+                            .of("server")
                             .doc("1.0.0", "O(N*M), N and M = lengths", "Matches a string against a glob pattern."));
-
 
     private DebugRows() {}
 
@@ -77,9 +103,10 @@ final class DebugRows {
             call.reply().error(NO_SUCH_KEY);
             return;
         }
-        call.reply().simple("Value at:0x" + Long.toHexString(ref) + " refcount:1 encoding:" + db.encoding(ref)
-                + " serializedlength:" + DumpPayload.valueLength(db.entry(ref))
-                + " lru:" + db.accessClock(ref) + " lru_seconds_idle:" + db.idleSeconds(ref));
+        call.reply()
+                .simple("Value at:0x" + Long.toHexString(ref) + " refcount:1 encoding:" + db.encoding(ref)
+                        + " serializedlength:" + DumpPayload.valueLength(db.entry(ref))
+                        + " lru:" + db.accessClock(ref) + " lru_seconds_idle:" + db.idleSeconds(ref));
     }
 
     // DEBUG DIGEST-VALUE [key ...]
@@ -104,8 +131,9 @@ final class DebugRows {
         } else {
             int key = call.args().length(2);
             int value = Strings.length(db, ref);
-            call.reply().simple("key_sds_len:" + key + ", key_sds_avail:0, key_zmalloc: " + key
-                    + ", val_sds_len:" + value + ", val_sds_avail:0, val_zmalloc: " + value);
+            call.reply()
+                    .simple("key_sds_len:" + key + ", key_sds_avail:0, key_zmalloc: " + key + ", val_sds_len:" + value
+                            + ", val_sds_avail:0, val_zmalloc: " + value);
         }
     }
 }

@@ -21,12 +21,16 @@ final class MapCommand {
     /** The epoch of the map that is derived from the nodes' configuration. */
     private static final long FIRST_EPOCH = 1;
 
-    static final Row SETMAP = write("setmap", 3, MapCommand::setMap, NOSCRIPT, NO_MULTI).of("server")
-            .internal().requires(Feature.CLUSTER_CHANGES)
+    static final Row SETMAP = write("setmap", 3, MapCommand::setMap, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.CLUSTER_CHANGES)
             .doc("7.2.0", "O(N), N = nodes and groups", "Replaces the cluster map unless it was changed concurrently.");
 
-    static final Row SETGROUPS = write("setgroups", 3, MapCommand::setGroups, NOSCRIPT, NO_MULTI).of("server")
-            .internal().requires(Feature.CLUSTER_CHANGES)
+    static final Row SETGROUPS = write("setgroups", 3, MapCommand::setGroups, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.CLUSTER_CHANGES)
             .doc("7.2.0", "O(N), N = groups", "Sets the desired number of groups unless it was changed concurrently.");
 
     private MapCommand() {}

@@ -17,22 +17,36 @@ import java.util.List;
 /** The commands that a Redis replica sends to a node. */
 public final class PsyncCommands {
     public static final List<Command> TABLE = table(
-            elsewhere("psync", -3, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI).of("server")
+            elsewhere("psync", -3, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
+                    .of("server")
                     .syntax("replicationid offset:integer")
-                    .doc("2.8.0", "O(N), N = keys",
+                    .doc(
+                            "2.8.0",
+                            "O(N), N = keys",
                             "Starts a full or partial resynchronization of a Redis replica, then streams all changes."),
-            elsewhere("sync", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI).of("server")
-                    .doc("1.0.0", "O(N), N = keys",
+            elsewhere("sync", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
+                    .of("server")
+                    .doc(
+                            "1.0.0",
+                            "O(N), N = keys",
                             "Starts a full synchronization of a Redis replica, then streams all changes."),
-            elsewhere("replconf", -1, ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY).of("server").internal()
+            elsewhere("replconf", -1, ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
+                    .of("server")
+                    .internal()
                     .doc("3.0.0", "O(1)", "Configures the replication stream of a Redis replica."));
 
     /** Used to obtain a consistent cut across all groups. */
-    static final Row HOLD = elsewhere("hold", -3, ADMIN, NOSCRIPT, NO_MULTI).of("server").internal()
+    static final Row HOLD = elsewhere("hold", -3, ADMIN, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
             .doc("7.2.0", "O(N), N = groups", "Briefly pauses writes in the groups that this node leads.");
 
-    static final Row FEEDS = elsewhere("feeds", -2, NOSCRIPT).of("server").syntax("[GROUPS]")
-            .doc("7.2.0", "O(N), N = groups",
+    static final Row FEEDS = elsewhere("feeds", -2, NOSCRIPT)
+            .of("server")
+            .syntax("[GROUPS]")
+            .doc(
+                    "7.2.0",
+                    "O(N), N = groups",
                     "Returns the key of each change feed and the ID from which to read new changes.");
 
     private PsyncCommands() {}

@@ -25,33 +25,59 @@ public final class RefusedCommands {
     private static final String NO_MODULES = "native modules cannot run in a Java process. Use the built-in commands";
 
     public static final List<Command> TABLE = table(
-            refused("migrate", -6, "slots migrate as a whole, not key by key. Use DUMP and RESTORE, or 'balsa import'",
-                    WRITE, MOVABLEKEYS)
-                    .of("generic").acl("dangerous").key("RW ACCESS DELETE", 3)
+            refused(
+                            "migrate",
+                            -6,
+                            "slots migrate as a whole, not key by key. Use DUMP and RESTORE, or 'balsa import'",
+                            WRITE,
+                            MOVABLEKEYS)
+                    .of("generic")
+                    .acl("dangerous")
+                    .key("RW ACCESS DELETE", 3)
                     .keys(new KeySpec("RW ACCESS DELETE INCOMPLETE", "KEYS", -2, new KeySpec.Range(-1, 1, 0)))
-                    .silent().tips("nondeterministic_output").since("2.6.0"),
+                    .silent()
+                    .tips("nondeterministic_output")
+                    .since("2.6.0"),
             refused("replicaof", 3, RAFT, ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
-                    .of("server").since("5.0.0"),
+                    .of("server")
+                    .since("5.0.0"),
             refused("slaveof", 3, RAFT, ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
-                    .of("server").replaced("5.0.0", "REPLICAOF").since("1.0.0"),
-            refused("restore-asking", -4, "slots migrate atomically. Use RESTORE",
-                    WRITE, DENYOOM, ASKING)
-                    .of("server").key("OW UPDATE", 1).silent().acl("keyspace", "dangerous").internal().since("3.0.0"),
-            container("module", -2).of("server")
-                    .doc("4.0.0", "depends on the subcommand",
-                            "Lists the built-in modules. Native modules cannot be loaded.").subs(
-                    refused("load", -3, NO_MODULES,
-                            ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-                            .of("server").since("4.0.0"),
-                    refused("loadex", -3, NO_MODULES,
-                            ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-                            .of("server").since("7.0.0"),
-                    refused("unload", 3, NO_MODULES,
-                            ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-                            .of("server").since("4.0.0"),
-                    elsewhere("list", 2, ADMIN, NOSCRIPT).of("server").tips("nondeterministic_output_order")
-                            .doc("4.0.0", "O(N), N = modules", "Lists the Redis modules whose commands are built in."),
-                    elsewhere("help", 2, LOADING, STALE).of("server").doc("5.0.0", "O(1)", "Lists the subcommands.")));
+                    .of("server")
+                    .replaced("5.0.0", "REPLICAOF")
+                    .since("1.0.0"),
+            refused("restore-asking", -4, "slots migrate atomically. Use RESTORE", WRITE, DENYOOM, ASKING)
+                    .of("server")
+                    .key("OW UPDATE", 1)
+                    .silent()
+                    .acl("keyspace", "dangerous")
+                    .internal()
+                    .since("3.0.0"),
+            container("module", -2)
+                    .of("server")
+                    .doc(
+                            "4.0.0",
+                            "depends on the subcommand",
+                            "Lists the built-in modules. Native modules cannot be loaded.")
+                    .subs(
+                            refused("load", -3, NO_MODULES, ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
+                                    .of("server")
+                                    .since("4.0.0"),
+                            refused("loadex", -3, NO_MODULES, ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
+                                    .of("server")
+                                    .since("7.0.0"),
+                            refused("unload", 3, NO_MODULES, ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
+                                    .of("server")
+                                    .since("4.0.0"),
+                            elsewhere("list", 2, ADMIN, NOSCRIPT)
+                                    .of("server")
+                                    .tips("nondeterministic_output_order")
+                                    .doc(
+                                            "4.0.0",
+                                            "O(N), N = modules",
+                                            "Lists the Redis modules whose commands are built in."),
+                            elsewhere("help", 2, LOADING, STALE)
+                                    .of("server")
+                                    .doc("5.0.0", "O(1)", "Lists the subcommands.")));
 
     private RefusedCommands() {}
 }

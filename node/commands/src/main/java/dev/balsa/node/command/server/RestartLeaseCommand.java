@@ -17,7 +17,8 @@ import dev.balsa.proto.resp.Args;
 final class RestartLeaseCommand {
     private static final long MILLIS_MAX = 600_000;
 
-    static final Row LEASE = write("lease", -4, RestartLeaseCommand::lease, NOSCRIPT, NO_MULTI).of("server")
+    static final Row LEASE = write("lease", -4, RestartLeaseCommand::lease, NOSCRIPT, NO_MULTI)
+            .of("server")
             .internal()
             .doc("7.2.0", "O(1)", "Acquires or releases the restart lease, which lets one node stop at a time.");
 

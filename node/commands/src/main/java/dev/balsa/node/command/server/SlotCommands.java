@@ -42,13 +42,19 @@ import java.util.Map;
 
 /** The internal commands of slot migration. Stateless. */
 public final class SlotCommands {
-    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal()
+    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
             .requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "O(N), N = keys that change", "Controls the migration of slots between groups.");
-    static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
-            .internal().requires(Feature.SLOT_MIGRATION)
+    static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM)
+            .of("server")
+            .internal()
+            .requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "O(N), N = keys", "Imports the keys of slots that are migrating to this group.");
-    static final Row HELD = read("held", 2, SlotCommands::held, NOSCRIPT, NO_MULTI).of("server").internal()
+    static final Row HELD = read("held", 2, SlotCommands::held, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
             .doc("7.2.0", "O(1)", "Returns the number of slots that a group holds and the version of its slot states.");
 
     private static final int ENTRY_WORDS = 4;
@@ -85,8 +91,12 @@ public final class SlotCommands {
             case "6FENCE" -> fence(call);
             case "4GIVEN", "5GIVEN" -> given(call);
             // The time of the last handover from the source, or -1 if this group does not record handovers.
-            case "4HANDOVER" -> call.reply().integer(
-                    call.supports(Feature.TIMED_HANDOVER) ? slots.arrivalMillis((int) number(args, 3)) : -1);
+            case "4HANDOVER" ->
+                call.reply()
+                        .integer(
+                                call.supports(Feature.TIMED_HANDOVER)
+                                        ? slots.arrivalMillis((int) number(args, 3))
+                                        : -1);
             case "4KEPT" -> call.reply().integer(slots.kept(number(args, 3)) ? 1 : 0);
             case "5REFUSE" -> say(call, slots.refuse((int) number(args, 3), number(args, 4)));
             default -> {
@@ -136,7 +146,9 @@ public final class SlotCommands {
         } else {
             SlotStates.Outgoing leaving = slots.outgoing();
             call.reply().array(2);
-            call.reply().integer(slots.held().cardinality() + (leaving == null ? 0 : leaving.slots().cardinality()));
+            call.reply()
+                    .integer(slots.held().cardinality()
+                            + (leaving == null ? 0 : leaving.slots().cardinality()));
             call.reply().integer(slots.version());
         }
     }
@@ -149,8 +161,9 @@ public final class SlotCommands {
         BitSet own = Slots.parse(args.text(3));
         BitSet desired = Slots.parse(args.text(5));
         if (call.state().source().isFollowed()) {
-            call.reply().error("ERR cannot move slots while the cluster replicates another server; finish or abort"
-                    + " 'balsa migrate' first");
+            call.reply()
+                    .error("ERR cannot move slots while the cluster replicates another server; finish or abort"
+                            + " 'balsa migrate' first");
             return;
         }
         if (slots.version() == 0 && !own.intersects(desired)) {
@@ -258,8 +271,11 @@ public final class SlotCommands {
         state.marks().raise(number(args, 6));
         advanceTime(state, number(args, 7));
         if (call.supports(Feature.TIMED_HANDOVER)) {
-            state.slots().recordArrival(state.slots().heldOrLeaving(), source,
-                    Math.max(state.keyspace().logMillis(), number(args, 7)));
+            state.slots()
+                    .recordArrival(
+                            state.slots().heldOrLeaving(),
+                            source,
+                            Math.max(state.keyspace().logMillis(), number(args, 7)));
         }
         say(call, state.slots().own(source, attempt));
     }

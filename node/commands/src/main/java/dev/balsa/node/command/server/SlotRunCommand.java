@@ -32,8 +32,10 @@ public final class SlotRunCommand {
     /** Marks a size as unknown. */
     public static final long ANY_SIZE = -1;
 
-    static final Row SLOTRUN = write("slotrun", -5, SlotRunCommand::slotRun, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
-            .internal().requires(Feature.SLOT_MIGRATION)
+    static final Row SLOTRUN = write("slotrun", -5, SlotRunCommand::slotRun, NOSCRIPT, NO_MULTI, DENYOOM)
+            .of("server")
+            .internal()
+            .requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "depends on the commands", "Imports large values of slots that are migrating to this group.");
 
     private static final int HEAD_WORDS = 5;
@@ -88,7 +90,8 @@ public final class SlotRunCommand {
                 long database = args.number(i);
                 state.keyspace().time(args.number(i + 1), args.number(i + 1));
                 int from = args.offset(i + 3);
-                fits = database >= 0 && database < state.keyspace().databases()
+                fits = database >= 0
+                        && database < state.keyspace().databases()
                         && RespArrays.decode(args.array(), from, from + args.length(i + 3), inner.args()) > 0
                         && run(inner.next((int) database, call.seed()), coming, args.number(i + 2));
             }
@@ -102,7 +105,8 @@ public final class SlotRunCommand {
         Args args = call.args();
         Command command = call.context().commands().find(args);
         int[] key = {0};
-        if (command == null || !command.spec().accepts(args.count())
+        if (command == null
+                || !command.spec().accepts(args.count())
                 || SpecTable.keys(command.spec(), args, i -> key[0] = i) <= 0
                 || !coming.get(Slots.slot(args, key[0]))) {
             return false;

@@ -44,11 +44,19 @@ import org.jspecify.annotations.Nullable;
 /** The commands with which `balsa migrate` makes a group replicate another server. Stateless. */
 public final class SourceCommands {
     /** A member of an older release would not know these commands, and its data would diverge. */
-    static final Row FOLLOW = write("follow", -4, SourceCommands::follow, NOSCRIPT, NO_MULTI).of("server")
-            .key("RW UPDATE", 2).silent().internal().requires(Feature.FOLLOW)
+    static final Row FOLLOW = write("follow", -4, SourceCommands::follow, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .key("RW UPDATE", 2)
+            .silent()
+            .internal()
+            .requires(Feature.FOLLOW)
             .doc("7.2.0", "O(1)", "Starts or stops the replication of another server into a group.");
-    static final Row APPLY = write("apply", -5, SourceCommands::apply, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
-            .key("RW UPDATE", 2).silent().internal()
+
+    static final Row APPLY = write("apply", -5, SourceCommands::apply, NOSCRIPT, NO_MULTI, DENYOOM)
+            .of("server")
+            .key("RW UPDATE", 2)
+            .silent()
+            .internal()
             .doc("7.2.0", "depends on the commands", "Applies commands from the server that a group replicates.");
 
     /**
@@ -140,7 +148,8 @@ public final class SourceCommands {
         }
         Database database = call.keyspace().database((int) call.number());
         call.keyspace().timeOfLoading(now);
-        long ref = database.find(call.args().array(), call.args().offset(2), call.args().length(2));
+        long ref = database.find(
+                call.args().array(), call.args().offset(2), call.args().length(2));
         call.reply().array(2);
         if (ref == Keyspace.MISSING) {
             call.reply().nil();
@@ -237,8 +246,10 @@ public final class SourceCommands {
         inner.keyspace().withoutBudget(() -> Execution.run(command, inner));
         inner.state().markReadyKeys();
         boolean failed = !reply.isLost() && reply.length() > 0 && reply.array()[0] == '-';
-        return failed ? "'" + inner.cText(0) + "' failed: "
-                + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1) : null;
+        return failed
+                ? "'" + inner.cText(0) + "' failed: "
+                        + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1)
+                : null;
     }
 
     /** Applies a flush of one cluster master as one DEL per slot, so that it appears in this group's change stream. */
@@ -249,14 +260,17 @@ public final class SourceCommands {
         }
         for (int i = 0; i < call.keyspace().databases(); i++) {
             Database database = call.keyspace().database(i);
-            for (int slot = slots.nextSetBit(0); slot >= 0 && (all || i == call.databaseIndex());
+            for (int slot = slots.nextSetBit(0);
+                    slot >= 0 && (all || i == call.databaseIndex());
                     slot = slots.nextSetBit(slot + 1)) {
                 List<byte[]> keys = new ArrayList<>();
                 database.scanSlot(slot, Integer.MAX_VALUE, ref -> keys.add(database.key(ref)));
                 if (!keys.isEmpty()) {
                     keys.sort(Arrays::compareUnsigned);
                     keys.addFirst(new byte[] {'D', 'E', 'L'});
-                    Execution.run(delete, call.with(Args.of(keys.toArray(byte[][]::new))).next(i, call.seed()));
+                    Execution.run(
+                            delete,
+                            call.with(Args.of(keys.toArray(byte[][]::new))).next(i, call.seed()));
                 }
             }
         }

@@ -29,37 +29,55 @@ import java.util.List;
  */
 public final class TransactionCommands {
     public static final List<Command> TABLE = table(
-            elsewhere("multi", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions").acl("transaction")
+            elsewhere("multi", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
+                    .group("transactions")
+                    .acl("transaction")
                     .doc("1.2.0", "O(1)", "Starts a transaction. Commands are queued until EXEC."),
-            elsewhere("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).group("transactions").acl("transaction")
+            elsewhere("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG)
+                    .group("transactions")
+                    .acl("transaction")
                     .doc("1.2.0", "depends on the commands", "Runs the commands queued since MULTI atomically."),
-            elsewhere("discard", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
+            elsewhere("discard", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
+                    .group("transactions")
                     .acl("transaction")
                     .doc("2.0.0", "O(N), N = commands queued", "Discards the commands queued since MULTI."),
-            elsewhere("watch", -2, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
-                    .acl("transaction").keys("RO", 1, -1, 1).syntax("key...")
-                    .doc("2.2.0", "O(N), N = keys",
+            elsewhere("watch", -2, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
+                    .group("transactions")
+                    .acl("transaction")
+                    .keys("RO", 1, -1, 1)
+                    .syntax("key...")
+                    .doc(
+                            "2.2.0",
+                            "O(N), N = keys",
                             "Watches keys, so that the next EXEC is aborted if any of them changes."),
-            elsewhere("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
+            elsewhere("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
+                    .group("transactions")
                     .acl("transaction")
                     .doc("2.2.0", "O(1)", "Stops watching all keys."));
 
     // Internal subcommands of BALSA, sent by frontends to groups.
     static final Row EXEC = write("exec", -3, call -> exec(call, false), NOSCRIPT, NO_MULTI, DENYOOM)
-            .of("server").internal()
+            .of("server")
+            .internal()
             .doc("7.2.0", "depends on the commands", "Runs the commands of a transaction.");
     static final Row EXECFREE = write("execfree", -3, call -> exec(call, false), NOSCRIPT, NO_MULTI)
-            .of("server").internal()
-            .doc("7.2.0", "depends on the commands",
+            .of("server")
+            .internal()
+            .doc(
+                    "7.2.0",
+                    "depends on the commands",
                     "Runs the commands of a transaction that needs no additional memory.");
     static final Row EXECREAD = read("execread", -3, call -> exec(call, true), NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server")
+            .internal()
             .doc("7.2.0", "depends on the commands", "Runs the commands of a read-only transaction.");
     static final Row WATCH = write("watch", -3, TransactionCommands::watch, NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server")
+            .internal()
             .doc("7.2.0", "O(N), N = keys", "Marks keys as watched and returns the IDs of the marks.");
     static final Row UNWATCH = write("unwatch", -5, TransactionCommands::unwatch, NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server")
+            .internal()
             .doc("7.2.0", "O(N), N = keys", "Removes a watcher from watch marks.");
 
     private static final String MALFORMED = "ERR malformed transaction";
@@ -104,8 +122,8 @@ public final class TransactionCommands {
         Args args = call.args();
         call.reply().array(args.count() - 2L);
         for (int i = 2; i < args.count(); i++) {
-            call.reply().integer(call.state().watch(
-                    call.databaseIndex(), args.array(), args.offset(i), args.length(i)));
+            call.reply()
+                    .integer(call.state().watch(call.databaseIndex(), args.array(), args.offset(i), args.length(i)));
         }
     }
 
@@ -124,8 +142,7 @@ public final class TransactionCommands {
             if (!call.readsInteger(i + 2)) {
                 return;
             }
-            call.state().marks().leave(database, args.array(), args.offset(i + 1), args.length(i + 1),
-                    call.number());
+            call.state().marks().leave(database, args.array(), args.offset(i + 1), args.length(i + 1), call.number());
         }
         call.reply().ok();
     }

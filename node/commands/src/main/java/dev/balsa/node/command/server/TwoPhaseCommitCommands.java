@@ -46,35 +46,58 @@ import org.jspecify.annotations.Nullable;
 final class TwoPhaseCommitCommands {
     static final Row PREPARE = write("lend", -8, call -> run(call, TwoPhaseCommitCommands::prepare), NOSCRIPT, NO_MULTI)
             .of("server")
-            .internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "O(N), N = bytes",
+            .internal()
+            .requires(Feature.TRANSACTIONS)
+            .doc(
+                    "7.2.0",
+                    "O(N), N = bytes",
                     "Prepares a cross-group transaction in a participant: locks and reads its keys.");
-    static final Row PEEK = read("peek", -3, TwoPhaseCommitCommands::peek, NOSCRIPT, NO_MULTI).of("server").internal()
+    static final Row PEEK = read("peek", -3, TwoPhaseCommitCommands::peek, NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
             .doc("7.2.0", "depends on the command", "Runs a read in a participant whose slots are all locked.");
-    static final Row COMMIT =
-            write("settle", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI,
-            DENYOOM).of("server").internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "depends on the command",
+    static final Row COMMIT = write(
+                    "settle", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI, DENYOOM)
+            .of("server")
+            .internal()
+            .requires(Feature.TRANSACTIONS)
+            .doc(
+                    "7.2.0",
+                    "depends on the command",
                     "Commits a cross-group transaction in its coordinator by running the command.");
-    static final Row SETTLEFREE =
-            write("settlefree", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI)
-            .of("server").internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "depends on the command",
+    static final Row SETTLEFREE = write(
+                    "settlefree", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.TRANSACTIONS)
+            .doc(
+                    "7.2.0",
+                    "depends on the command",
                     "Commits like SETTLE, for a command that needs no additional memory.");
-    static final Row RETURN =
-            write("return", -3, call -> run(call, TwoPhaseCommitCommands::release), NOSCRIPT, NO_MULTI)
-            .of("server").internal()
-            .doc("7.2.0", "O(N), N = bytes",
+    static final Row RETURN = write(
+                    "return", -3, call -> run(call, TwoPhaseCommitCommands::release), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .doc(
+                    "7.2.0",
+                    "O(N), N = bytes",
                     "Applies the changes of a cross-group transaction in a participant and releases its locks.");
-    static final Row OUTCOME =
-            write("outcome", -3, call -> run(call, TwoPhaseCommitCommands::outcome), NOSCRIPT, NO_MULTI)
-            .of("server").internal()
-            .doc("7.2.0", "O(N), N = bytes",
+    static final Row OUTCOME = write(
+                    "outcome", -3, call -> run(call, TwoPhaseCommitCommands::outcome), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .doc(
+                    "7.2.0",
+                    "O(N), N = bytes",
                     "Returns the outcome of a cross-group transaction, or aborts it if it has not committed.");
-    static final Row COMMITTED =
-            write("settled", -2, call -> run(call, TwoPhaseCommitCommands::committed), NOSCRIPT, NO_MULTI)
-            .of("server").internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "O(N), N = commands",
+    static final Row COMMITTED = write(
+                    "settled", -2, call -> run(call, TwoPhaseCommitCommands::committed), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .requires(Feature.TRANSACTIONS)
+            .doc(
+                    "7.2.0",
+                    "O(N), N = commands",
                     "Discards the records of transactions that all participants have released.");
     static final Row BRANCH_PREPARE = withBranches("prepare", TwoPhaseCommitCommands::prepareBranch, DENYOOM)
             .doc("7.4.0", "O(N), N = bytes", "Prepares like LEND, and stores the participant's own commands.");
@@ -83,7 +106,9 @@ final class TwoPhaseCommitCommands {
     static final Row BRANCH_COMMIT = withBranches("commit", TwoPhaseCommitCommands::commit, DENYOOM)
             .doc("7.4.0", "depends on the commands", "Commits like SETTLE, for participants with their own commands.");
     static final Row BRANCH_COMMIT_FREE = withBranches("commitfree", TwoPhaseCommitCommands::commit)
-            .doc("7.4.0", "depends on the commands",
+            .doc(
+                    "7.4.0",
+                    "depends on the commands",
                     "Commits like COMMIT, for commands that need no additional memory.");
 
     private static final String FOLLOWING = ErrorCode.NO_TRANSACTIONS.line("the cluster follows another server");
@@ -92,8 +117,11 @@ final class TwoPhaseCommitCommands {
     private TwoPhaseCommitCommands() {}
 
     private static Row withBranches(String name, Command.Body body, CommandFlag... flags) {
-        CommandFlag[] all = Stream.concat(Stream.of(NOSCRIPT, NO_MULTI), Stream.of(flags)).toArray(CommandFlag[]::new);
-        return write(name, -13, call -> run(call, body), all).of("server").internal()
+        CommandFlag[] all =
+                Stream.concat(Stream.of(NOSCRIPT, NO_MULTI), Stream.of(flags)).toArray(CommandFlag[]::new);
+        return write(name, -13, call -> run(call, body), all)
+                .of("server")
+                .internal()
                 .requires(Feature.TRANSACTION_BRANCHES);
     }
 
@@ -132,7 +160,8 @@ final class TwoPhaseCommitCommands {
     private static void prepareBranch(Call call) {
         BranchPrepare message = BranchPrepare.decode(call.args());
         Transaction commands = new Transaction();
-        if (message == null || !commands.open(message.commands(), call.keyspace().databases())) {
+        if (message == null
+                || !commands.open(message.commands(), call.keyspace().databases())) {
             throw new IllegalArgumentException("malformed transaction branch");
         }
         Prepare prepare = Prepare.decode(message.prepare());
@@ -141,12 +170,18 @@ final class TwoPhaseCommitCommands {
         } else if (tryLock(call, prepare)) {
             List<Branches.ExpiringKey> watched = BranchExecution.expiringWatches(call);
             if (commands.commands() > 0) {
-                call.state().branches().prepare(prepare.id(),
-                        new Branches.Branch(message.commands().laidOut(), message.protocol(), watched));
+                call.state()
+                        .branches()
+                        .prepare(
+                                prepare.id(),
+                                new Branches.Branch(message.commands().laidOut(), message.protocol(), watched));
             }
             call.reply().array(2);
-            call.reply().integer(
-                    watched.stream().mapToLong(Branches.ExpiringKey::dueMillis).min().orElse(Long.MAX_VALUE));
+            call.reply()
+                    .integer(watched.stream()
+                            .mapToLong(Branches.ExpiringKey::dueMillis)
+                            .min()
+                            .orElse(Long.MAX_VALUE));
             replyValues(call.with(message.prepare()), Prepare.firstKey(message.prepare()), prepare.maxBytes());
         }
     }
@@ -238,8 +273,14 @@ final class TwoPhaseCommitCommands {
         for (int i = Prepare.MARKS_AT; i < to; i += 3) {
             int database = (int) number(args, i, state.keyspace().databases() - 1L);
             long mark = number(args, i + 2, Long.MAX_VALUE);
-            unchanged &= state.marks().holds(database, args.array(), args.offset(i + 1), args.length(i + 1), mark,
-                    state.keyspace().logMillis());
+            unchanged &= state.marks()
+                    .holds(
+                            database,
+                            args.array(),
+                            args.offset(i + 1),
+                            args.length(i + 1),
+                            mark,
+                            state.keyspace().logMillis());
         }
         return unchanged;
     }
@@ -308,9 +349,11 @@ final class TwoPhaseCommitCommands {
             return;
         }
         // Keys that are being imported could not be distinguished from the remote keys of their slot.
-        boolean mixed = !commitRequest.wholes().isEmpty()
-                && state.slots().coming().intersects(commitRequest.slots());
-        if (mixed || state.slots().isEnded() || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
+        boolean mixed =
+                !commitRequest.wholes().isEmpty() && state.slots().coming().intersects(commitRequest.slots());
+        if (mixed
+                || state.slots().isEnded()
+                || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
             call.reply().error(ErrorCode.ABORTED.line("the keys were given back"));
             return;
         }
@@ -328,7 +371,8 @@ final class TwoPhaseCommitCommands {
     private static void outcome(Call call) {
         TransactionTable transactions = call.state().transactions();
         long began = call.args().count() > 3 ? number(call.args(), 3, Long.MAX_VALUE) : Long.MAX_VALUE;
-        @Nullable Outcome outcome = transactions.outcome(id(call), call.keyspace().logMillis());
+        @Nullable
+        Outcome outcome = transactions.outcome(id(call), call.keyspace().logMillis());
         if (outcome == null && transactions.mayHaveForgotten(began)) {
             call.reply().error(ErrorCode.OUTCOME_EXPIRED.line("it is too long ago"));
             return;
@@ -352,7 +396,8 @@ final class TwoPhaseCommitCommands {
         TransactionTable transactions = call.state().transactions();
         transactions.see();
         if (args.count() == 4 && args.is(2, TransactionMessages.KEEP_REPLY)) {
-            transactions.keepReply(number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());
+            transactions.keepReply(
+                    number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());
         } else {
             for (int i = 2; i < args.count(); i++) {
                 long id = number(args, i, Long.MAX_VALUE);

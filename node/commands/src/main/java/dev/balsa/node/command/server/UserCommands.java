@@ -26,55 +26,72 @@ import java.util.TreeMap;
 
 /** ACL users. The frontend serves the client commands; the group that stores users sees only BALSA subcommands. */
 public final class UserCommands {
-    public static final List<Command> TABLE = table(
-            container("acl", -2).of("server")
-                    .doc("6.0.0", "depends on the subcommand", "Inspects and manages ACL users.").subs(
-                    elsewhere("cat", -2, NOSCRIPT, LOADING, STALE).of("server")
+    public static final List<Command> TABLE = table(container("acl", -2)
+            .of("server")
+            .doc("6.0.0", "depends on the subcommand", "Inspects and manages ACL users.")
+            .subs(
+                    elsewhere("cat", -2, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .syntax("[category]")
                             .doc("6.0.0", "O(1)", "Lists the ACL categories, or the commands in one category."),
-                    elsewhere("deluser", -3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("deluser", -3, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .syntax("username...")
                             .doc("6.0.0", "O(1)", "Deletes users and closes their connections."),
-                    elsewhere("dryrun", -4, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("dryrun", -4, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .syntax("username command [arg...]")
                             .doc("7.0.0", "O(1)", "Checks whether a user may run a command, without running it."),
-                    elsewhere("genpass", -2, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("genpass", -2, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .syntax("[bits:integer]")
                             .doc("6.0.0", "O(1)", "Generates a random password."),
-                    elsewhere("getuser", 3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("getuser", 3, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .syntax("username")
                             .doc("6.0.0", "O(N), N = rules", "Returns the ACL rules of a user."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("6.0.0", "O(1)", "Lists the subcommands."),
-                    elsewhere("list", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("list", 2, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .doc("6.0.0", "O(N), N = users", "Lists the users with their ACL rules."),
-                    elsewhere("load", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("6.0.0", "O(N), N = users",
+                    elsewhere("load", 2, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
+                            .doc(
+                                    "6.0.0",
+                                    "O(N), N = users",
                                     "Replaces the cluster's users with those in the ACL file."),
-                    elsewhere("log", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("log", -2, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .syntax("[operation=(count:integer | RESET)]")
                             .doc("6.0.0", "O(N), N = entries", "Lists recent ACL denials."),
-                    elsewhere("save", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("save", 2, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .doc("6.0.0", "O(N), N = users", "Saves the users to the ACL file."),
-                    elsewhere("setuser", -3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("setuser", -3, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .syntax("username [rule...]")
                             .doc("6.0.0", "O(N), N = rules", "Creates or modifies a user."),
-                    elsewhere("users", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("users", 2, ADMIN, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .doc("6.0.0", "O(N), N = users", "Lists the user names."),
-                    elsewhere("whoami", 2, NOSCRIPT, LOADING, STALE).of("server")
+                    elsewhere("whoami", 2, NOSCRIPT, LOADING, STALE)
+                            .of("server")
                             .doc("6.0.0", "O(1)", "Returns the user name of the connection.")));
 
     // Internal subcommands of BALSA, sent by frontends to groups.
-    static final Row GETUSERS =
-            read("getusers", 2, UserCommands::getUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
-                    .of("server").internal()
-                    .doc("7.2.0", "O(N), N = users", "Returns the ACL users of the cluster.");
-    static final Row SETUSERS =
-            write("setusers", -3, UserCommands::setUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
-                    .of("server").internal()
-                    .doc("7.2.0", "O(N), N = users", "Changes ACL users unless they were changed concurrently.");
+    static final Row GETUSERS = read(
+                    "getusers", 2, UserCommands::getUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
+            .of("server")
+            .internal()
+            .doc("7.2.0", "O(N), N = users", "Returns the ACL users of the cluster.");
+    static final Row SETUSERS = write(
+                    "setusers", -3, UserCommands::setUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
+            .of("server")
+            .internal()
+            .doc("7.2.0", "O(N), N = users", "Changes ACL users unless they were changed concurrently.");
 
     private UserCommands() {}
 

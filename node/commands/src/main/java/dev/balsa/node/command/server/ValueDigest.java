@@ -51,7 +51,9 @@ final class ValueDigest {
             case STRING -> {
                 type(0);
                 if (!db.isInteger(ref)) {
-                    sha1.update(db.segment().asSlice(db.valueOffset(ref), db.valueLength(ref)).asByteBuffer());
+                    sha1.update(db.segment()
+                            .asSlice(db.valueOffset(ref), db.valueLength(ref))
+                            .asByteBuffer());
                 }
                 mix(digest, db.isInteger(ref) ? Strings.bytes(db, ref) : new byte[0]);
             }

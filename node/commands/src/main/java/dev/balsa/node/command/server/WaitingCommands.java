@@ -20,17 +20,25 @@ import dev.balsa.proto.resp.Args;
 final class WaitingCommands {
     /** A subcommand of BALSA. */
     static final Row UNBLOCK = write("unblock", 4, WaitingCommands::unblock, NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server")
+            .internal()
             .doc("7.2.0", "O(log(N)), N = blocked clients", "Unblocks a blocked client.");
 
     static final Row RECHECK = write("recheck", 2, WaitingCommands::recheck, NOSCRIPT, NO_MULTI)
-            .of("server").internal()
-            .doc("7.2.0", "O(N), N = keys with blocked clients",
+            .of("server")
+            .internal()
+            .doc(
+                    "7.2.0",
+                    "O(N), N = keys with blocked clients",
                     "Serves the blocked clients that wait for idle stream entries.");
 
     static final Row AWAIT = read("await", -4, WaitingCommands::await, BLOCKING, NOSCRIPT, NO_MULTI)
-            .of("server").internal().keys("RO", 3, -1, 1)
-            .doc("7.2.0", "O(N), N = keys",
+            .of("server")
+            .internal()
+            .keys("RO", 3, -1, 1)
+            .doc(
+                    "7.2.0",
+                    "O(N), N = keys",
                     "Blocks until one of the keys holds a list or sorted set, without removing anything.");
 
     private WaitingCommands() {}

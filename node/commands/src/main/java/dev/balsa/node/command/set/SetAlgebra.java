@@ -36,34 +36,55 @@ public final class SetAlgebra {
     private static final String DIFF_COST = "O(N*M), N = members of the first set, M = sets";
 
     public static final List<Command> TABLE = table(
-            read("sinter", -2, call -> reply(call, SetAlgebra::intersect)).of("set").keys("RO ACCESS", 1, -1, 1)
+            read("sinter", -2, call -> reply(call, SetAlgebra::intersect))
+                    .of("set")
+                    .keys("RO ACCESS", 1, -1, 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key...")
                     .doc("1.0.0", INTER_COST, "Returns the intersection of sets."),
-            read("sintercard", -3, SetAlgebra::sinterCard, MOVABLEKEYS).of("set").countedKeys("RO ACCESS", 1)
+            read("sintercard", -3, SetAlgebra::sinterCard, MOVABLEKEYS)
+                    .of("set")
+                    .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... [LIMIT limit:integer]")
                     .doc("7.0.0", INTER_COST, "Returns the number of members in the intersection of sets."),
-            write("sinterstore", -3, call -> store(call, SetAlgebra::intersect), DENYOOM).of("set")
-                    .eventOrDel("sinterstore").key("OW UPDATE", 1).keys("RO ACCESS", 2, -1, 1)
+            write("sinterstore", -3, call -> store(call, SetAlgebra::intersect), DENYOOM)
+                    .of("set")
+                    .eventOrDel("sinterstore")
+                    .key("OW UPDATE", 1)
+                    .keys("RO ACCESS", 2, -1, 1)
                     .syntax("destination:key key@1...")
                     .doc("1.0.0", INTER_COST, "Stores the intersection of sets in a key."),
-            read("sunion", -2, call -> reply(call, SetAlgebra::unite)).of("set").keys("RO ACCESS", 1, -1, 1)
+            read("sunion", -2, call -> reply(call, SetAlgebra::unite))
+                    .of("set")
+                    .keys("RO ACCESS", 1, -1, 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key...")
                     .doc("1.0.0", UNION_COST, "Returns the union of sets."),
-            write("sunionstore", -3, call -> store(call, SetAlgebra::unite), DENYOOM).of("set")
-                    .eventOrDel("sunionstore").key("OW UPDATE", 1).keys("RO ACCESS", 2, -1, 1)
+            write("sunionstore", -3, call -> store(call, SetAlgebra::unite), DENYOOM)
+                    .of("set")
+                    .eventOrDel("sunionstore")
+                    .key("OW UPDATE", 1)
+                    .keys("RO ACCESS", 2, -1, 1)
                     .syntax("destination:key key@1...")
                     .doc("1.0.0", UNION_COST, "Stores the union of sets in a key."),
-            read("sdiff", -2, call -> reply(call, SetAlgebra::subtract)).of("set").keys("RO ACCESS", 1, -1, 1)
+            read("sdiff", -2, call -> reply(call, SetAlgebra::subtract))
+                    .of("set")
+                    .keys("RO ACCESS", 1, -1, 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key...")
-                    .doc("1.0.0", DIFF_COST,
+                    .doc(
+                            "1.0.0",
+                            DIFF_COST,
                             "Returns the members of the first set that are in none of the other sets."),
-            write("sdiffstore", -3, call -> store(call, SetAlgebra::subtract), DENYOOM).of("set")
-                    .eventOrDel("sdiffstore").key("OW UPDATE", 1).keys("RO ACCESS", 2, -1, 1)
+            write("sdiffstore", -3, call -> store(call, SetAlgebra::subtract), DENYOOM)
+                    .of("set")
+                    .eventOrDel("sdiffstore")
+                    .key("OW UPDATE", 1)
+                    .keys("RO ACCESS", 2, -1, 1)
                     .syntax("destination:key key@1...")
-                    .doc("1.0.0", DIFF_COST,
+                    .doc(
+                            "1.0.0",
+                            DIFF_COST,
                             "Stores the difference between the first set and the other sets in a key."));
 
     private SetAlgebra() {}

@@ -30,42 +30,72 @@ import org.jspecify.annotations.Nullable;
 /** Commands on a single set. The methods are in the order of the table. */
 public final class SetCommands {
     public static final List<Command> TABLE = table(
-            write("sadd", -3, SetCommands::sadd, DENYOOM, FAST).of("set").event("sadd").key("RW INSERT", 1)
+            write("sadd", -3, SetCommands::sadd, DENYOOM, FAST)
+                    .of("set")
+                    .event("sadd")
+                    .key("RW INSERT", 1)
                     .syntax("key member...")
                     .doc("1.0.0", "O(N), N = members", "Adds members to a set. Creates the key if it does not exist."),
-            write("srem", -3, SetCommands::srem, FAST).of("set").event("srem").key("RW DELETE", 1)
+            write("srem", -3, SetCommands::srem, FAST)
+                    .of("set")
+                    .event("srem")
+                    .key("RW DELETE", 1)
                     .syntax("key member...")
-                    .doc("1.0.0", "O(N), N = members",
+                    .doc(
+                            "1.0.0",
+                            "O(N), N = members",
                             "Removes members from a set. Deletes the key if no members remain."),
-            read("sismember", 3, SetCommands::sismember, FAST).of("set").key("RO", 1)
+            read("sismember", 3, SetCommands::sismember, FAST)
+                    .of("set")
+                    .key("RO", 1)
                     .syntax("key member")
                     .doc("1.0.0", "O(1)", "Returns whether a member belongs to a set."),
-            read("smismember", -3, SetCommands::smismember, FAST).of("set").key("RO ACCESS", 1)
+            read("smismember", -3, SetCommands::smismember, FAST)
+                    .of("set")
+                    .key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("6.2.0", "O(N), N = members checked",
+                    .doc(
+                            "6.2.0",
+                            "O(N), N = members checked",
                             "Returns whether each of the given members belongs to a set."),
-            read("scard", 2, SetCommands::scard, FAST).of("set").key("RO", 1)
+            read("scard", 2, SetCommands::scard, FAST)
+                    .of("set")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Returns the number of members in a set."),
-            read("smembers", 2, SetCommands::smembers).of("set").key("RO ACCESS", 1)
+            read("smembers", 2, SetCommands::smembers)
+                    .of("set")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
                     .doc("1.0.0", "O(N), N = members", "Returns all members of a set."),
-            write("spop", -2, SetCommands::spop, FAST).of("set").event("spop")
-                    .export(Export.WHAT_IS_LEFT).key("RW ACCESS DELETE", 1)
+            write("spop", -2, SetCommands::spop, FAST)
+                    .of("set")
+                    .event("spop")
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW ACCESS DELETE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key [count:integer^3.2.0]")
-                    .doc("1.0.0", "O(N), N = members removed",
+                    .doc(
+                            "1.0.0",
+                            "O(N), N = members removed",
                             "Removes and returns one or more random members of a set."),
-            read("srandmember", -2, SetCommands::srandMember).of("set").key("RO ACCESS", 1)
+            read("srandmember", -2, SetCommands::srandMember)
+                    .of("set")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key [count:integer^2.6.0]")
                     .doc("1.0.0", "O(N), N = members returned", "Returns one or more random members of a set."),
-            write("smove", 4, SetCommands::smove, FAST).of("set")
-                    .events(SetCommands::announceMoved).key("RW ACCESS DELETE", 1).key("RW INSERT", 2)
+            write("smove", 4, SetCommands::smove, FAST)
+                    .of("set")
+                    .events(SetCommands::announceMoved)
+                    .key("RW ACCESS DELETE", 1)
+                    .key("RW INSERT", 2)
                     .syntax("source:key destination:key@1 member")
                     .doc("1.0.0", "O(1)", "Moves a member from one set to another."),
-            read("sscan", -3, SetCommands::sscan).of("set").key("RO ACCESS", 1)
+            read("sscan", -3, SetCommands::sscan)
+                    .of("set")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer]")
                     .doc("2.8.0", "O(1) per call, O(N) for all members", "Iterates over the members of a set."));

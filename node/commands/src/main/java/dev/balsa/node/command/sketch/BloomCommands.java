@@ -30,13 +30,17 @@ import org.jspecify.annotations.Nullable;
 /** The commands of Bloom filters. The methods are in the order of the table. */
 public final class BloomCommands {
     public static final List<Command> TABLE = Row.table(
-            write("bf.add", 3, BloomCommands::add).syntax("key item")
+            write("bf.add", 3, BloomCommands::add)
+                    .syntax("key item")
                     .doc("1.0.0", "O(K), K = hash functions", "Adds an item to a Bloom filter."),
-            read("bf.card", 2, BloomCommands::card).syntax("key")
+            read("bf.card", 2, BloomCommands::card)
+                    .syntax("key")
                     .doc("2.4.4", "O(1)", "Replies with the number of items in a Bloom filter."),
-            read("bf.debug", 2, BloomCommands::debug).syntax("key")
+            read("bf.debug", 2, BloomCommands::debug)
+                    .syntax("key")
                     .doc("1.0.0", "O(L), L = layers", "Describes the layers of a Bloom filter."),
-            read("bf.exists", 3, call -> exists(call, false)).syntax("key item")
+            read("bf.exists", 3, call -> exists(call, false))
+                    .syntax("key item")
                     .doc("1.0.0", "O(K), K = hash functions", "Tests whether a Bloom filter may have an item."),
             read("bf.info", -2, BloomCommands::info)
                     .syntax("key [field=(CAPACITY | SIZE | FILTERS | ITEMS | EXPANSION)]")
@@ -45,16 +49,20 @@ public final class BloomCommands {
                     .syntax("key [CAPACITY capacity:integer] [ERROR error-rate:double] [EXPANSION expansion:integer]"
                             + " [NOCREATE] [NONSCALING] ITEMS item...")
                     .doc("1.0.0", "O(K) for each item", "Adds items to a Bloom filter, which it creates with options."),
-            write("bf.loadchunk", 4, BloomCommands::loadChunk).syntax("key iterator:integer data")
+            write("bf.loadchunk", 4, BloomCommands::loadChunk)
+                    .syntax("key iterator:integer data")
                     .doc("1.0.0", "O(N), N = bytes", "Restores a part of a Bloom filter that BF.SCANDUMP has saved."),
-            write("bf.madd", -3, call -> addAll(call, openOrCreate(call), 2)).syntax("key item...")
+            write("bf.madd", -3, call -> addAll(call, openOrCreate(call), 2))
+                    .syntax("key item...")
                     .doc("1.0.0", "O(K) for each item", "Adds items to a Bloom filter."),
-            read("bf.mexists", -3, call -> exists(call, true)).syntax("key item...")
+            read("bf.mexists", -3, call -> exists(call, true))
+                    .syntax("key item...")
                     .doc("1.0.0", "O(K) for each item", "Tests whether a Bloom filter may have each of some items."),
             write("bf.reserve", -4, BloomCommands::reserve)
                     .syntax("key error-rate:double capacity:integer [EXPANSION expansion:integer] [NONSCALING]")
                     .doc("1.0.0", "O(1)", "Creates an empty Bloom filter."),
-            read("bf.scandump", 3, BloomCommands::scanDump).syntax("key iterator:integer")
+            read("bf.scandump", 3, BloomCommands::scanDump)
+                    .syntax("key iterator:integer")
                     .doc("1.0.0", "O(N), N = bytes", "Replies with the next part of a Bloom filter."));
 
     private static final ModuleType TYPE = ModuleTypes.of(BloomType.class);
@@ -65,7 +73,9 @@ public final class BloomCommands {
     private BloomCommands() {}
 
     private static Row write(String name, int arity, Command.Body body) {
-        return ModuleRows.write("bf", name, arity, body, CommandFlag.DENYOOM).key("RW ACCESS UPDATE", 1).silent();
+        return ModuleRows.write("bf", name, arity, body, CommandFlag.DENYOOM)
+                .key("RW ACCESS UPDATE", 1)
+                .silent();
     }
 
     private static Row read(String name, int arity, Command.Body body) {
@@ -78,8 +88,14 @@ public final class BloomCommands {
 
     private static BloomFilter openOrCreate(Call call) {
         ModuleKey key = key(call, 1, TYPE);
-        return key.exists() ? new BloomFilter(key) : BloomFilter.create(key, BloomFilter.DEFAULT_CAPACITY,
-                BloomFilter.DEFAULT_ERROR_RATE, BloomFilter.DEFAULT_EXPANSION, true);
+        return key.exists()
+                ? new BloomFilter(key)
+                : BloomFilter.create(
+                        key,
+                        BloomFilter.DEFAULT_CAPACITY,
+                        BloomFilter.DEFAULT_ERROR_RATE,
+                        BloomFilter.DEFAULT_EXPANSION,
+                        true);
     }
 
     // BF.ADD key item
@@ -114,9 +130,10 @@ public final class BloomCommands {
         call.reply().array(1 + layers.size());
         call.reply().bulk("size:" + filter.items());
         for (BloomFilter.Layer layer : layers) {
-            call.reply().bulk("bytes:" + layer.bytes() + " bits:" + layer.bits() + " hashes:" + layer.hashes()
-                    + " hashwidth:64 capacity:" + layer.capacity() + " size:" + layer.items()
-                    + " ratio:" + Numbers.general(layer.error(), 6, false));
+            call.reply()
+                    .bulk("bytes:" + layer.bytes() + " bits:" + layer.bits() + " hashes:" + layer.hashes()
+                            + " hashwidth:64 capacity:" + layer.capacity() + " size:" + layer.items()
+                            + " ratio:" + Numbers.general(layer.error(), 6, false));
         }
     }
 
@@ -131,8 +148,14 @@ public final class BloomCommands {
         requireArity(call, call.args().count() <= 3);
         BloomFilter filter = open(call);
         List<BloomFilter.Layer> layers = filter.layers();
-        @Nullable Number[] values = {layers.stream().mapToLong(BloomFilter.Layer::capacity).sum(),
-            filter.reportedBytes(), layers.size(), filter.items(), filter.scales() ? filter.growth() : null};
+        @Nullable
+        Number[] values = {
+            layers.stream().mapToLong(BloomFilter.Layer::capacity).sum(),
+            filter.reportedBytes(),
+            layers.size(),
+            filter.items(),
+            filter.scales() ? filter.growth() : null
+        };
         if (call.args().count() == 2) {
             Items.replyInfo(call, NAMES, values);
             return;
@@ -174,13 +197,19 @@ public final class BloomCommands {
         requireArity(call, i < args.count() - 1);
         ModuleKey key = key(call, 1, TYPE);
         require(key.exists() || creates, Items.NOT_FOUND);
-        addAll(call, key.exists() ? new BloomFilter(key)
-                : BloomFilter.create(key, capacity, errorRate, expansion, scales && expansion > 0), i + 1);
+        addAll(
+                call,
+                key.exists()
+                        ? new BloomFilter(key)
+                        : BloomFilter.create(key, capacity, errorRate, expansion, scales && expansion > 0),
+                i + 1);
     }
 
     // BF.LOADCHUNK key iterator data
     private static void loadChunk(Call call) {
-        Chunk chunk = new Chunk(integer(call, 2, "ERR Second argument must be numeric"), call.args().copy(3));
+        Chunk chunk = new Chunk(
+                integer(call, 2, "ERR Second argument must be numeric"),
+                call.args().copy(3));
         ModuleKey key = key(call, 1, TYPE);
         if (key.exists()) {
             BloomType.load(new BloomFilter(key), chunk);
@@ -197,14 +226,16 @@ public final class BloomCommands {
         double errorRate = real(call, 2, "ERR bad error rate");
         require(errorRate > 0 && errorRate < 1, "ERR error rate must be in the range (0.000000, 1.000000)");
         long capacity = integer(call, 3, "ERR bad capacity");
-        require(capacity >= 1 && capacity <= Items.CAPACITY_MAX,
+        require(
+                capacity >= 1 && capacity <= Items.CAPACITY_MAX,
                 "ERR capacity must be in the range [1, " + Items.CAPACITY_MAX + "]");
         boolean scales = indexOf(call, 4, "NONSCALING") == 0;
         int option = indexOf(call, 4, "EXPANSION");
         require(option < call.args().count() - 1, "ERR no expansion");
         long expansion = option == 0 ? BloomFilter.DEFAULT_EXPANSION : integer(call, option + 1, "ERR bad expansion");
         require(scales || option == 0 || expansion == 0, "Nonscaling filters cannot expand");
-        require(expansion >= 0 && expansion <= Items.EXPANSION_MAX,
+        require(
+                expansion >= 0 && expansion <= Items.EXPANSION_MAX,
                 "ERR expansion must be in the range [0, " + Items.EXPANSION_MAX + "]");
         ModuleKey key = key(call, 1, TYPE);
         require(!key.exists(), Items.EXISTS);

@@ -29,9 +29,11 @@ import java.util.List;
 /** The commands of count-min sketches. The methods are in the order of the table. */
 public final class CountMinCommands {
     public static final List<Command> TABLE = Row.table(
-            write("cms.incrby", -4, CountMinCommands::incrBy, DENYOOM).syntax("key items=(item increment:integer)...")
+            write("cms.incrby", -4, CountMinCommands::incrBy, DENYOOM)
+                    .syntax("key items=(item increment:integer)...")
                     .doc("2.0.0", "O(D) for each item, D = depth", "Increases counts in a count-min sketch."),
-            read("cms.info", 2, CountMinCommands::info, FAST).syntax("key")
+            read("cms.info", 2, CountMinCommands::info, FAST)
+                    .syntax("key")
                     .doc("2.0.0", "O(1)", "Replies with the dimensions and the total of a count-min sketch."),
             write("cms.initbydim", 4, CountMinCommands::initByDim, DENYOOM, FAST)
                     .syntax("key width:integer depth:integer")
@@ -39,10 +41,12 @@ public final class CountMinCommands {
             write("cms.initbyprob", 4, CountMinCommands::initByProb, DENYOOM, FAST)
                     .syntax("key error-rate:double probability:double")
                     .doc("2.0.0", "O(1)", "Creates a count-min sketch for an error and its probability."),
-            write("cms.merge", -4, CountMinCommands::merge, DENYOOM, MOVABLEKEYS).countedKeys("RO ACCESS", 2)
+            write("cms.merge", -4, CountMinCommands::merge, DENYOOM, MOVABLEKEYS)
+                    .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer source:key@1... [WEIGHTS weight:integer...]")
                     .doc("2.0.0", "O(N), N = counters", "Stores the weighted sum of count-min sketches."),
-            read("cms.query", -3, CountMinCommands::query).syntax("key item...")
+            read("cms.query", -3, CountMinCommands::query)
+                    .syntax("key item...")
                     .doc("2.0.0", "O(D) for each item, D = depth", "Estimates counts from a count-min sketch."));
 
     private static final ModuleType TYPE = ModuleTypes.of(CountMinType.class);
@@ -50,7 +54,9 @@ public final class CountMinCommands {
     private CountMinCommands() {}
 
     private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("cms", name, arity, body, flags).key("RW ACCESS UPDATE", 1).silent();
+        return ModuleRows.write("cms", name, arity, body, flags)
+                .key("RW ACCESS UPDATE", 1)
+                .silent();
     }
 
     private static Row read(String name, int arity, Command.Body body, CommandFlag... flags) {
@@ -94,14 +100,18 @@ public final class CountMinCommands {
 
     // CMS.INITBYDIM key width depth
     private static void initByDim(Call call) {
-        CountMinSketch.create(newKey(call), integer(call, 2, 1, Long.MAX_VALUE, "CMS: invalid width"),
+        CountMinSketch.create(
+                newKey(call),
+                integer(call, 2, 1, Long.MAX_VALUE, "CMS: invalid width"),
                 integer(call, 3, 1, Long.MAX_VALUE, "CMS: invalid depth"));
         call.reply().ok();
     }
 
     // CMS.INITBYPROB key error probability
     private static void initByProb(Call call) {
-        CountMinSketch.create(newKey(call), share(call, 2, "CMS: invalid overestimation value"),
+        CountMinSketch.create(
+                newKey(call),
+                share(call, 2, "CMS: invalid overestimation value"),
                 share(call, 3, "CMS: invalid prob value"));
         call.reply().ok();
     }
@@ -120,7 +130,8 @@ public final class CountMinCommands {
         require(count > 0, "CMS: Number of keys must be positive");
         int keyword = indexOf(call, 3, "WEIGHTS");
         require(keyword != 0 || count == args.count() - 3, "CMS: wrong number of keys");
-        require(keyword == 0 || count == keyword - 3 && count == args.count() - keyword - 1,
+        require(
+                keyword == 0 || count == keyword - 3 && count == args.count() - keyword - 1,
                 "CMS: wrong number of keys/weights");
         List<CountMinSketch> sources = new ArrayList<>();
         long[] weights = new long[(int) count];

@@ -30,35 +30,48 @@ public final class CuckooCommands {
     private static final String INSERT_SYNTAX = "key [CAPACITY capacity:integer] [NOCREATE] ITEMS item...";
 
     public static final List<Command> TABLE = Row.table(
-            write("cf.add", 3, call -> add(call, false), DENYOOM).syntax("key item")
+            write("cf.add", 3, call -> add(call, false), DENYOOM)
+                    .syntax("key item")
                     .doc("1.0.0", "O(L + I), L = layers, I = iterations", "Adds an item to a cuckoo filter."),
-            write("cf.addnx", 3, call -> add(call, true), DENYOOM).syntax("key item")
+            write("cf.addnx", 3, call -> add(call, true), DENYOOM)
+                    .syntax("key item")
                     .doc("1.0.0", "O(L + I)", "Adds an item to a cuckoo filter unless it seems to be present."),
-            write("cf.compact", 2, CuckooCommands::compact).syntax("key")
+            write("cf.compact", 2, CuckooCommands::compact)
+                    .syntax("key")
                     .doc("1.0.0", "O(N), N = bytes", "Moves the items of a cuckoo filter into fewer layers."),
-            read("cf.count", 3, CuckooCommands::count).syntax("key item")
+            read("cf.count", 3, CuckooCommands::count)
+                    .syntax("key item")
                     .doc("1.0.0", "O(L), L = layers", "Estimates how often an item is in a cuckoo filter."),
-            read("cf.debug", 2, CuckooCommands::debug).syntax("key")
+            read("cf.debug", 2, CuckooCommands::debug)
+                    .syntax("key")
                     .doc("1.0.0", "O(1)", "Describes a cuckoo filter in one line."),
-            write("cf.del", 3, CuckooCommands::del, CommandFlag.FAST).syntax("key item")
+            write("cf.del", 3, CuckooCommands::del, CommandFlag.FAST)
+                    .syntax("key item")
                     .doc("1.0.0", "O(L), L = layers", "Removes one occurrence of an item from a cuckoo filter."),
-            read("cf.exists", 3, call -> exists(call, false)).syntax("key item")
+            read("cf.exists", 3, call -> exists(call, false))
+                    .syntax("key item")
                     .doc("1.0.0", "O(L), L = layers", "Tests whether a cuckoo filter may have an item."),
-            read("cf.info", 2, CuckooCommands::info).syntax("key")
+            read("cf.info", 2, CuckooCommands::info)
+                    .syntax("key")
                     .doc("1.0.0", "O(1)", "Replies with the dimensions of a cuckoo filter."),
-            write("cf.insert", -4, call -> insert(call, false), DENYOOM).syntax(INSERT_SYNTAX)
+            write("cf.insert", -4, call -> insert(call, false), DENYOOM)
+                    .syntax(INSERT_SYNTAX)
                     .doc("1.0.0", "O(L + I) for each item", "Adds items to a cuckoo filter."),
-            write("cf.insertnx", -4, call -> insert(call, true), DENYOOM).syntax(INSERT_SYNTAX)
+            write("cf.insertnx", -4, call -> insert(call, true), DENYOOM)
+                    .syntax(INSERT_SYNTAX)
                     .doc("1.0.0", "O(L + I) for each item", "Adds the items that a cuckoo filter does not have."),
-            write("cf.loadchunk", 4, CuckooCommands::loadChunk, DENYOOM).syntax("key iterator:integer data")
+            write("cf.loadchunk", 4, CuckooCommands::loadChunk, DENYOOM)
+                    .syntax("key iterator:integer data")
                     .doc("1.0.0", "O(N), N = bytes", "Restores a part of a cuckoo filter that CF.SCANDUMP has saved."),
-            read("cf.mexists", -3, call -> exists(call, true)).syntax("key item...")
+            read("cf.mexists", -3, call -> exists(call, true))
+                    .syntax("key item...")
                     .doc("1.0.0", "O(L) for each item", "Tests whether a cuckoo filter may have each of some items."),
             write("cf.reserve", -3, CuckooCommands::reserve, DENYOOM)
                     .syntax("key capacity:integer [BUCKETSIZE size:integer] [MAXITERATIONS iterations:integer]"
                             + " [EXPANSION expansion:integer]")
                     .doc("1.0.0", "O(1)", "Creates an empty cuckoo filter."),
-            read("cf.scandump", 3, CuckooCommands::scanDump).syntax("key iterator:integer")
+            read("cf.scandump", 3, CuckooCommands::scanDump)
+                    .syntax("key iterator:integer")
                     .doc("1.0.0", "O(N), N = bytes", "Replies with the next part of a cuckoo filter."));
 
     private static final ModuleType TYPE = ModuleTypes.of(CuckooType.class);
@@ -68,7 +81,9 @@ public final class CuckooCommands {
     private CuckooCommands() {}
 
     private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("cf", name, arity, body, flags).key("RW ACCESS UPDATE", 1).silent();
+        return ModuleRows.write("cf", name, arity, body, flags)
+                .key("RW ACCESS UPDATE", 1)
+                .silent();
     }
 
     private static Row read(String name, int arity, Command.Body body) {
@@ -91,9 +106,15 @@ public final class CuckooCommands {
     private static CuckooFilter openForAdding(Call call, long capacity, boolean creates) {
         ModuleKey key = key(call, 1, TYPE);
         require(key.exists() || creates, Items.NOT_FOUND);
-        CuckooFilter filter = key.exists() ? new CuckooFilter(key) : CuckooFilter.create(key,
-                CuckooFilter.Shape.of(capacity, CuckooFilter.DEFAULT_BUCKET_SIZE, CuckooFilter.DEFAULT_ITERATIONS,
-                        CuckooFilter.DEFAULT_EXPANSION));
+        CuckooFilter filter = key.exists()
+                ? new CuckooFilter(key)
+                : CuckooFilter.create(
+                        key,
+                        CuckooFilter.Shape.of(
+                                capacity,
+                                CuckooFilter.DEFAULT_BUCKET_SIZE,
+                                CuckooFilter.DEFAULT_ITERATIONS,
+                                CuckooFilter.DEFAULT_EXPANSION));
         require(filter.layers() < CuckooFilter.LAYERS_MAX, "Maximum expansions reached");
         return filter;
     }
@@ -126,9 +147,10 @@ public final class CuckooCommands {
     private static void debug(Call call) {
         CuckooFilter filter = open(call);
         CuckooFilter.Shape shape = filter.shape();
-        call.reply().bulk("bktsize:" + shape.bucketSize() + " buckets:" + shape.buckets() + " items:" + filter.items()
-                + " deletes:" + filter.deletions() + " filters:" + filter.layers()
-                + " max_iterations:" + shape.iterations() + " expansion:" + shape.expansion());
+        call.reply()
+                .bulk("bktsize:" + shape.bucketSize() + " buckets:" + shape.buckets() + " items:" + filter.items()
+                        + " deletes:" + filter.deletions() + " filters:" + filter.layers()
+                        + " max_iterations:" + shape.iterations() + " expansion:" + shape.expansion());
     }
 
     // CF.DEL key item
@@ -146,10 +168,25 @@ public final class CuckooCommands {
     private static void info(Call call) {
         CuckooFilter filter = open(call);
         CuckooFilter.Shape shape = filter.shape();
-        Items.replyInfo(call, List.of("Size", "Number of buckets", "Number of filters", "Number of items inserted",
-                        "Number of items deleted", "Bucket size", "Expansion rate", "Max iterations"),
-                filter.reportedBytes(), shape.buckets(), filter.layers(), filter.items(), filter.deletions(),
-                shape.bucketSize(), shape.expansion(), shape.iterations());
+        Items.replyInfo(
+                call,
+                List.of(
+                        "Size",
+                        "Number of buckets",
+                        "Number of filters",
+                        "Number of items inserted",
+                        "Number of items deleted",
+                        "Bucket size",
+                        "Expansion rate",
+                        "Max iterations"),
+                filter.reportedBytes(),
+                shape.buckets(),
+                filter.layers(),
+                filter.items(),
+                filter.deletions(),
+                shape.bucketSize(),
+                shape.expansion(),
+                shape.iterations());
     }
 
     // CF.INSERT key [CAPACITY capacity] [NOCREATE] ITEMS item [item ...]; CF.INSERTNX likewise
@@ -161,7 +198,8 @@ public final class CuckooCommands {
         for (; i < args.count() - 1 && !args.is(i, "ITEMS"); i++) {
             if (args.is(i, "CAPACITY")) {
                 capacity = integer(call, ++i, BAD_CAPACITY);
-                require(capacity >= 2 * CuckooFilter.DEFAULT_BUCKET_SIZE && capacity <= Items.CAPACITY_MAX,
+                require(
+                        capacity >= 2 * CuckooFilter.DEFAULT_BUCKET_SIZE && capacity <= Items.CAPACITY_MAX,
                         "Capacity must be in the range [cf-bucket-size * 2, " + Items.CAPACITY_MAX + "]");
             } else {
                 require(args.is(i, "NOCREATE"), Items.UNKNOWN_ARGUMENT);
@@ -201,7 +239,8 @@ public final class CuckooCommands {
         int iterations = option(call, "MAXITERATIONS", 1, 0xffff, CuckooFilter.DEFAULT_ITERATIONS);
         int bucketSize = option(call, "BUCKETSIZE", 1, 0xff, CuckooFilter.DEFAULT_BUCKET_SIZE);
         int expansion = option(call, "EXPANSION", 0, Items.EXPANSION_MAX, CuckooFilter.DEFAULT_EXPANSION);
-        require(capacity >= 2L * bucketSize && capacity <= Items.CAPACITY_MAX,
+        require(
+                capacity >= 2L * bucketSize && capacity <= Items.CAPACITY_MAX,
                 "Capacity must be in the range [2 * BUCKETSIZE, " + Items.CAPACITY_MAX + "]");
         ModuleKey key = key(call, 1, TYPE);
         require(!key.exists(), Items.EXISTS);

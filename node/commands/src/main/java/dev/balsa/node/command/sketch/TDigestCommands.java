@@ -30,34 +30,46 @@ public final class TDigestCommands {
     private static final String SORTS = "O(C log C), C = compression";
 
     public static final List<Command> TABLE = Row.table(
-            write("tdigest.add", -3, TDigestCommands::add, DENYOOM).syntax("key value:double...")
+            write("tdigest.add", -3, TDigestCommands::add, DENYOOM)
+                    .syntax("key value:double...")
                     .doc("2.4.0", "O(log C) for each value, C = compression", "Adds observations to a t-digest."),
-            read("tdigest.byrank", -3, call -> byRank(call, false)).syntax("key rank:integer...")
+            read("tdigest.byrank", -3, call -> byRank(call, false))
+                    .syntax("key rank:integer...")
                     .doc("2.4.0", SORTS, "Estimates the values with these ranks in a t-digest."),
-            read("tdigest.byrevrank", -3, call -> byRank(call, true)).syntax("key rank:integer...")
+            read("tdigest.byrevrank", -3, call -> byRank(call, true))
+                    .syntax("key rank:integer...")
                     .doc("2.4.0", SORTS, "Estimates the values with these ranks, counted from the largest."),
-            read("tdigest.cdf", -3, TDigestCommands::cdf).syntax("key value:double...")
+            read("tdigest.cdf", -3, TDigestCommands::cdf)
+                    .syntax("key value:double...")
                     .doc("2.4.0", SORTS, "Estimates the share of the observations below each value."),
             write("tdigest.create", -2, TDigestCommands::create, DENYOOM)
                     .syntax("key [COMPRESSION compression:integer]")
                     .doc("2.4.0", "O(1)", "Creates an empty t-digest."),
-            read("tdigest.info", 2, TDigestCommands::info).syntax("key")
+            read("tdigest.info", 2, TDigestCommands::info)
+                    .syntax("key")
                     .doc("2.4.0", SORTS, "Replies with the dimensions of a t-digest."),
-            read("tdigest.max", 2, call -> extreme(call, true)).syntax("key")
+            read("tdigest.max", 2, call -> extreme(call, true))
+                    .syntax("key")
                     .doc("2.4.0", "O(1)", "Replies with the largest observation of a t-digest."),
-            write("tdigest.merge", -4, TDigestCommands::merge, DENYOOM, MOVABLEKEYS).countedKeys("RO ACCESS", 2)
+            write("tdigest.merge", -4, TDigestCommands::merge, DENYOOM, MOVABLEKEYS)
+                    .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer source:key@1... [COMPRESSION compression:integer]"
                             + " [OVERRIDE]")
                     .doc("2.4.0", "O(N log N), N = centroids", "Merges t-digests into one."),
-            read("tdigest.min", 2, call -> extreme(call, false)).syntax("key")
+            read("tdigest.min", 2, call -> extreme(call, false))
+                    .syntax("key")
                     .doc("2.4.0", "O(1)", "Replies with the smallest observation of a t-digest."),
-            read("tdigest.quantile", -3, TDigestCommands::quantile).syntax("key quantile:double...")
+            read("tdigest.quantile", -3, TDigestCommands::quantile)
+                    .syntax("key quantile:double...")
                     .doc("2.4.0", SORTS, "Estimates quantiles from a t-digest."),
-            read("tdigest.rank", -3, call -> rank(call, false)).syntax("key value:double...")
+            read("tdigest.rank", -3, call -> rank(call, false))
+                    .syntax("key value:double...")
                     .doc("2.4.0", SORTS, "Estimates the number of observations below each value."),
-            write("tdigest.reset", 2, TDigestCommands::reset, DENYOOM).syntax("key")
+            write("tdigest.reset", 2, TDigestCommands::reset, DENYOOM)
+                    .syntax("key")
                     .doc("2.4.0", "O(1)", "Removes all observations from a t-digest."),
-            read("tdigest.revrank", -3, call -> rank(call, true)).syntax("key value:double...")
+            read("tdigest.revrank", -3, call -> rank(call, true))
+                    .syntax("key value:double...")
                     .doc("2.4.0", SORTS, "Estimates the number of observations above each value."),
             read("tdigest.trimmed_mean", 4, TDigestCommands::trimmedMean)
                     .syntax("key low-quantile:double high-quantile:double")
@@ -71,7 +83,9 @@ public final class TDigestCommands {
     private TDigestCommands() {}
 
     private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("tdigest", name, arity, body, flags).key("RW ACCESS UPDATE", 1).silent();
+        return ModuleRows.write("tdigest", name, arity, body, flags)
+                .key("RW ACCESS UPDATE", 1)
+                .silent();
     }
 
     private static Row read(String name, int arity, Command.Body body) {
@@ -83,8 +97,8 @@ public final class TDigestCommands {
     }
 
     /** Replies with the estimate for an argument, or with nan if the digest is empty. */
-    private static void replyEstimate(Call call, Distribution distribution, double argument,
-            DoubleUnaryOperator estimate) {
+    private static void replyEstimate(
+            Call call, Distribution distribution, double argument, DoubleUnaryOperator estimate) {
         call.reply().real(distribution.total() == 0 ? Double.NaN : estimate.applyAsDouble(argument));
     }
 
@@ -106,17 +120,29 @@ public final class TDigestCommands {
         Items.replyEach(call, 2, i -> {
             long rank = integer(call, i, ERROR + "error parsing rank");
             require(rank >= 0, ERROR + "rank needs to be non negative");
-            replyEstimate(call, all, (double) (reverse ? all.total() - 1 - rank : rank),
-                    below -> below < 0 ? Double.NEGATIVE_INFINITY : below >= all.total() ? Double.POSITIVE_INFINITY
-                            : below == all.total() - 1 ? all.max() : all.valueAt(below));
+            replyEstimate(
+                    call,
+                    all,
+                    (double) (reverse ? all.total() - 1 - rank : rank),
+                    below -> below < 0
+                            ? Double.NEGATIVE_INFINITY
+                            : below >= all.total()
+                                    ? Double.POSITIVE_INFINITY
+                                    : below == all.total() - 1 ? all.max() : all.valueAt(below));
         });
     }
 
     // TDIGEST.CDF key value [value ...]
     private static void cdf(Call call) {
         Distribution all = new Distribution(open(call, 1));
-        Items.replyEach(call, 2, i -> replyEstimate(call, all, real(call, i, ERROR + "error parsing cdf"),
-                value -> all.rankOf(value) / all.total()));
+        Items.replyEach(
+                call,
+                2,
+                i -> replyEstimate(
+                        call,
+                        all,
+                        real(call, i, ERROR + "error parsing cdf"),
+                        value -> all.rankOf(value) / all.total()));
     }
 
     // TDIGEST.CREATE key [COMPRESSION compression]
@@ -133,7 +159,8 @@ public final class TDigestCommands {
     private static long compression(Call call, int i) {
         long compression = integer(call, i, ERROR + "error parsing compression parameter");
         require(compression > 0, ERROR + "compression parameter needs to be a positive integer");
-        require(compression <= TDigest.COMPRESSION_MAX,
+        require(
+                compression <= TDigest.COMPRESSION_MAX,
                 ERROR + "compression parameter can be at most " + TDigest.COMPRESSION_MAX);
         return compression;
     }
@@ -142,11 +169,29 @@ public final class TDigestCommands {
     private static void info(Call call) {
         TDigest digest = open(call, 1);
         List<TDigest.Centroid> centroids = digest.centroids();
-        long single = centroids.stream().filter(centroid -> centroid.weight() == 1).count();
-        Items.replyInfo(call, List.of("Compression", "Capacity", "Merged nodes", "Unmerged nodes", "Merged weight",
-                        "Unmerged weight", "Observations", "Total compressions", "Memory usage"),
-                digest.compression(), TDigest.capacity(digest.compression()), centroids.size() - single, single,
-                digest.weight() - single, single, digest.weight(), digest.compressions(), digest.reportedBytes());
+        long single =
+                centroids.stream().filter(centroid -> centroid.weight() == 1).count();
+        Items.replyInfo(
+                call,
+                List.of(
+                        "Compression",
+                        "Capacity",
+                        "Merged nodes",
+                        "Unmerged nodes",
+                        "Merged weight",
+                        "Unmerged weight",
+                        "Observations",
+                        "Total compressions",
+                        "Memory usage"),
+                digest.compression(),
+                TDigest.capacity(digest.compression()),
+                centroids.size() - single,
+                single,
+                digest.weight() - single,
+                single,
+                digest.weight(),
+                digest.compressions(),
+                digest.reportedBytes());
     }
 
     // TDIGEST.MAX key; TDIGEST.MIN key
@@ -171,7 +216,8 @@ public final class TDigestCommands {
         for (int i = 3; i < options; i++) {
             sources.add(open(call, i));
         }
-        long compression = sources.stream().mapToLong(TDigest::compression).max().orElseThrow();
+        long compression =
+                sources.stream().mapToLong(TDigest::compression).max().orElseThrow();
         if (destination.exists() && !overrides) {
             sources.addFirst(new TDigest(destination));
             compression = sources.getFirst().compression();
@@ -199,8 +245,8 @@ public final class TDigestCommands {
                 call.reply().integer(all.total() == 0 ? -2 : (value < all.min()) == reverse ? all.total() : -1);
             } else {
                 // A half is rounded down in both directions.
-                call.reply().integer((long) Math.ceil((reverse ? all.total() - all.rankOf(value) : all.rankOf(value))
-                        - 0.5));
+                call.reply().integer((long)
+                        Math.ceil((reverse ? all.total() - all.rankOf(value) : all.rankOf(value)) - 0.5));
             }
         });
     }
@@ -217,7 +263,8 @@ public final class TDigestCommands {
         Distribution all = new Distribution(open(call, 1));
         double low = real(call, 2, ERROR + "error parsing low_cut_percentile");
         double high = real(call, 3, ERROR + "error parsing high_cut_percentile");
-        require(low >= 0 && low <= 1 && high >= 0 && high <= 1,
+        require(
+                low >= 0 && low <= 1 && high >= 0 && high <= 1,
                 ERROR + "low_cut_percentile and high_cut_percentile should be in [0,1]");
         require(low < high, ERROR + "low_cut_percentile should be lower than high_cut_percentile");
         replyEstimate(call, all, low, _ -> all.trimmedMean(low, high));

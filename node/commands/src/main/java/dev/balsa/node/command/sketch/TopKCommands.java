@@ -23,17 +23,23 @@ import java.util.List;
 /** The commands of Top-K sketches. The methods are in the order of the table. */
 public final class TopKCommands {
     public static final List<Command> TABLE = Row.table(
-            write("topk.add", -3, call -> add(call, 1)).syntax("key item...")
+            write("topk.add", -3, call -> add(call, 1))
+                    .syntax("key item...")
                     .doc("2.0.0", "O(K + D) for each item, D = depth", "Counts items in a Top-K sketch."),
-            read("topk.count", -3, TopKCommands::count).syntax("key item...")
+            read("topk.count", -3, TopKCommands::count)
+                    .syntax("key item...")
                     .doc("2.0.0", "O(K + D) for each item", "Estimates the counts of items in a Top-K sketch."),
-            write("topk.incrby", -4, call -> add(call, 2)).syntax("key items=(item increment:integer)...")
+            write("topk.incrby", -4, call -> add(call, 2))
+                    .syntax("key items=(item increment:integer)...")
                     .doc("2.0.0", "O(K + D) for each item", "Increases the counts of items in a Top-K sketch."),
-            read("topk.info", 2, TopKCommands::info, CommandFlag.FAST).syntax("key")
+            read("topk.info", 2, TopKCommands::info, CommandFlag.FAST)
+                    .syntax("key")
                     .doc("2.0.0", "O(1)", "Replies with the dimensions of a Top-K sketch."),
-            read("topk.list", -2, TopKCommands::list).syntax("key [WITHCOUNT]")
+            read("topk.list", -2, TopKCommands::list)
+                    .syntax("key [WITHCOUNT]")
                     .doc("2.0.0", "O(K log K)", "Replies with the most frequent items of a Top-K sketch."),
-            read("topk.query", -3, call -> Items.replyContained(call, true, open(call)::contains)).syntax("key item...")
+            read("topk.query", -3, call -> Items.replyContained(call, true, open(call)::contains))
+                    .syntax("key item...")
                     .doc("2.0.0", "O(K) for each item", "Tests whether items are among the most frequent ones."),
             write("topk.reserve", -3, TopKCommands::reserve)
                     .syntax("key k:integer [dimensions=(width:integer depth:integer decay:double)]")
@@ -48,7 +54,9 @@ public final class TopKCommands {
     private TopKCommands() {}
 
     private static Row write(String name, int arity, Command.Body body) {
-        return ModuleRows.write("topk", name, arity, body, CommandFlag.DENYOOM).key("RW ACCESS UPDATE", 1).silent();
+        return ModuleRows.write("topk", name, arity, body, CommandFlag.DENYOOM)
+                .key("RW ACCESS UPDATE", 1)
+                .silent();
     }
 
     private static Row read(String name, int arity, Command.Body body, CommandFlag... flags) {
@@ -91,8 +99,8 @@ public final class TopKCommands {
     // TOPK.INFO key
     private static void info(Call call) {
         TopK.Shape shape = open(call).shape();
-        Items.replyInfo(call, List.of("k", "width", "depth", "decay"), shape.k(), shape.width(), shape.depth(),
-                shape.decay());
+        Items.replyInfo(
+                call, List.of("k", "width", "depth", "decay"), shape.k(), shape.width(), shape.depth(), shape.decay());
     }
 
     // TOPK.LIST key [WITHCOUNT]
@@ -116,7 +124,8 @@ public final class TopKCommands {
         requireArity(call, defaults || call.args().count() == 6);
         require(call.peek(1) == Keyspace.MISSING, "TopK: key already exists");
         long k = dimension(call, 2, "k");
-        TopK.Shape shape = defaults ? new TopK.Shape(k, TopK.DEFAULT_WIDTH, TopK.DEFAULT_DEPTH, TopK.DEFAULT_DECAY)
+        TopK.Shape shape = defaults
+                ? new TopK.Shape(k, TopK.DEFAULT_WIDTH, TopK.DEFAULT_DEPTH, TopK.DEFAULT_DECAY)
                 : new TopK.Shape(k, dimension(call, 3, "width"), dimension(call, 4, "depth"), real(call, 5, BAD_DECAY));
         require(shape.decay() > 0 && shape.decay() <= 1, BAD_DECAY);
         TopK.create(key(call, 1, TYPE), shape);

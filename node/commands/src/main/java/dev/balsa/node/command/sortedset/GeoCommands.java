@@ -37,48 +37,82 @@ public final class GeoCommands {
             + "[WITHDIST] [WITHHASH] [count=(COUNT count:integer [ANY])] [order=(ASC | DESC)]";
 
     public static final List<Command> TABLE = table(
-            write("geoadd", -5, GeoCommands::geoadd, DENYOOM).of("geo").event("zadd").key("RW UPDATE", 1)
+            write("geoadd", -5, GeoCommands::geoadd, DENYOOM)
+                    .of("geo")
+                    .event("zadd")
+                    .key("RW UPDATE", 1)
                     .syntax("key [condition=(NX | XX)^6.2.0] [change=CH^6.2.0] "
                             + "longitude_latitude_member=(longitude:double latitude:double member)...")
-                    .doc("3.2.0", "O(M*log(N)), N = members of the set, M = given members",
+                    .doc(
+                            "3.2.0",
+                            "O(M*log(N)), N = members of the set, M = given members",
                             "Adds members to a geospatial index, or updates their positions."),
-            read("geopos", -2, GeoCommands::geopos).of("geo").key("RO ACCESS", 1)
+            read("geopos", -2, GeoCommands::geopos)
+                    .of("geo")
+                    .key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("3.2.0", "O(M), M = given members",
+                    .doc(
+                            "3.2.0",
+                            "O(M), M = given members",
                             "Returns the longitude and latitude of members of a geospatial index."),
-            read("geodist", -4, GeoCommands::geodist).of("geo").key("RO ACCESS", 1)
+            read("geodist", -4, GeoCommands::geodist)
+                    .of("geo")
+                    .key("RO ACCESS", 1)
                     .syntax("key member1 member2 [unit=(M | KM | FT | MI)]")
                     .doc("3.2.0", "O(1)", "Returns the distance between two members of a geospatial index."),
-            read("geohash", -2, GeoCommands::geohash).of("geo").key("RO ACCESS", 1)
+            read("geohash", -2, GeoCommands::geohash)
+                    .of("geo")
+                    .key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("3.2.0", "O(M), M = given members",
+                    .doc(
+                            "3.2.0",
+                            "O(M), M = given members",
                             "Returns the positions of members of a geospatial index as geohash strings."),
-            read("geosearch", -7, call -> GeoSearch.search(call, false)).of("geo").key("RO ACCESS", 1)
+            read("geosearch", -7, call -> GeoSearch.search(call, false))
+                    .of("geo")
+                    .key("RO ACCESS", 1)
                     .syntax("key " + AREA + " [WITHCOORD] [WITHDIST] [WITHHASH]")
-                    .doc("6.2.0", SEARCH_COST,
+                    .doc(
+                            "6.2.0",
+                            SEARCH_COST,
                             "Returns the members of a geospatial index inside a circle, box or polygon."),
-            write("geosearchstore", -8, call -> GeoSearch.search(call, true), DENYOOM).of("geo")
-                    .eventOrDel("geosearchstore").key("OW UPDATE", 1).key("RO ACCESS", 2)
+            write("geosearchstore", -8, call -> GeoSearch.search(call, true), DENYOOM)
+                    .of("geo")
+                    .eventOrDel("geosearchstore")
+                    .key("OW UPDATE", 1)
+                    .key("RO ACCESS", 2)
                     .syntax("destination:key source:key@1 " + AREA + " [STOREDIST]")
-                    .doc("6.2.0", SEARCH_COST,
+                    .doc(
+                            "6.2.0",
+                            SEARCH_COST,
                             "Stores the members of a geospatial index inside a circle, box or polygon in a key."),
-            write("georadius", -6, call -> GeoSearch.radius(call, false, true), DENYOOM, MOVABLEKEYS).of("geo")
-                    .eventOrDel("georadiusstore").key("RO ACCESS", 1)
-                    .keys(keyAfter("STORE", 6)).keys(keyAfter("STOREDIST", 6))
+            write("georadius", -6, call -> GeoSearch.radius(call, false, true), DENYOOM, MOVABLEKEYS)
+                    .of("geo")
+                    .eventOrDel("georadiusstore")
+                    .key("RO ACCESS", 1)
+                    .keys(keyAfter("STORE", 6))
+                    .keys(keyAfter("STOREDIST", 6))
                     .replaced("6.2.0", "GEOSEARCH and GEOSEARCHSTORE with the BYRADIUS argument")
                     .syntax(CIRCLE + " [STORE key@1] [STOREDIST key@2]")
                     .doc("3.2.0", SEARCH_COST, "Returns or stores the members within a radius of a position."),
-            read("georadius_ro", -6, call -> GeoSearch.radius(call, false, false)).of("geo").key("RO ACCESS", 1)
+            read("georadius_ro", -6, call -> GeoSearch.radius(call, false, false))
+                    .of("geo")
+                    .key("RO ACCESS", 1)
                     .replaced("6.2.0", "GEOSEARCH with the BYRADIUS argument")
                     .syntax(CIRCLE)
                     .doc("3.2.10", SEARCH_COST, "Returns the members within a radius of a position."),
-            write("georadiusbymember", -5, call -> GeoSearch.radius(call, true, true), DENYOOM, MOVABLEKEYS).of("geo")
-                    .eventOrDel("georadiusstore").key("RO ACCESS", 1)
-                    .keys(keyAfter("STORE", 5)).keys(keyAfter("STOREDIST", 5))
+            write("georadiusbymember", -5, call -> GeoSearch.radius(call, true, true), DENYOOM, MOVABLEKEYS)
+                    .of("geo")
+                    .eventOrDel("georadiusstore")
+                    .key("RO ACCESS", 1)
+                    .keys(keyAfter("STORE", 5))
+                    .keys(keyAfter("STOREDIST", 5))
                     .replaced("6.2.0", "GEOSEARCH and GEOSEARCHSTORE with the BYRADIUS and FROMMEMBER arguments")
                     .syntax(CIRCLE_AROUND + " [STORE key@1] [STOREDIST key@2]")
                     .doc("3.2.0", SEARCH_COST, "Returns or stores the members within a radius of a member."),
-            read("georadiusbymember_ro", -5, call -> GeoSearch.radius(call, true, false)).of("geo").key("RO ACCESS", 1)
+            read("georadiusbymember_ro", -5, call -> GeoSearch.radius(call, true, false))
+                    .of("geo")
+                    .key("RO ACCESS", 1)
                     .replaced("6.2.0", "GEOSEARCH with the BYRADIUS and FROMMEMBER arguments")
                     .syntax(CIRCLE_AROUND)
                     .doc("3.2.10", SEARCH_COST, "Returns the members within a radius of a member."));
@@ -140,9 +174,14 @@ public final class GeoCommands {
         both &= sets.find(args.array(), args.offset(3), args.length(3));
         long to = (long) sets.score();
         if (both) {
-            replyDistance(call.reply(), Geohash.distance(
-                    Geohash.longitude(from), Geohash.latitude(from), Geohash.longitude(to), Geohash.latitude(to))
-                    / unit);
+            replyDistance(
+                    call.reply(),
+                    Geohash.distance(
+                                    Geohash.longitude(from),
+                                    Geohash.latitude(from),
+                                    Geohash.longitude(to),
+                                    Geohash.latitude(to))
+                            / unit);
         } else {
             call.reply().nil();
         }
@@ -188,8 +227,8 @@ public final class GeoCommands {
             return false;
         }
         if (Math.abs(longitude) > Geohash.LONGITUDE_MAX || Math.abs(latitude) > Geohash.LATITUDE_MAX) {
-            call.reply().error(
-                    "ERR invalid longitude,latitude pair " + sixDigits(longitude) + "," + sixDigits(latitude));
+            call.reply()
+                    .error("ERR invalid longitude,latitude pair " + sixDigits(longitude) + "," + sixDigits(latitude));
             return false;
         }
         return true;
@@ -208,11 +247,9 @@ public final class GeoCommands {
     /** Returns the unit in an argument in meters, or NaN after replying with an error. */
     static double unit(Call call, int i) {
         Args args = call.args();
-        double unit = args.is(i, "M") ? 1
-                : args.is(i, "KM") ? 1000
-                : args.is(i, "FT") ? 0.3048
-                : args.is(i, "MI") ? 1609.34
-                : Double.NaN;
+        double unit = args.is(i, "M")
+                ? 1
+                : args.is(i, "KM") ? 1000 : args.is(i, "FT") ? 0.3048 : args.is(i, "MI") ? 1609.34 : Double.NaN;
         if (Double.isNaN(unit)) {
             call.reply().error(UNIT);
         }

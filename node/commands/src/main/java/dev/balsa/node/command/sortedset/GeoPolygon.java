@@ -37,8 +37,12 @@ final class GeoPolygon {
     boolean contains(double longitude, double latitude) {
         boolean inside = false;
         for (int i = 0, j = longitudes.length - 1; i < longitudes.length; j = i++) {
-            inside ^= (latitudes[i] > latitude) != (latitudes[j] > latitude) && longitude < longitudes[i]
-                    + (longitudes[j] - longitudes[i]) * (latitude - latitudes[i]) / (latitudes[j] - latitudes[i]);
+            inside ^= (latitudes[i] > latitude) != (latitudes[j] > latitude)
+                    && longitude
+                            < longitudes[i]
+                                    + (longitudes[j] - longitudes[i])
+                                            * (latitude - latitudes[i])
+                                            / (latitudes[j] - latitudes[i]);
         }
         return inside;
     }

@@ -319,8 +319,8 @@ final class GeoSearch {
 
     /** Collects the members inside the area. The distances are negative for a descending order. */
     private void find(SortedSets sets, LongRows found) {
-        Geohash.Area area = polygon != null ? polygon.bounds()
-                : new Geohash.Area(longitude, latitude, isBox, width, height, unit);
+        Geohash.Area area =
+                polygon != null ? polygon.bounds() : new Geohash.Area(longitude, latitude, isBox, width, height, unit);
         for (Geohash.Cell cell : area.cells()) {
             int inCell = sets.selectScores(cell.firstScore(), false, cell.endScore(), true);
             for (int i = 0; i < inCell; i++) {
@@ -372,7 +372,9 @@ final class GeoSearch {
         try (SortedSetResult result = new SortedSetResult(call.db(), null)) {
             for (int i = 0; i < stored; i++) {
                 byte[] name = found.getString(i, NAME, view).copy();
-                result.add(name, name.length,
+                result.add(
+                        name,
+                        name.length,
                         storesDistance ? Math.abs(found.getDouble(i, DISTANCE)) : found.getDouble(i, SCORE));
             }
             result.store(sets, args.array(), args.offset(storeAt), args.length(storeAt));

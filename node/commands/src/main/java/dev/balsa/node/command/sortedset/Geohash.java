@@ -172,9 +172,8 @@ final class Geohash {
             double north = latitude + up;
             double west = longitude - aside;
             double east = longitude + aside;
-            double radius = isBox
-                    ? StrictMath.sqrt(width / 2 * (width / 2) + height / 2 * (height / 2)) * unit
-                    : width * unit;
+            double radius =
+                    isBox ? StrictMath.sqrt(width / 2 * (width / 2) + height / 2 * (height / 2)) * unit : width * unit;
             int steps = steps(radius, latitude);
             Cell center = Cell.of(longitude, latitude, steps);
             boolean tooSmall = center.neighbour(1, 0).north() < north

@@ -25,11 +25,13 @@ final class SortedSetAlgebra {
     private final Operation operation;
     /** Iterates over one input, while {@link #open} looks up its members in the others. */
     private final SortedSets walked;
+
     private final List<Input> inputs = new ArrayList<>();
     private Aggregate aggregate = Aggregate.SUM;
     private boolean withScores;
     /** The name of the member that is being visited. */
     private byte[] name = new byte[64];
+
     private int nameLength;
     private long count;
 

@@ -25,33 +25,50 @@ public final class SortedSetAlgebraCommands {
             "[WEIGHTS weight:integer...] [AGGREGATE aggregate=(SUM | MIN | MAX | COUNT^8.8.0)]";
 
     public static final List<Command> TABLE = table(
-            read("zunion", -3, call -> reply(call, Operation.UNION), MOVABLEKEYS).of("sorted-set")
+            read("zunion", -3, call -> reply(call, Operation.UNION), MOVABLEKEYS)
+                    .of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... " + WEIGHTED + " [WITHSCORES]")
                     .doc("6.2.0", UNION_COST, "Returns the union of sorted sets."),
-            read("zinter", -3, call -> reply(call, Operation.INTER), MOVABLEKEYS).of("sorted-set")
+            read("zinter", -3, call -> reply(call, Operation.INTER), MOVABLEKEYS)
+                    .of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... " + WEIGHTED + " [WITHSCORES]")
                     .doc("6.2.0", INTER_COST, "Returns the intersection of sorted sets."),
-            read("zdiff", -3, call -> reply(call, Operation.DIFF), MOVABLEKEYS).of("sorted-set")
+            read("zdiff", -3, call -> reply(call, Operation.DIFF), MOVABLEKEYS)
+                    .of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... [WITHSCORES]")
-                    .doc("6.2.0", DIFF_COST,
+                    .doc(
+                            "6.2.0",
+                            DIFF_COST,
                             "Returns the members of the first sorted set that are in none of the others."),
-            write("zunionstore", -4, call -> store(call, Operation.UNION), DENYOOM, MOVABLEKEYS).of("sorted-set")
-                    .eventOrDel("zunionstore").key("OW UPDATE", 1).countedKeys("RO ACCESS", 2)
+            write("zunionstore", -4, call -> store(call, Operation.UNION), DENYOOM, MOVABLEKEYS)
+                    .of("sorted-set")
+                    .eventOrDel("zunionstore")
+                    .key("OW UPDATE", 1)
+                    .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer key@1... " + WEIGHTED)
                     .doc("2.0.0", UNION_COST, "Stores the union of sorted sets in a key."),
-            write("zinterstore", -4, call -> store(call, Operation.INTER), DENYOOM, MOVABLEKEYS).of("sorted-set")
-                    .eventOrDel("zinterstore").key("OW UPDATE", 1).countedKeys("RO ACCESS", 2)
+            write("zinterstore", -4, call -> store(call, Operation.INTER), DENYOOM, MOVABLEKEYS)
+                    .of("sorted-set")
+                    .eventOrDel("zinterstore")
+                    .key("OW UPDATE", 1)
+                    .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer key@1... " + WEIGHTED)
                     .doc("2.0.0", INTER_COST, "Stores the intersection of sorted sets in a key."),
-            write("zdiffstore", -4, call -> store(call, Operation.DIFF), DENYOOM, MOVABLEKEYS).of("sorted-set")
-                    .eventOrDel("zdiffstore").key("OW UPDATE", 1).countedKeys("RO ACCESS", 2)
+            write("zdiffstore", -4, call -> store(call, Operation.DIFF), DENYOOM, MOVABLEKEYS)
+                    .of("sorted-set")
+                    .eventOrDel("zdiffstore")
+                    .key("OW UPDATE", 1)
+                    .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer key@1...")
-                    .doc("6.2.0", DIFF_COST,
+                    .doc(
+                            "6.2.0",
+                            DIFF_COST,
                             "Stores the difference between the first sorted set and the others in a key."),
-            read("zintercard", -3, SortedSetAlgebraCommands::zintercard, MOVABLEKEYS).of("sorted-set")
+            read("zintercard", -3, SortedSetAlgebraCommands::zintercard, MOVABLEKEYS)
+                    .of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... [LIMIT limit:integer]")
                     .doc("7.0.0", INTER_COST, "Returns the number of members in the intersection of sorted sets."));

@@ -28,39 +28,68 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SortedSetCommands {
     public static final List<Command> TABLE = table(
-            write("zadd", -4, SortedSetCommands::zadd, DENYOOM, FAST).of("sorted-set")
-                    .events(SortedSetCommands::announceAdded).key("RW UPDATE", 1)
+            write("zadd", -4, SortedSetCommands::zadd, DENYOOM, FAST)
+                    .of("sorted-set")
+                    .events(SortedSetCommands::announceAdded)
+                    .key("RW UPDATE", 1)
                     .syntax("key [condition=(NX | XX)^3.0.2] [comparison=(GT | LT)^6.2.0] [change=CH^3.0.2] "
                             + "[increment=INCR^3.0.2] score_member=(score:double member)...")
-                    .doc("1.2.0", "O(M*log(N)), N = members of the set, M = given members",
+                    .doc(
+                            "1.2.0",
+                            "O(M*log(N)), N = members of the set, M = given members",
                             "Adds members to a sorted set, or updates their scores. Creates the key if it does not"
                                     + " exist."),
-            write("zincrby", 4, SortedSetCommands::zincrby, DENYOOM, FAST).of("sorted-set").event("zincr")
+            write("zincrby", 4, SortedSetCommands::zincrby, DENYOOM, FAST)
+                    .of("sorted-set")
+                    .event("zincr")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key increment:integer member")
-                    .doc("1.2.0", "O(log(N)), N = members",
+                    .doc(
+                            "1.2.0",
+                            "O(log(N)), N = members",
                             "Increments the score of a member of a sorted set. A missing member counts as 0."),
-            write("zrem", -3, SortedSetCommands::zrem, FAST).of("sorted-set").event("zrem").key("RW DELETE", 1)
+            write("zrem", -3, SortedSetCommands::zrem, FAST)
+                    .of("sorted-set")
+                    .event("zrem")
+                    .key("RW DELETE", 1)
                     .syntax("key member...")
-                    .doc("1.2.0", "O(M*log(N)), N = members of the set, M = given members",
+                    .doc(
+                            "1.2.0",
+                            "O(M*log(N)), N = members of the set, M = given members",
                             "Removes members from a sorted set. Deletes the key if no members remain."),
-            read("zcard", 2, SortedSetCommands::zcard, FAST).of("sorted-set").key("RO", 1)
+            read("zcard", 2, SortedSetCommands::zcard, FAST)
+                    .of("sorted-set")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("1.2.0", "O(1)", "Returns the number of members in a sorted set."),
-            read("zscore", 3, SortedSetCommands::zscore, FAST).of("sorted-set").key("RO ACCESS", 1)
+            read("zscore", 3, SortedSetCommands::zscore, FAST)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key member")
                     .doc("1.2.0", "O(1)", "Returns the score of a member of a sorted set."),
-            read("zmscore", -3, SortedSetCommands::zmscore, FAST).of("sorted-set").key("RO ACCESS", 1)
+            read("zmscore", -3, SortedSetCommands::zmscore, FAST)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("6.2.0", "O(M), M = given members",
+                    .doc(
+                            "6.2.0",
+                            "O(M), M = given members",
                             "Returns the scores of one or more members of a sorted set."),
-            read("zrank", -3, call -> rank(call, "zrank", false), FAST).of("sorted-set").key("RO ACCESS", 1)
+            read("zrank", -3, call -> rank(call, "zrank", false), FAST)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key member [WITHSCORE^7.2.0]")
-                    .doc("2.0.0", "O(log(N)), N = members",
+                    .doc(
+                            "2.0.0",
+                            "O(log(N)), N = members",
                             "Returns the rank of a member of a sorted set in ascending score order."),
-            read("zrevrank", -3, call -> rank(call, "zrevrank", true), FAST).of("sorted-set").key("RO ACCESS", 1)
+            read("zrevrank", -3, call -> rank(call, "zrevrank", true), FAST)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key member [WITHSCORE^7.2.0]")
-                    .doc("2.0.0", "O(log(N)), N = members",
+                    .doc(
+                            "2.0.0",
+                            "O(log(N)), N = members",
                             "Returns the rank of a member of a sorted set in descending score order."));
 
     // Options of ZADD.
@@ -116,13 +145,15 @@ public final class SortedSetCommands {
     }
 
     private static int option(Args args, int i) {
-        return args.is(i, "NX") ? NX
-                : args.is(i, "XX") ? XX
-                : args.is(i, "GT") ? GT
-                : args.is(i, "LT") ? LT
-                : args.is(i, "CH") ? CHANGED
-                : args.is(i, "INCR") ? INCREMENT
-                : 0;
+        return args.is(i, "NX")
+                ? NX
+                : args.is(i, "XX")
+                        ? XX
+                        : args.is(i, "GT")
+                                ? GT
+                                : args.is(i, "LT")
+                                        ? LT
+                                        : args.is(i, "CH") ? CHANGED : args.is(i, "INCR") ? INCREMENT : 0;
     }
 
     // ZINCRBY key increment member
@@ -177,7 +208,8 @@ public final class SortedSetCommands {
             double before = sets.score();
             score = increments && there ? before + scores[i] : scores[i];
             refused = there
-                    ? (options & NX) != 0 || ((options & GT) != 0 && score <= before)
+                    ? (options & NX) != 0
+                            || ((options & GT) != 0 && score <= before)
                             || ((options & LT) != 0 && score >= before)
                     : (options & XX) != 0;
             if (!refused && (!there || score != before)) {

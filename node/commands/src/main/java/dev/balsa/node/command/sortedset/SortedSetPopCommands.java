@@ -27,38 +27,55 @@ public final class SortedSetPopCommands {
     private static final String MANY_COST = "O(K+M*log(N)), K = keys, N = members of the set, M = members removed";
 
     public static final List<Command> TABLE = table(
-            write("zpopmin", -2, call -> pop(call, false), FAST).of("sorted-set").event("zpopmin")
+            write("zpopmin", -2, call -> pop(call, false), FAST)
+                    .of("sorted-set")
+                    .event("zpopmin")
                     .key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer]")
                     .doc("5.0.0", POP_COST, "Removes and returns the members with the lowest scores in a sorted set."),
-            write("zpopmax", -2, call -> pop(call, true), FAST).of("sorted-set").event("zpopmax")
+            write("zpopmax", -2, call -> pop(call, true), FAST)
+                    .of("sorted-set")
+                    .event("zpopmax")
                     .key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer]")
                     .doc("5.0.0", POP_COST, "Removes and returns the members with the highest scores in a sorted set."),
-            write("zmpop", -4, call -> popMany(call, 1, false), MOVABLEKEYS).of("sorted-set")
+            write("zmpop", -4, call -> popMany(call, 1, false), MOVABLEKEYS)
+                    .of("sorted-set")
                     .events(popped -> announcePopped(popped, 1))
                     .countedKeys("RW ACCESS DELETE", 1)
                     .syntax("numkeys:integer key... where=(MIN | MAX) [COUNT count:integer]")
                     .doc("7.0.0", MANY_COST, "Removes and returns members from the first non-empty sorted set."),
-            write("bzpopmin", -3, call -> popFirst(call, false), BLOCKING, FAST).of("sorted-set")
-                    .event("zpopmin").export(Export.WITHOUT_WAITING)
+            write("bzpopmin", -3, call -> popFirst(call, false), BLOCKING, FAST)
+                    .of("sorted-set")
+                    .event("zpopmin")
+                    .export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
-                    .doc("5.0.0", "O(log(N)), N = members",
+                    .doc(
+                            "5.0.0",
+                            "O(log(N)), N = members",
                             "Pops the lowest-scoring member of the first non-empty sorted set. Blocks if all are"
                                     + " empty."),
-            write("bzpopmax", -3, call -> popFirst(call, true), BLOCKING, FAST).of("sorted-set")
-                    .event("zpopmax").export(Export.WITHOUT_WAITING)
+            write("bzpopmax", -3, call -> popFirst(call, true), BLOCKING, FAST)
+                    .of("sorted-set")
+                    .event("zpopmax")
+                    .export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
-                    .doc("5.0.0", "O(log(N)), N = members",
+                    .doc(
+                            "5.0.0",
+                            "O(log(N)), N = members",
                             "Pops the highest-scoring member of the first non-empty sorted set. Blocks if all are"
                                     + " empty."),
-            write("bzmpop", -5, call -> popMany(call, 2, true), BLOCKING, MOVABLEKEYS).of("sorted-set")
-                    .events(popped -> announcePopped(popped, 2)).export(Export.WITHOUT_WAITING)
+            write("bzmpop", -5, call -> popMany(call, 2, true), BLOCKING, MOVABLEKEYS)
+                    .of("sorted-set")
+                    .events(popped -> announcePopped(popped, 2))
+                    .export(Export.WITHOUT_WAITING)
                     .countedKeys("RW ACCESS DELETE", 2)
                     .syntax("timeout:double numkeys:integer key... where=(MIN | MAX) [COUNT count:integer]")
-                    .doc("7.0.0", MANY_COST,
+                    .doc(
+                            "7.0.0",
+                            MANY_COST,
                             "Removes and returns members from the first non-empty sorted set. Blocks if all are"
                                     + " empty."));
 

@@ -17,8 +17,7 @@ import java.util.List;
 final class SortedSetRange {
     private static final String LIMIT_BY_RANK =
             "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX";
-    private static final String SCORES_BY_LEX =
-            "ERR syntax error, WITHSCORES not supported in combination with BYLEX";
+    private static final String SCORES_BY_LEX = "ERR syntax error, WITHSCORES not supported in combination with BYLEX";
     private static final String NO_SCORE = "ERR min or max is not a float";
     private static final String NO_NAME = "ERR min or max not valid string range item";
 

@@ -24,62 +24,87 @@ public final class SortedSetRangeCommands {
     private static final String REMOVE_COST = "O(log(N)+M*log(N)), N = members of the set, M = members removed";
 
     public static final List<Command> TABLE = table(
-            read("zcount", 4, call -> count(call, By.SCORE), FAST).of("sorted-set").key("RO ACCESS", 1)
+            read("zcount", 4, call -> count(call, By.SCORE), FAST)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key min:double max:double")
                     .doc("2.0.0", "O(log(N)), N = members", "Returns the number of members in a range of scores."),
-            read("zlexcount", 4, call -> count(call, By.LEX), FAST).of("sorted-set").key("RO ACCESS", 1)
+            read("zlexcount", 4, call -> count(call, By.LEX), FAST)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key min max")
-                    .doc("2.8.9", "O(log(N)), N = members",
+                    .doc(
+                            "2.8.9",
+                            "O(log(N)), N = members",
                             "Returns the number of members in a lexicographical range."),
-            read("zrange", -4, call -> reply(call, By.OPTION, Direction.OPTION)).of("sorted-set").key("RO ACCESS", 1)
+            read("zrange", -4, call -> reply(call, By.OPTION, Direction.OPTION))
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .syntax("key start stop [sortby=(BYSCORE | BYLEX)^6.2.0] [REV^6.2.0] [LIMIT "
                             + "offset_count=(offset:integer count:integer)^6.2.0] [WITHSCORES]")
-                    .doc("1.2.0", READ_COST,
+                    .doc(
+                            "1.2.0",
+                            READ_COST,
                             "Returns a range of members by rank, by score or in lexicographical order."),
-            write("zrangestore", -5, SortedSetRangeCommands::zrangestore, DENYOOM).of("sorted-set")
+            write("zrangestore", -5, SortedSetRangeCommands::zrangestore, DENYOOM)
+                    .of("sorted-set")
                     .eventOrDel("zrangestore")
-                    .key("OW UPDATE", 1).key("RO ACCESS", 2)
+                    .key("OW UPDATE", 1)
+                    .key("RO ACCESS", 2)
                     .syntax("dst:key src:key@1 min max [sortby=(BYSCORE | BYLEX)] [REV] [LIMIT "
                             + "offset_count=(offset:integer count:integer)]")
-                    .doc("6.2.0", "O(log(N)+M), N = members of the set, M = members stored",
+                    .doc(
+                            "6.2.0",
+                            "O(log(N)+M), N = members of the set, M = members stored",
                             "Stores a range of a sorted set in another key."),
-            read("zrevrange", -4, call -> reply(call, By.RANK, Direction.REVERSE)).of("sorted-set").key("RO ACCESS", 1)
+            read("zrevrange", -4, call -> reply(call, By.RANK, Direction.REVERSE))
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the REV argument")
                     .syntax("key start:integer stop:integer [WITHSCORES]")
                     .doc("1.2.0", READ_COST, "Returns the members in a range of ranks, in reverse order."),
-            read("zrangebyscore", -4, call -> reply(call, By.SCORE, Direction.FORWARD)).of("sorted-set")
+            read("zrangebyscore", -4, call -> reply(call, By.SCORE, Direction.FORWARD))
+                    .of("sorted-set")
                     .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the BYSCORE argument")
                     .syntax("key min:double max:double [WITHSCORES^2.0.0] [LIMIT offset_count=(offset:integer "
                             + "count:integer)]")
                     .doc("1.0.5", READ_COST, "Returns the members in a range of scores."),
-            read("zrevrangebyscore", -4, call -> reply(call, By.SCORE, Direction.REVERSE)).of("sorted-set")
+            read("zrevrangebyscore", -4, call -> reply(call, By.SCORE, Direction.REVERSE))
+                    .of("sorted-set")
                     .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the REV and BYSCORE arguments")
                     .syntax("key max:double min:double [WITHSCORES] [LIMIT offset_count=(offset:integer "
                             + "count:integer)]")
                     .doc("2.2.0", READ_COST, "Returns the members in a range of scores, in reverse order."),
-            read("zrangebylex", -4, call -> reply(call, By.LEX, Direction.FORWARD)).of("sorted-set").key("RO ACCESS", 1)
+            read("zrangebylex", -4, call -> reply(call, By.LEX, Direction.FORWARD))
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the BYLEX argument")
                     .syntax("key min max [LIMIT offset_count=(offset:integer count:integer)]")
                     .doc("2.8.9", READ_COST, "Returns the members in a lexicographical range."),
-            read("zrevrangebylex", -4, call -> reply(call, By.LEX, Direction.REVERSE)).of("sorted-set")
+            read("zrevrangebylex", -4, call -> reply(call, By.LEX, Direction.REVERSE))
+                    .of("sorted-set")
                     .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the REV and BYLEX arguments")
                     .syntax("key max min [LIMIT offset_count=(offset:integer count:integer)]")
                     .doc("2.8.9", READ_COST, "Returns the members in a lexicographical range, in reverse order."),
-            write("zremrangebyrank", 4, call -> remove(call, By.RANK)).of("sorted-set")
+            write("zremrangebyrank", 4, call -> remove(call, By.RANK))
+                    .of("sorted-set")
                     .event("zremrangebyrank")
                     .key("RW DELETE", 1)
                     .syntax("key start:integer stop:integer")
                     .doc("2.0.0", REMOVE_COST, "Removes the members in a range of ranks."),
-            write("zremrangebyscore", 4, call -> remove(call, By.SCORE)).of("sorted-set")
+            write("zremrangebyscore", 4, call -> remove(call, By.SCORE))
+                    .of("sorted-set")
                     .event("zremrangebyscore")
                     .key("RW DELETE", 1)
                     .syntax("key min:double max:double")
                     .doc("1.2.0", REMOVE_COST, "Removes the members in a range of scores."),
-            write("zremrangebylex", 4, call -> remove(call, By.LEX)).of("sorted-set")
-                    .event("zremrangebylex").key("RW DELETE", 1)
+            write("zremrangebylex", 4, call -> remove(call, By.LEX))
+                    .of("sorted-set")
+                    .event("zremrangebylex")
+                    .key("RW DELETE", 1)
                     .syntax("key min max")
                     .doc("2.8.9", REMOVE_COST, "Removes the members in a lexicographical range."));
 

@@ -20,15 +20,23 @@ import java.util.List;
 /** Commands that return random members of a sorted set or iterate over all of them. */
 public final class SortedSetScanCommands {
     public static final List<Command> TABLE = table(
-            read("zrandmember", -2, SortedSetScanCommands::zrandmember).of("sorted-set").key("RO ACCESS", 1)
+            read("zrandmember", -2, SortedSetScanCommands::zrandmember)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key [options=(count:integer [WITHSCORES])]")
-                    .doc("6.2.0", "O(M*log(N)), N = members of the set, M = members returned",
+                    .doc(
+                            "6.2.0",
+                            "O(M*log(N)), N = members of the set, M = members returned",
                             "Returns one or more random members of a sorted set."),
-            read("zscan", -3, SortedSetScanCommands::zscan).of("sorted-set").key("RO ACCESS", 1)
+            read("zscan", -3, SortedSetScanCommands::zscan)
+                    .of("sorted-set")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOSCORES^8.0.0]")
-                    .doc("2.8.0", "O(1) per call, O(N) for all members",
+                    .doc(
+                            "2.8.0",
+                            "O(1) per call, O(N) for all members",
                             "Iterates over the members and scores of a sorted set."));
 
     private SortedSetScanCommands() {}

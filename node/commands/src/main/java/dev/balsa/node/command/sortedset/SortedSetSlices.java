@@ -31,7 +31,10 @@ final class SortedSetSlices implements SlicedReply.Slices {
                 reply.array(2);
             }
             long ref = cursor.ref();
-            reply.bulk(set.elements().memory(), set.elements().nameOffset(ref), set.elements().nameLength(ref));
+            reply.bulk(
+                    set.elements().memory(),
+                    set.elements().nameOffset(ref),
+                    set.elements().nameLength(ref));
             if (withScores) {
                 reply.real(cursor.score());
             }

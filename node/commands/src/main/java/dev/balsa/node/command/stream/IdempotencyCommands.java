@@ -27,14 +27,23 @@ import java.util.Locale;
 /** Idempotent producers of streams: XCFGSET, XIDMPRECORD, and the options IDMP and IDMPAUTO of XADD. */
 public final class IdempotencyCommands {
     public static final List<Command> TABLE = table(
-            write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST).of("stream")
-                    .requires(Feature.REDIS_8).silent().key("RW UPDATE", 1)
+            write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST)
+                    .of("stream")
+                    .requires(Feature.REDIS_8)
+                    .silent()
+                    .key("RW UPDATE", 1)
                     .syntax("key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]")
-                    .doc("8.6.0", "O(1)",
+                    .doc(
+                            "8.6.0",
+                            "O(1)",
                             "Sets the retention time and the maximum number of a stream's idempotent IDs."),
-            write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST).of("stream")
-                    .requires(Feature.REDIS_8).silent()
-                    .key("RW UPDATE", 1).internal().syntax("key pid iid stream-id")
+            write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST)
+                    .of("stream")
+                    .requires(Feature.REDIS_8)
+                    .silent()
+                    .key("RW UPDATE", 1)
+                    .internal()
+                    .syntax("key pid iid stream-id")
                     .doc("8.6.2", "O(1)", "Records the idempotent ID of an existing entry."));
 
     private static final int SECONDS_MAX = 86_400;
@@ -73,8 +82,8 @@ public final class IdempotencyCommands {
         int oldSeconds = old == null ? IdempotentProducers.DEFAULT_SECONDS : old.seconds();
         int oldIds = old == null ? IdempotentProducers.DEFAULT_IDS : old.idsMax();
         if (seconds != 0 && seconds != oldSeconds || ids != 0 && ids != oldIds) {
-            Streams.forWrite(call.db(), ref).configureProducers(seconds == 0 ? oldSeconds : seconds,
-                    ids == 0 ? oldIds : ids);
+            Streams.forWrite(call.db(), ref)
+                    .configureProducers(seconds == 0 ? oldSeconds : seconds, ids == 0 ? oldIds : ids);
         }
         call.reply().ok();
     }
@@ -87,8 +96,9 @@ public final class IdempotencyCommands {
             return -1;
         }
         return call.readsInteger(i + 1)
-                && call.readsRange(i + 1, 1, most, name + " must be between 1 and " + most + " " + unit)
-                ? (int) call.number() : -1;
+                        && call.readsRange(i + 1, 1, most, name + " must be between 1 and " + most + " " + unit)
+                ? (int) call.number()
+                : -1;
     }
 
     // XIDMPRECORD key pid iid stream-id
@@ -115,7 +125,8 @@ public final class IdempotencyCommands {
             call.reply().error("ERR IID already exists for this producer with a different stream ID");
         } else {
             if (!entry.equals(known)) {
-                Streams.forWrite(call.db(), ref).producersForWrite()
+                Streams.forWrite(call.db(), ref)
+                        .producersForWrite()
                         .record(args.text(2), args.text(3), entry, call.nowMillis());
             }
             call.reply().ok();
@@ -137,7 +148,8 @@ public final class IdempotencyCommands {
      */
     static boolean repliesDuplicate(Call call, long ref, StreamArguments.Addition options) {
         IdempotentProducers producers = Streams.at(call.db(), ref).producers();
-        StreamId original = producers == null ? null
+        StreamId original = producers == null
+                ? null
                 : producers.find(call.args().text(options.idempotentAt() + 1), id(call, options), call.nowMillis());
         if (call.isReplay() ? options.id() != null : original == null) {
             return false;
@@ -180,8 +192,10 @@ public final class IdempotencyCommands {
     static void replyInfo(Call call, IdempotentProducers producers) {
         List<Long> tracked = producers.all().values().stream()
                 .map(ids -> ids.values().stream()
-                        .filter(entry -> !producers.isExpired(entry, call.nowMillis())).count())
-                .filter(count -> count > 0).toList();
+                        .filter(entry -> !producers.isExpired(entry, call.nowMillis()))
+                        .count())
+                .filter(count -> count > 0)
+                .toList();
         RespWriter reply = call.reply();
         reply.entry("idmp-duration", producers.seconds());
         reply.entry("idmp-maxsize", producers.idsMax());

@@ -159,8 +159,14 @@ final class StreamArguments {
      * @param references null if none of KEEPREF, DELREF and ACKED is given
      * @param idempotentAt the index of IDMP or IDMPAUTO; 0 if there is none
      */
-    record Addition(Stream.@Nullable Trim trim, boolean makesStream, int idAt, @Nullable StreamId id, boolean seqGiven,
-            StreamCommands.@Nullable References references, int idempotentAt) {}
+    record Addition(
+            Stream.@Nullable Trim trim,
+            boolean makesStream,
+            int idAt,
+            @Nullable StreamId id,
+            boolean seqGiven,
+            StreamCommands.@Nullable References references,
+            int idempotentAt) {}
 
     /** Parses the options, or replies with an error and returns null. */
     static @Nullable Addition addition(Call call, boolean xadd) {
@@ -187,7 +193,8 @@ final class StreamArguments {
             args = call.args();
         }
 
-        @Nullable Addition parse() {
+        @Nullable
+        Addition parse() {
             int count = args.count();
             int i = 2;
             for (; i < count; i++) {
@@ -208,10 +215,12 @@ final class StreamArguments {
                     limitGiven = true;
                 } else if (xadd && args.is(i, "NOMKSTREAM")) {
                     makesStream = false;
-                } else if (references == null && call.supports(Feature.REDIS_8)
+                } else if (references == null
+                        && call.supports(Feature.REDIS_8)
                         && StreamCommands.references(args, i) != null) {
                     references = StreamCommands.references(args, i);
-                } else if (xadd && call.supports(Feature.REDIS_8)
+                } else if (xadd
+                        && call.supports(Feature.REDIS_8)
                         && (more && args.is(i, "IDMPAUTO") || i + 2 < count && args.is(i, "IDMP"))) {
                     if (!readsIdempotency(i)) {
                         return null;
@@ -229,9 +238,11 @@ final class StreamArguments {
 
         private boolean readsIdempotency(int i) {
             boolean explicit = args.is(i, "IDMP");
-            String error = idempotentAt > 0 ? "IDMP/IDMPAUTO specified multiple times"
-                    : args.length(i + 1) == 0 ? (explicit ? "IDMP" : "IDMPAUTO") + " requires a non-empty producer ID"
-                    : explicit && args.length(i + 2) == 0 ? "IDMP requires a non-empty idempotent ID" : null;
+            String error = idempotentAt > 0
+                    ? "IDMP/IDMPAUTO specified multiple times"
+                    : args.length(i + 1) == 0
+                            ? (explicit ? "IDMP" : "IDMPAUTO") + " requires a non-empty producer ID"
+                            : explicit && args.length(i + 2) == 0 ? "IDMP requires a non-empty idempotent ID" : null;
             if (error != null) {
                 call.reply().error("ERR syntax error, " + error);
             }
@@ -292,10 +303,11 @@ final class StreamArguments {
                 limitGiven = false;
                 limit = 0;
             }
-            String error = limit != 0 && !trims ? StreamError.LIMIT_WITHOUT_STRATEGY
-                    : !xadd && !trims ? StreamError.TRIM_WITHOUT_STRATEGY
-                    : limitGiven && !approximate ? StreamError.LIMIT_NOT_APPROXIMATE
-                    : null;
+            String error = limit != 0 && !trims
+                    ? StreamError.LIMIT_WITHOUT_STRATEGY
+                    : !xadd && !trims
+                            ? StreamError.TRIM_WITHOUT_STRATEGY
+                            : limitGiven && !approximate ? StreamError.LIMIT_NOT_APPROXIMATE : null;
             if (error != null) {
                 call.reply().error(error);
                 return null;

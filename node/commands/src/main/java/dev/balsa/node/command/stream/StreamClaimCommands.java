@@ -25,25 +25,41 @@ import org.jspecify.annotations.Nullable;
 /** Commands that transfer pending entries between consumers. */
 public final class StreamClaimCommands {
     public static final List<Command> TABLE = table(
-            write("xclaim", -6, StreamClaimCommands::xclaim, FAST).of("stream").silent()
-                    .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
+            write("xclaim", -6, StreamClaimCommands::xclaim, FAST)
+                    .of("stream")
+                    .silent()
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW UPDATE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key group consumer min-idle-time id... [IDLE ms:integer] [TIME "
                             + "unix-time-milliseconds:unix-time] [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID "
                             + "id]")
-                    .doc("5.0.0", "O(log N) per ID, N = pending entries",
+                    .doc(
+                            "5.0.0",
+                            "O(log N) per ID, N = pending entries",
                             "Transfers the ownership of pending entries to a consumer."),
-            write("xnack", -7, StreamRelease::run, FAST).of("stream").requires(Feature.REDIS_8).silent()
-                    .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
+            write("xnack", -7, StreamRelease::run, FAST)
+                    .of("stream")
+                    .requires(Feature.REDIS_8)
+                    .silent()
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW UPDATE", 1)
                     .syntax("key group mode=(SILENT | FAIL | FATAL) IDS ids=(numids:integer id...) "
                             + "[RETRYCOUNT count:integer] [FORCE]")
-                    .doc("8.8.0", "O(log N) per ID, N = pending entries",
+                    .doc(
+                            "8.8.0",
+                            "O(log N) per ID, N = pending entries",
                             "Releases pending entries, so that any consumer can claim them immediately."),
-            write("xautoclaim", -6, StreamClaimCommands::xautoclaim, FAST).of("stream").silent()
-                    .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
+            write("xautoclaim", -6, StreamClaimCommands::xautoclaim, FAST)
+                    .of("stream")
+                    .silent()
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW DELETE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key group consumer min-idle-time start [COUNT count:integer] [JUSTID]")
-                    .doc("6.2.0", "O(N), N = COUNT",
+                    .doc(
+                            "6.2.0",
+                            "O(N), N = COUNT",
                             "Transfers the ownership of idle pending entries to a consumer, in batches."));
 
     /** The number of pending entries that XAUTOCLAIM scans for each one that it may claim. */
@@ -160,7 +176,8 @@ public final class StreamClaimCommands {
                 return false;
             }
             place = group.add(consumer, id.ms(), id.seq(), claim.deliveredAt, 1);
-        } else if (claim.minIdleMillis != 0 && !group.isReleased(place)
+        } else if (claim.minIdleMillis != 0
+                && !group.isReleased(place)
                 && call.nowMillis() - group.deliveredAt(place) < claim.minIdleMillis) {
             return false;
         }
@@ -204,16 +221,24 @@ public final class StreamClaimCommands {
         int found = findGroup(call, ref);
         if (found >= 0 && StreamGroupCommands.reserveConsumer(call, ref, 2, 3)) {
             Stream stream = Streams.forWrite(call.db(), ref);
-            try (StreamIdList claimed = new StreamIdList(call); StreamIdList gone = new StreamIdList(call)) {
-                autoclaim(call, stream, stream.groupForWrite(found), minIdleMillis, start, count, justId, claimed,
-                        gone);
+            try (StreamIdList claimed = new StreamIdList(call);
+                    StreamIdList gone = new StreamIdList(call)) {
+                autoclaim(
+                        call, stream, stream.groupForWrite(found), minIdleMillis, start, count, justId, claimed, gone);
             }
         }
     }
 
     private static void autoclaim(
-            Call call, Stream stream, StreamGroup group, long minIdleMillis, StreamId start, long count,
-            boolean justId, List<StreamId> claimed, List<StreamId> gone) {
+            Call call,
+            Stream stream,
+            StreamGroup group,
+            long minIdleMillis,
+            StreamId start,
+            long count,
+            boolean justId,
+            List<StreamId> claimed,
+            List<StreamId> gone) {
         StreamConsumer consumer = consumer(call, group);
         IdMap pending = group.pending();
         long now = call.nowMillis();
@@ -229,8 +254,8 @@ public final class StreamClaimCommands {
             }
             if (minIdleMillis == 0 || group.isReleased(place) || now - group.deliveredAt(place) >= minIdleMillis) {
                 group.give(place, consumer);
-                group.delivered(place, now, justId ? group.deliveries(place)
-                        : redelivered(call, group.deliveries(place)));
+                group.delivered(
+                        place, now, justId ? group.deliveries(place) : redelivered(call, group.deliveries(place)));
                 consumer.active(now);
                 claimed.add(id);
             }
@@ -263,9 +288,7 @@ public final class StreamClaimCommands {
     }
 
     static int findGroup(Call call, long ref) {
-        int found = ref == MISSING
-                ? -1
-                : StreamGroupCommands.findGroup(call.args(), Streams.at(call.db(), ref), 2);
+        int found = ref == MISSING ? -1 : StreamGroupCommands.findGroup(call.args(), Streams.at(call.db(), ref), 2);
         if (found < 0) {
             call.reply().error(StreamError.noKeyOrGroup(call.cText(1), call.cText(2)));
         }

@@ -25,40 +25,66 @@ import org.jspecify.annotations.Nullable;
 /** Commands on the entries of streams. The methods are in the order of the table. */
 public final class StreamCommands {
     public static final List<Command> TABLE = table(
-            write("xadd", -5, StreamCommands::xadd, DENYOOM, FAST).of("stream").event("xadd")
-                    .export(Export.WITH_ID).key("RW UPDATE", 1)
+            write("xadd", -5, StreamCommands::xadd, DENYOOM, FAST)
+                    .of("stream")
+                    .event("xadd")
+                    .export(Export.WITH_ID)
+                    .key("RW UPDATE", 1)
                     .notes("UPDATE instead of INSERT because of the optional trimming feature")
                     .tips("nondeterministic_output")
                     .syntax("key [NOMKSTREAM^6.2.0] [condition=(KEEPREF | DELREF | ACKED)^8.2.0] [idmp=(IDMPAUTO "
                             + "pid | IDMP ids=(pid iid))^8.6.0] [trim=(strategy=(MAXLEN | MINID^6.2.0) "
                             + "[operator=(equal== | approximately=~)] threshold [LIMIT count:integer^6.2.0])] "
                             + "id_or_auto=(auto_id=* | id) field_value=(field value)...")
-                    .doc("5.0.0", "O(1), and O(N) with trimming, N = entries removed",
+                    .doc(
+                            "5.0.0",
+                            "O(1), and O(N) with trimming, N = entries removed",
                             "Appends an entry to a stream. Creates the key if it does not exist."),
-            read("xlen", 2, StreamCommands::xlen, FAST).of("stream").key("RO", 1)
+            read("xlen", 2, StreamCommands::xlen, FAST)
+                    .of("stream")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("5.0.0", "O(1)", "Returns the number of entries in a stream."),
-            read("xrange", -4, StreamCommands::xrange).of("stream").key("RO ACCESS", 1)
+            read("xrange", -4, StreamCommands::xrange)
+                    .of("stream")
+                    .key("RO ACCESS", 1)
                     .syntax("key start end [COUNT count:integer]")
                     .doc("5.0.0", "O(N), N = entries returned", "Returns the entries of a stream in a range of IDs."),
-            read("xrevrange", -4, StreamCommands::xrevrange).of("stream").key("RO ACCESS", 1)
+            read("xrevrange", -4, StreamCommands::xrevrange)
+                    .of("stream")
+                    .key("RO ACCESS", 1)
                     .syntax("key end start [COUNT count:integer]")
-                    .doc("5.0.0", "O(N), N = entries returned",
+                    .doc(
+                            "5.0.0",
+                            "O(N), N = entries returned",
                             "Returns the entries of a stream in a range of IDs, in reverse order."),
-            write("xdel", -3, StreamCommands::xdel, FAST).of("stream").event("xdel").key("RW DELETE", 1)
+            write("xdel", -3, StreamCommands::xdel, FAST)
+                    .of("stream")
+                    .event("xdel")
+                    .key("RW DELETE", 1)
                     .syntax("key id...")
                     .doc("5.0.0", "O(1) per ID", "Deletes entries from a stream."),
-            write("xdelex", -5, StreamCommands::xdelex, FAST).of("stream").event("xdel")
-                    .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
+            write("xdelex", -5, StreamCommands::xdelex, FAST)
+                    .of("stream")
+                    .event("xdel")
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW DELETE", 1)
                     .syntax("key [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
-                    .doc("8.2.0", "O(1) per ID and group",
+                    .doc(
+                            "8.2.0",
+                            "O(1) per ID and group",
                             "Deletes entries from a stream, with a policy for references from consumer groups."),
-            write("xtrim", -4, StreamCommands::xtrim).of("stream").event("xtrim").key("RW DELETE", 1)
+            write("xtrim", -4, StreamCommands::xtrim)
+                    .of("stream")
+                    .event("xtrim")
+                    .key("RW DELETE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key trim=(strategy=(MAXLEN | MINID^6.2.0) [operator=(equal== | approximately=~)] "
                             + "threshold [LIMIT count:integer^6.2.0] [condition=(KEEPREF | DELREF | ACKED)^8.2.0])")
                     .doc("5.0.0", "O(N), N = entries removed", "Removes the oldest entries of a stream."),
-            write("xsetid", -3, StreamCommands::xsetid, DENYOOM, FAST).of("stream").event("xsetid")
+            write("xsetid", -3, StreamCommands::xsetid, DENYOOM, FAST)
+                    .of("stream")
+                    .event("xsetid")
                     .key("RW UPDATE", 1)
                     .syntax("key last-id [ENTRIESADDED entries_added:integer^7.0.0] [MAXDELETEDID "
                             + "max_deleted_entry_id^7.0.0]")
@@ -92,12 +118,14 @@ public final class StreamCommands {
             call.reply().nil();
             return;
         }
-        if (addition.idempotentAt() > 0 && ref != MISSING
+        if (addition.idempotentAt() > 0
+                && ref != MISSING
                 && IdempotencyCommands.repliesDuplicate(call, ref, addition)) {
             return;
         }
         var fields = new StreamArguments.Fields(args, fieldsAt);
-        StreamId last = ref == MISSING ? StreamId.ZERO : Streams.at(call.db(), ref).last();
+        StreamId last =
+                ref == MISSING ? StreamId.ZERO : Streams.at(call.db(), ref).last();
         String error = last.isMax() ? StreamError.EXHAUSTED : Stream.fits(fields) ? null : StreamError.TOO_LARGE;
         StreamId id = error == null ? nextId(call, last, given, addition.seqGiven()) : null;
         if (id == null) {
@@ -112,8 +140,14 @@ public final class StreamCommands {
                 : Streams.forWrite(call.db(), ref);
         stream.add(id, fields, call.keyspace().limits());
         if (addition.references() != null || addition.idempotentAt() > 0) {
-            call.rewrite().add("XADD", args.copy(1), id,
-                    IntStream.range(fieldsAt, args.count()).mapToObj(args::copy).toList());
+            call.rewrite()
+                    .add(
+                            "XADD",
+                            args.copy(1),
+                            id,
+                            IntStream.range(fieldsAt, args.count())
+                                    .mapToObj(args::copy)
+                                    .toList());
         }
         if (addition.idempotentAt() > 0) {
             IdempotencyCommands.record(call, stream, addition, id);
@@ -268,8 +302,11 @@ public final class StreamCommands {
                 return;
             }
             if (args.is(i, "ENTRIESADDED") ? added < 0 : id.compareTo(maxDeleted) < 0) {
-                call.reply().error(
-                        args.is(i, "ENTRIESADDED") ? StreamError.ADDED_NEGATIVE : StreamError.BELOW_GIVEN_DELETED);
+                call.reply()
+                        .error(
+                                args.is(i, "ENTRIESADDED")
+                                        ? StreamError.ADDED_NEGATIVE
+                                        : StreamError.BELOW_GIVEN_DELETED);
                 return;
             }
         }
@@ -281,19 +318,18 @@ public final class StreamCommands {
 
     private static void setId(Call call, long ref, StreamId id, long added, StreamId maxDeleted) {
         Stream stream = Streams.at(call.db(), ref);
-        String error = id.compareTo(stream.maxDeleted()) < 0 ? StreamError.BELOW_DELETED
-                : stream.size() > 0 && id.compareTo(stream.lastThere()) < 0 ? StreamError.BELOW_TOP
-                : added >= 0 && stream.size() > added ? StreamError.ADDED_BELOW_LENGTH
-                : null;
+        String error = id.compareTo(stream.maxDeleted()) < 0
+                ? StreamError.BELOW_DELETED
+                : stream.size() > 0 && id.compareTo(stream.lastThere()) < 0
+                        ? StreamError.BELOW_TOP
+                        : added >= 0 && stream.size() > added ? StreamError.ADDED_BELOW_LENGTH : null;
         if (error != null) {
             call.reply().error(error);
             return;
         }
         stream = Streams.forWrite(call.db(), ref);
         stream.counters(
-                id,
-                maxDeleted.isZero() ? stream.maxDeleted() : maxDeleted,
-                added < 0 ? stream.entriesAdded() : added);
+                id, maxDeleted.isZero() ? stream.maxDeleted() : maxDeleted, added < 0 ? stream.entriesAdded() : added);
         call.reply().ok();
     }
 
@@ -362,10 +398,9 @@ public final class StreamCommands {
     }
 
     static @Nullable References references(Args args, int i) {
-        return args.is(i, "KEEPREF") ? References.KEEPREF
-                : args.is(i, "DELREF") ? References.DELREF
-                : args.is(i, "ACKED") ? References.ACKED
-                : null;
+        return args.is(i, "KEEPREF")
+                ? References.KEEPREF
+                : args.is(i, "DELREF") ? References.DELREF : args.is(i, "ACKED") ? References.ACKED : null;
     }
 
     /** Deletes an entry according to the policy, and returns its XDELEX status code. */

@@ -6,8 +6,7 @@ final class StreamError {
     static final String INTERVAL_START = "ERR invalid start ID for the interval";
     static final String INTERVAL_END = "ERR invalid end ID for the interval";
     static final String ID_ZERO = "ERR The ID specified in XADD must be greater than 0-0";
-    static final String ID_TOO_LOW =
-            "ERR The ID specified in XADD is equal or smaller than the target stream top item";
+    static final String ID_TOO_LOW = "ERR The ID specified in XADD is equal or smaller than the target stream top item";
     static final String EXHAUSTED = "ERR The stream has exhausted the last possible ID, unable to add more items";
     static final String TOO_LARGE = "ERR Elements are too large to be stored";
     static final String TWO_STRATEGIES =
@@ -16,15 +15,12 @@ final class StreamError {
     static final String LIMIT_NEGATIVE = "ERR The LIMIT argument must be >= 0.";
     static final String LIMIT_WITHOUT_STRATEGY =
             "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy";
-    static final String TRIM_WITHOUT_STRATEGY =
-            "ERR syntax error, XTRIM must be called with a trimming strategy";
-    static final String LIMIT_NOT_APPROXIMATE =
-            "ERR syntax error, LIMIT cannot be used without the special ~ option";
+    static final String TRIM_WITHOUT_STRATEGY = "ERR syntax error, XTRIM must be called with a trimming strategy";
+    static final String LIMIT_NOT_APPROXIMATE = "ERR syntax error, LIMIT cannot be used without the special ~ option";
     static final String ADDED_NEGATIVE = "ERR entries_added must be positive";
     static final String BELOW_GIVEN_DELETED =
             "ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id";
-    static final String BELOW_DELETED =
-            "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id";
+    static final String BELOW_DELETED = "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id";
     static final String BELOW_TOP = "ERR The ID specified in XSETID is smaller than the target stream top item";
     static final String ADDED_BELOW_LENGTH =
             "ERR The entries_added specified in XSETID is smaller than the target stream length";

@@ -30,45 +30,73 @@ import org.jspecify.annotations.Nullable;
 /** Commands that create and destroy consumer groups and manage their pending entries. */
 public final class StreamGroupCommands {
     public static final List<Command> TABLE = table(
-            container("xgroup", -2).group("stream")
-                    .doc("5.0.0", "depends on the subcommand", "Manages the consumer groups of streams.").subs(
-                    write("create", -5, StreamGroupCommands::create, DENYOOM).of("stream")
-                            .event("xgroup-create").key("RW INSERT", 2)
-                            .syntax("key groupname id=(id | new_id=$) [MKSTREAM] [ENTRIESREAD entries_read:integer]")
-                            .doc("5.0.0", "O(1)", "Makes a consumer group."),
-                    write("createconsumer", 5, StreamGroupCommands::createConsumer, DENYOOM).of("stream")
-                            .event("xgroup-createconsumer")
-                            .key("RW INSERT", 2)
-                            .syntax("key groupname consumername")
-                            .doc("6.2.0", "O(log N), N = consumers", "Makes a consumer in a group."),
-                    write("delconsumer", 5, StreamGroupCommands::delConsumer).of("stream")
-                            .event("xgroup-delconsumer").key("RW DELETE", 2)
-                            .syntax("key groupname consumername")
-                            .doc("5.0.0", "O(N log M), N = pending entries of the consumer, M = those of the group",
-                                    "Removes a consumer from a group, with what it has pending."),
-                    write("destroy", 4, StreamGroupCommands::destroy).of("stream").event("xgroup-destroy")
-                            .key("RW DELETE", 2)
-                            .syntax("key groupname")
-                            .doc("5.0.0", "O(N), N = consumers", "Removes a consumer group."),
-                    help("5.0.0").of("stream"),
-                    write("setid", -5, StreamGroupCommands::setId).of("stream").event("xgroup-setid")
-                            .key("RW UPDATE", 2)
-                            .syntax("key groupname id=(id | new_id=$) [ENTRIESREAD entries_read:integer]")
-                            .doc("5.0.0", "O(1)", "Sets from where on a consumer group reads.")),
-            write("xack", -4, StreamGroupCommands::xack, FAST).of("stream").silent().key("RW UPDATE", 1)
+            container("xgroup", -2)
+                    .group("stream")
+                    .doc("5.0.0", "depends on the subcommand", "Manages the consumer groups of streams.")
+                    .subs(
+                            write("create", -5, StreamGroupCommands::create, DENYOOM)
+                                    .of("stream")
+                                    .event("xgroup-create")
+                                    .key("RW INSERT", 2)
+                                    .syntax(
+                                            "key groupname id=(id | new_id=$) [MKSTREAM] [ENTRIESREAD entries_read:integer]")
+                                    .doc("5.0.0", "O(1)", "Makes a consumer group."),
+                            write("createconsumer", 5, StreamGroupCommands::createConsumer, DENYOOM)
+                                    .of("stream")
+                                    .event("xgroup-createconsumer")
+                                    .key("RW INSERT", 2)
+                                    .syntax("key groupname consumername")
+                                    .doc("6.2.0", "O(log N), N = consumers", "Makes a consumer in a group."),
+                            write("delconsumer", 5, StreamGroupCommands::delConsumer)
+                                    .of("stream")
+                                    .event("xgroup-delconsumer")
+                                    .key("RW DELETE", 2)
+                                    .syntax("key groupname consumername")
+                                    .doc(
+                                            "5.0.0",
+                                            "O(N log M), N = pending entries of the consumer, M = those of the group",
+                                            "Removes a consumer from a group, with what it has pending."),
+                            write("destroy", 4, StreamGroupCommands::destroy)
+                                    .of("stream")
+                                    .event("xgroup-destroy")
+                                    .key("RW DELETE", 2)
+                                    .syntax("key groupname")
+                                    .doc("5.0.0", "O(N), N = consumers", "Removes a consumer group."),
+                            help("5.0.0").of("stream"),
+                            write("setid", -5, StreamGroupCommands::setId)
+                                    .of("stream")
+                                    .event("xgroup-setid")
+                                    .key("RW UPDATE", 2)
+                                    .syntax("key groupname id=(id | new_id=$) [ENTRIESREAD entries_read:integer]")
+                                    .doc("5.0.0", "O(1)", "Sets from where on a consumer group reads.")),
+            write("xack", -4, StreamGroupCommands::xack, FAST)
+                    .of("stream")
+                    .silent()
+                    .key("RW UPDATE", 1)
                     .syntax("key group id...")
-                    .doc("5.0.0", "O(log N) per ID, N = pending entries",
+                    .doc(
+                            "5.0.0",
+                            "O(log N) per ID, N = pending entries",
                             "Acknowledges pending entries of a consumer group."),
-            write("xackdel", -6, StreamGroupCommands::xackdel, FAST).of("stream").event("xdel")
-                    .export(Export.WHAT_IS_LEFT).key("RW UPDATE DELETE", 1)
+            write("xackdel", -6, StreamGroupCommands::xackdel, FAST)
+                    .of("stream")
+                    .event("xdel")
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW UPDATE DELETE", 1)
                     .syntax("key group [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
-                    .doc("8.2.0", "O(log N) per ID and group, N = pending entries",
+                    .doc(
+                            "8.2.0",
+                            "O(log N) per ID and group, N = pending entries",
                             "Acknowledges pending entries of a consumer group and deletes them from the stream."),
-            read("xpending", -3, StreamGroupCommands::xpending).of("stream").key("RO ACCESS", 1)
+            read("xpending", -3, StreamGroupCommands::xpending)
+                    .of("stream")
+                    .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key group [filters=([IDLE min-idle-time:integer^6.2.0] start end count:integer "
                             + "[consumer])]")
-                    .doc("5.0.0", "O(N), N = entries returned, or consumers for a summary",
+                    .doc(
+                            "5.0.0",
+                            "O(N), N = entries returned, or consumers for a summary",
                             "Returns the pending entries of a consumer group, or a summary of them."));
 
     private StreamGroupCommands() {}
@@ -397,8 +425,8 @@ public final class StreamGroupCommands {
         RespWriter reply = call.reply();
         IdMap ids = group.pending();
         if (range.consumerAt() > 0) {
-            int found = group.findConsumer(
-                    args.array(), args.offset(range.consumerAt()), args.length(range.consumerAt()));
+            int found =
+                    group.findConsumer(args.array(), args.offset(range.consumerAt()), args.length(range.consumerAt()));
             if (found < 0) {
                 reply.array(0);
                 return;

@@ -25,18 +25,25 @@ import java.util.List;
 
 /** XINFO, which describes a stream, its groups and their consumers. */
 public final class StreamInfoCommands {
-    public static final List<Command> TABLE = table(
-            container("xinfo", -2).group("stream")
-                    .doc("5.0.0", "depends on the subcommand", "Inspects streams and their consumer groups.").subs(
-                    read("consumers", 4, StreamInfoCommands::consumers).of("stream").key("RO ACCESS", 2)
+    public static final List<Command> TABLE = table(container("xinfo", -2)
+            .group("stream")
+            .doc("5.0.0", "depends on the subcommand", "Inspects streams and their consumer groups.")
+            .subs(
+                    read("consumers", 4, StreamInfoCommands::consumers)
+                            .of("stream")
+                            .key("RO ACCESS", 2)
                             .tips("nondeterministic_output")
                             .syntax("key groupname")
                             .doc("5.0.0", "O(N), N = consumers", "Lists the consumers of a group."),
-                    read("groups", 3, StreamInfoCommands::groups).of("stream").key("RO ACCESS", 2)
+                    read("groups", 3, StreamInfoCommands::groups)
+                            .of("stream")
+                            .key("RO ACCESS", 2)
                             .syntax("key")
                             .doc("5.0.0", "O(N), N = groups", "Lists the consumer groups of a stream."),
                     help("5.0.0").of("stream"),
-                    read("stream", -3, StreamInfoCommands::stream).of("stream").key("RO ACCESS", 2)
+                    read("stream", -3, StreamInfoCommands::stream)
+                            .of("stream")
+                            .key("RO ACCESS", 2)
                             .syntax("key [FULL full=([COUNT count:integer])]")
                             .doc("5.0.0", "O(N), N = nodes", "Tells about a stream.")));
 

@@ -34,23 +34,32 @@ import org.jspecify.annotations.Nullable;
 /** XREAD and XREADGROUP, which read the entries after an ID, independently or as a consumer of a group. */
 public final class StreamReadCommands {
     public static final List<Command> TABLE = table(
-            read("xread", -4, StreamReadCommands::xread, BLOCKING).of("stream").keysAfter("RO ACCESS", "STREAMS", 1)
+            read("xread", -4, StreamReadCommands::xread, BLOCKING)
+                    .of("stream")
+                    .keysAfter("RO ACCESS", "STREAMS", 1)
                     .syntax("[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams=(key... id...)")
-                    .doc("5.0.0", "O(N) per stream, N = entries returned",
+                    .doc(
+                            "5.0.0",
+                            "O(N) per stream, N = entries returned",
                             "Returns the entries of streams after the given IDs. Optionally blocks until one is"
                                     + " available."),
-            write("xreadgroup", -7, StreamReadCommands::xreadgroup, BLOCKING).of("stream").silent()
+            write("xreadgroup", -7, StreamReadCommands::xreadgroup, BLOCKING)
+                    .of("stream")
+                    .silent()
                     .export(Export.WITHOUT_WAITING)
                     .keysAfter("RO ACCESS", "STREAMS", 4)
                     .syntax("GROUP group_consumer=(group consumer) [COUNT count:integer] [BLOCK "
                             + "milliseconds:integer] [CLAIM min-idle-time:integer^8.4.0] [NOACK] STREAMS "
                             + "streams=(key... id...)")
-                    .doc("5.0.0", "O(N) per stream, N = entries returned",
+                    .doc(
+                            "5.0.0",
+                            "O(N) per stream, N = entries returned",
                             "Returns new entries for a consumer of a group, or its unacknowledged entries. Optionally"
                                     + " blocks until one is available."));
 
     /** A subcommand of BALSA, for frontends that read streams of several groups. */
-    public static final Row XFROM = read("xfrom", -6, StreamReadCommands::xfrom, NOSCRIPT, NO_MULTI).of("server")
+    public static final Row XFROM = read("xfrom", -6, StreamReadCommands::xfrom, NOSCRIPT, NO_MULTI)
+            .of("server")
             .internal()
             .doc("7.2.0", "O(N), N = streams", "Returns the IDs after which XREAD or XREADGROUP would read.");
 
@@ -70,8 +79,10 @@ public final class StreamReadCommands {
 
     // BALSA XFROM XREAD ... | XREADGROUP ...
     private static void xfrom(Call call) {
-        new ReadRequest(call.with(RequestBytes.slice(call.args(), 2, call.args().count())),
-                call.args().is(2, "XREADGROUP")).replyIds();
+        new ReadRequest(
+                        call.with(RequestBytes.slice(call.args(), 2, call.args().count())),
+                        call.args().is(2, "XREADGROUP"))
+                .replyIds();
     }
 
     /** One XREAD or XREADGROUP. */
@@ -85,6 +96,7 @@ public final class StreamReadCommands {
 
         /** The option CLAIM; negative without it. */
         private long minIdleMillis = -1;
+
         private int groupAt;
         private int streamsAt;
         private int streams;
@@ -132,7 +144,8 @@ public final class StreamReadCommands {
             for (int i = 0; i < streams; i++) {
                 Stream stream = Streams.at(call.db(), call.peek(streamsAt + i));
                 long pending = stream.group(findGroup(stream)).pending().size();
-                call.keyspace().account()
+                call.keyspace()
+                        .account()
                         .requireHeap((count == 0 ? pending : Math.min(count, pending)) * StreamGroup.SORTED_BYTES);
             }
         }
@@ -146,7 +159,11 @@ public final class StreamReadCommands {
             call.reply().array(streams);
             for (int i = 0; i < streams; i++) {
                 Stream stream = grouped ? Streams.at(call.db(), call.find(streamsAt + i)) : null;
-                call.reply().bulk((stream == null ? after[i] : stream.group(findGroup(stream)).last()).toString());
+                call.reply()
+                        .bulk((stream == null
+                                        ? after[i]
+                                        : stream.group(findGroup(stream)).last())
+                                .toString());
             }
         }
 
@@ -162,8 +179,10 @@ public final class StreamReadCommands {
 
         /** Each idle time has its own queue, because an entry may serve a later waiter and not the first one. */
         private boolean waitsToClaim(int to) {
-            byte[] queue = ByteBuffer.allocate(args.length(groupAt) + Long.BYTES).put(args.copy(groupAt))
-                    .putLong(minIdleMillis).array();
+            byte[] queue = ByteBuffer.allocate(args.length(groupAt) + Long.BYTES)
+                    .put(args.copy(groupAt))
+                    .putLong(minIdleMillis)
+                    .array();
             if (!call.waits(Waiters.Kind.GROUP, streamsAt, to, queue, timeoutMillis, args)) {
                 return false;
             }
@@ -206,8 +225,8 @@ public final class StreamReadCommands {
                 } else if (args.is(i, "STREAMS") && more > 0) {
                     streamsAt = i + 1;
                     if (more % 2 != 0) {
-                        call.reply().error(StreamError.unbalanced(
-                                grouped ? "xreadgroup" : "xread", grouped ? '>' : '$'));
+                        call.reply()
+                                .error(StreamError.unbalanced(grouped ? "xreadgroup" : "xread", grouped ? '>' : '$'));
                         return false;
                     }
                     streams = more / 2;
@@ -278,8 +297,9 @@ public final class StreamReadCommands {
                 }
                 Stream stream = ref == MISSING ? null : Streams.at(call.db(), ref);
                 if (grouped && (stream == null || findGroup(stream) < 0)) {
-                    call.reply().error(StreamError.noKeyOrGroup(call.cText(key), call.cText(groupAt))
-                            + " in XREADGROUP with GROUP option");
+                    call.reply()
+                            .error(StreamError.noKeyOrGroup(call.cText(key), call.cText(groupAt))
+                                    + " in XREADGROUP with GROUP option");
                     return null;
                 }
                 StreamId id = id(key + streams, stream);
@@ -305,8 +325,12 @@ public final class StreamReadCommands {
             }
             return switch (sign) {
                 case '$' -> stream == null ? StreamId.ZERO : stream.last();
-                case '+' -> stream == null ? StreamId.ZERO
-                        : stream.size() == 0 ? stream.last() : stream.lastThere().previous();
+                case '+' ->
+                    stream == null
+                            ? StreamId.ZERO
+                            : stream.size() == 0
+                                    ? stream.last()
+                                    : stream.lastThere().previous();
                 case '>' -> StreamId.MAX;
                 default -> StreamArguments.id(call, i);
             };
@@ -339,8 +363,10 @@ public final class StreamReadCommands {
                 return true;
             }
             StreamId last = group.last();
-            List<StreamId> idle = minIdleMillis < 0 ? List.of() : group.idleSince(call.nowMillis() - minIdleMillis,
-                    count == 0 ? Long.MAX_VALUE : count, stream::has);
+            List<StreamId> idle = minIdleMillis < 0
+                    ? List.of()
+                    : group.idleSince(
+                            call.nowMillis() - minIdleMillis, count == 0 ? Long.MAX_VALUE : count, stream::has);
             if (idle.isEmpty() && (stream.size() == 0 || stream.lastThere().compareTo(last) <= 0)) {
                 return false;
             }
@@ -350,8 +376,8 @@ public final class StreamReadCommands {
             int entries = idle.size();
             StreamCursor cursor = stream.range(last.next(), StreamId.MAX, false);
             while ((count == 0 || entries < count) && !last.isMax() && cursor.next()) {
-                Streams.deliver(stream, group, consumer, cursor, pends, call.supports(Feature.REDIS_8),
-                        call.nowMillis());
+                Streams.deliver(
+                        stream, group, consumer, cursor, pends, call.supports(Feature.REDIS_8), call.nowMillis());
                 if (minIdleMillis < 0) {
                     StreamReplies.entry(call, stream, cursor);
                 } else {
@@ -363,8 +389,15 @@ public final class StreamReadCommands {
                 entries++;
             }
             if (minIdleMillis >= 0 && entries > idle.size()) {
-                call.rewrite().add("XGROUP", "SETID", args.copy(streamsAt + i), group.name(), group.last(),
-                        "ENTRIESREAD", Math.max(StreamGroup.UNKNOWN, group.entriesRead()));
+                call.rewrite()
+                        .add(
+                                "XGROUP",
+                                "SETID",
+                                args.copy(streamsAt + i),
+                                group.name(),
+                                group.last(),
+                                "ENTRIESREAD",
+                                Math.max(StreamGroup.UNKNOWN, group.entriesRead()));
             }
             call.reply().arrayLength(mark, entries);
             return true;
@@ -386,8 +419,20 @@ public final class StreamReadCommands {
         private void exportDelivery(int i, StreamGroup group, StreamId id) {
             if (minIdleMillis >= 0) {
                 long place = group.pending().find(id.ms(), id.seq());
-                call.rewrite().add("XCLAIM", args.copy(streamsAt + i), group.name(), group.ownerName(place), 0, id,
-                        "TIME", call.nowMillis(), "RETRYCOUNT", group.deliveries(place), "FORCE", "JUSTID");
+                call.rewrite()
+                        .add(
+                                "XCLAIM",
+                                args.copy(streamsAt + i),
+                                group.name(),
+                                group.ownerName(place),
+                                0,
+                                id,
+                                "TIME",
+                                call.nowMillis(),
+                                "RETRYCOUNT",
+                                group.deliveries(place),
+                                "FORCE",
+                                "JUSTID");
             }
         }
 
@@ -409,8 +454,10 @@ public final class StreamReadCommands {
                 StreamId id = new StreamId(ids.ms(place), ids.seq(place));
                 if (StreamReplies.entryOrNil(call, stream, id)) {
                     long pending = group.pending().find(id.ms(), id.seq());
-                    group.delivered(pending, call.nowMillis(), StreamClaimCommands.redelivered(call,
-                            group.deliveries(pending)));
+                    group.delivered(
+                            pending,
+                            call.nowMillis(),
+                            StreamClaimCommands.redelivered(call, group.deliveries(pending)));
                     exportDelivery(i, group, id);
                 }
                 entries++;

@@ -38,7 +38,10 @@ final class StreamRelease {
             Stream stream = Streams.forWrite(call.db(), ref);
             StreamGroup group = stream.groupForWrite(found);
             call.rewrite().replaceCommand();
-            call.reply().integer(command.ids.stream().filter(id -> command.release(stream, group, id)).count());
+            call.reply()
+                    .integer(command.ids.stream()
+                            .filter(id -> command.release(stream, group, id))
+                            .count());
         }
     }
 
@@ -85,12 +88,25 @@ final class StreamRelease {
             return false;
         }
         Args args = call.args();
-        long deliveries = retryCount >= 0 ? retryCount : args.is(3, "FATAL") ? Long.MAX_VALUE
-                : Math.max(0, group.deliveries(place) - (args.is(3, "SILENT") ? 1 : 0));
+        long deliveries = retryCount >= 0
+                ? retryCount
+                : args.is(3, "FATAL")
+                        ? Long.MAX_VALUE
+                        : Math.max(0, group.deliveries(place) - (args.is(3, "SILENT") ? 1 : 0));
         group.release(place, deliveries);
         // The second FORCE reserves space for the XCLAIM that replaces this command for an older Redis replica.
-        call.rewrite().add("XNACK", args.copy(1), args.copy(2), "SILENT", "IDS", 1, id, "RETRYCOUNT", deliveries,
-                stream.has(id) ? List.of("FORCE", "FORCE") : List.of());
+        call.rewrite()
+                .add(
+                        "XNACK",
+                        args.copy(1),
+                        args.copy(2),
+                        "SILENT",
+                        "IDS",
+                        1,
+                        id,
+                        "RETRYCOUNT",
+                        deliveries,
+                        stream.has(id) ? List.of("FORCE", "FORCE") : List.of());
         return true;
     }
 

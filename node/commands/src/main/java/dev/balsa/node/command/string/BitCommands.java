@@ -25,37 +25,58 @@ import org.jspecify.annotations.Nullable;
 /** Commands on the bits of strings. The methods are in the order of the table. */
 public final class BitCommands {
     public static final List<Command> TABLE = table(
-            write("setbit", 4, BitCommands::setBit, DENYOOM).of("bitmap").event("setbit")
+            write("setbit", 4, BitCommands::setBit, DENYOOM)
+                    .of("bitmap")
+                    .event("setbit")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key offset:integer value:integer")
                     .doc("2.2.0", "O(1)", "Sets or clears a bit of a string and returns its previous value."),
-            read("getbit", 3, BitCommands::getBit, FAST).of("bitmap").key("RO ACCESS", 1)
+            read("getbit", 3, BitCommands::getBit, FAST)
+                    .of("bitmap")
+                    .key("RO ACCESS", 1)
                     .syntax("key offset:integer")
                     .doc("2.2.0", "O(1)", "Returns the bit at an offset of a string."),
-            read("bitcount", -2, BitCommands::bitCount).of("bitmap").key("RO ACCESS", 1)
+            read("bitcount", -2, BitCommands::bitCount)
+                    .of("bitmap")
+                    .key("RO ACCESS", 1)
                     .syntax("key [index=(start:integer end:integer [index_unit=(BYTE | BIT)^7.0.0])]")
                     .doc("2.6.0", "O(N), N = bytes scanned", "Returns the number of set bits in a string."),
-            read("bitpos", -3, BitCommands::bitPos).of("bitmap").key("RO ACCESS", 1)
+            read("bitpos", -3, BitCommands::bitPos)
+                    .of("bitmap")
+                    .key("RO ACCESS", 1)
                     .syntax("key bit:integer [index=(start:integer [end_index=(end:integer [index_unit=(BYTE | "
                             + "BIT)^7.0.0])])]")
-                    .doc("2.8.7", "O(N), N = bytes scanned",
+                    .doc(
+                            "2.8.7",
+                            "O(N), N = bytes scanned",
                             "Returns the position of the first set or clear bit in a string."),
-            write("bitop", -4, BitCommands::bitOp, DENYOOM).of("bitmap").eventOrDel("set").key("OW UPDATE", 2)
+            write("bitop", -4, BitCommands::bitOp, DENYOOM)
+                    .of("bitmap")
+                    .eventOrDel("set")
+                    .key("OW UPDATE", 2)
                     .keys("RO ACCESS", 3, -1, 1)
                     .syntax("operation=(AND | OR | XOR | NOT | DIFF^8.2.0 | DIFF1^8.2.0 | ANDOR^8.2.0 | "
                             + "ONE^8.2.0) destkey:key key@1...")
-                    .doc("2.6.0", "O(N), N = bytes of all sources",
+                    .doc(
+                            "2.6.0",
+                            "O(N), N = bytes of all sources",
                             "Performs a bitwise operation on strings and stores the result in a key."),
-            write("bitfield", -2, BitFields::bitField, DENYOOM).of("bitmap").event("setbit")
+            write("bitfield", -2, BitFields::bitField, DENYOOM)
+                    .of("bitmap")
+                    .event("setbit")
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
                     .notes("This command allows both access and modification of the key")
                     .syntax("key [operation=(GET encoding_offset=(encoding offset:integer) | write=([OVERFLOW "
                             + "wrap_sat_fail=(WRAP | SAT | FAIL)] write_operation=(SET "
                             + "encoding_offset_value=(encoding offset:integer value:integer) | INCRBY "
                             + "encoding_offset_increment=(encoding offset:integer increment:integer))))...]")
-                    .doc("3.2.0", "O(1) per operation",
+                    .doc(
+                            "3.2.0",
+                            "O(1) per operation",
                             "Reads and modifies integer fields of up to 64 bits in a string."),
-            read("bitfield_ro", -2, BitFields::bitFieldRo, FAST).of("bitmap").key("RO ACCESS", 1)
+            read("bitfield_ro", -2, BitFields::bitFieldRo, FAST)
+                    .of("bitmap")
+                    .key("RO ACCESS", 1)
                     .syntax("key [GET encoding_offset=(encoding offset:integer)]...")
                     .doc("6.0.0", "O(1) per operation", "Reads integer fields of up to 64 bits in a string."));
 
@@ -368,8 +389,7 @@ public final class BitCommands {
         if (there > 0 && db.isInteger(ref)) {
             System.arraycopy(Strings.bytes(db, ref), (int) from, into, 0, there);
         } else if (there > 0) {
-            MemorySegment.copy(
-                    db.segment(), ValueLayout.JAVA_BYTE, db.valueOffset(ref) + from, into, 0, there);
+            MemorySegment.copy(db.segment(), ValueLayout.JAVA_BYTE, db.valueOffset(ref) + from, into, 0, there);
         }
         Arrays.fill(into, there, bytes, (byte) 0);
     }

@@ -98,12 +98,13 @@ final class Bits {
      */
     static void select(Operation operation, byte[] first, byte[] others, byte[] repeated) {
         for (int i = 0; i < others.length; i++) {
-            first[i] = (byte) switch (operation) {
-                case DIFF -> first[i] & ~others[i];
-                case DIFF1 -> ~first[i] & others[i];
-                case ANDOR -> first[i] & others[i];
-                default -> (first[i] ^ others[i]) & ~repeated[i];
-            };
+            first[i] = (byte)
+                    switch (operation) {
+                        case DIFF -> first[i] & ~others[i];
+                        case DIFF1 -> ~first[i] & others[i];
+                        case ANDOR -> first[i] & others[i];
+                        default -> (first[i] ^ others[i]) & ~repeated[i];
+                    };
         }
     }
 
@@ -123,12 +124,13 @@ final class Bits {
         }
         for (; i < length; i++) {
             byte one = memory.get(BYTE, at + i);
-            into[i] = (byte) switch (operation) {
-                case AND -> into[i] & one;
-                case OR -> into[i] | one;
-                case XOR -> into[i] ^ one;
-                default -> ~one;
-            };
+            into[i] = (byte)
+                    switch (operation) {
+                        case AND -> into[i] & one;
+                        case OR -> into[i] | one;
+                        case XOR -> into[i] ^ one;
+                        default -> ~one;
+                    };
         }
     }
 }

@@ -91,9 +91,11 @@ final class BoundedIncrement {
         if (upperAt > 0 && upper == null) {
             return false;
         }
-        boolean empty = lower != null && upper != null ? exceeds(lower, upper)
-                : lower != null ? lower.isInfinite() && lower.signum() > 0
-                : upper != null && upper.isInfinite() && upper.signum() < 0;
+        boolean empty = lower != null && upper != null
+                ? exceeds(lower, upper)
+                : lower != null
+                        ? lower.isInfinite() && lower.signum() > 0
+                        : upper != null && upper.isInfinite() && upper.signum() < 0;
         return !empty || refuses("ERR LBOUND can't be greater than UBOUND");
     }
 
@@ -101,8 +103,8 @@ final class BoundedIncrement {
         if (timeAt == 0) {
             return !onlyFirstTtl || refuses("ERR ENX flag requires an expiration");
         }
-        expiryMillis = ExpireTime.read(call, timeAt, Objects.requireNonNull(SetOptions.unit(args, timeAt - 1)),
-                "increx");
+        expiryMillis =
+                ExpireTime.read(call, timeAt, Objects.requireNonNull(SetOptions.unit(args, timeAt - 1)), "increx");
         return expiryMillis != ExpireTime.INVALID;
     }
 
@@ -111,15 +113,15 @@ final class BoundedIncrement {
         if (ref != Keyspace.MISSING && call.replyIfWrongType(ref)) {
             return;
         }
-        LongDouble value = ref == Keyspace.MISSING ? LongDouble.ZERO
-                : number(Strings.numberText(call.db(), ref), "value");
+        LongDouble value =
+                ref == Keyspace.MISSING ? LongDouble.ZERO : number(Strings.numberText(call.db(), ref), "value");
         if (value == null || value.isInfinite()) {
             var _ = value != null && refuses("ERR value cannot be Infinity");
             return;
         }
         LongDouble sum = value.plus(increment == null ? LongDouble.of(1) : increment);
-        LongDouble bound = upper != null && exceeds(sum, upper) ? upper
-                : lower != null && exceeds(lower, sum) ? lower : null;
+        LongDouble bound =
+                upper != null && exceeds(sum, upper) ? upper : lower != null && exceeds(lower, sum) ? lower : null;
         LongDouble result = bound == null ? sum : bound;
         if (bound != null && !saturates || result.isInfinite()) {
             reply(value, LongDouble.ZERO);
@@ -141,8 +143,15 @@ final class BoundedIncrement {
             return;
         }
         byte[] text = result.text().getBytes(StandardCharsets.US_ASCII);
-        call.db().setString(args.array(), args.offset(1), args.length(1), text, 0, text.length,
-                expires ? expiryMillis : persists ? 0 : oldExpiryMillis);
+        call.db()
+                .setString(
+                        args.array(),
+                        args.offset(1),
+                        args.length(1),
+                        text,
+                        0,
+                        text.length,
+                        expires ? expiryMillis : persists ? 0 : oldExpiryMillis);
         if (expires || persists && oldExpiryMillis != 0) {
             call.also(KeyspaceEvents.GENERIC, expires ? "expire" : "persist", 1);
         }
@@ -165,17 +174,20 @@ final class BoundedIncrement {
 
     /** Returns null after an error reply. */
     private @Nullable LongDouble number(byte[] text, String name) {
-        LongDouble number = floating ? LongDouble.parse(text, 0, text.length)
+        LongDouble number = floating
+                ? LongDouble.parse(text, 0, text.length)
                 : Decimal.isCanonical(text, 0, text.length) ? LongDouble.of(Decimal.parse(text, 0, text.length)) : null;
         if (number == null) {
-            call.reply().error("ERR " + name + " is not "
-                    + (floating ? "a valid float" : "an integer or out of range"));
+            call.reply()
+                    .error("ERR " + name + " is not " + (floating ? "a valid float" : "an integer or out of range"));
         }
         return number;
     }
 
     private static boolean exceeds(LongDouble a, LongDouble b) {
-        return a.isInfinite() && b.isInfinite() ? a.signum() > b.signum() : a.plus(b.negated()).signum() > 0;
+        return a.isInfinite() && b.isInfinite()
+                ? a.signum() > b.signum()
+                : a.plus(b.negated()).signum() > 0;
     }
 
     private boolean refuses(String error) {

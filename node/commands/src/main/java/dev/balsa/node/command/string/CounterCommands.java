@@ -24,37 +24,59 @@ import java.util.List;
 /** Commands on strings that hold numbers. The methods are in the order of the table. */
 public final class CounterCommands {
     public static final List<Command> TABLE = table(
-            write("incr", 2, CounterCommands::incr, DENYOOM, FAST).of("string").event("incrby")
+            write("incr", 2, CounterCommands::incr, DENYOOM, FAST)
+                    .of("string")
+                    .event("incrby")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Increments the integer value of a key by one. A missing key counts as 0."),
-            write("decr", 2, CounterCommands::decr, DENYOOM, FAST).of("string").event("incrby")
+            write("decr", 2, CounterCommands::decr, DENYOOM, FAST)
+                    .of("string")
+                    .event("incrby")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Decrements the integer value of a key by one. A missing key counts as 0."),
-            write("incrby", 3, CounterCommands::incrBy, DENYOOM, FAST).of("string").event("incrby")
+            write("incrby", 3, CounterCommands::incrBy, DENYOOM, FAST)
+                    .of("string")
+                    .event("incrby")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key increment:integer")
-                    .doc("1.0.0", "O(1)",
+                    .doc(
+                            "1.0.0",
+                            "O(1)",
                             "Increments the integer value of a key by a number. A missing key counts as 0."),
-            write("decrby", 3, CounterCommands::decrBy, DENYOOM, FAST).of("string").event("incrby")
+            write("decrby", 3, CounterCommands::decrBy, DENYOOM, FAST)
+                    .of("string")
+                    .event("incrby")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key decrement:integer")
-                    .doc("1.0.0", "O(1)",
+                    .doc(
+                            "1.0.0",
+                            "O(1)",
                             "Decrements the integer value of a key by a number. A missing key counts as 0."),
-            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST).of("string").requires(Feature.REDIS_8)
-                    .events(BoundedIncrement::announce).export(Export.WHAT_IS_LEFT).key("RW ACCESS UPDATE", 1)
+            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST)
+                    .of("string")
+                    .requires(Feature.REDIS_8)
+                    .events(BoundedIncrement::announce)
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RW ACCESS UPDATE", 1)
                     .syntax("key [increment=(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] [LBOUND "
                             + "lowerbound] [UBOUND upperbound] [expiration=(EX seconds:integer | PX "
                             + "milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
                             + "unix-time-milliseconds:unix-time | PERSIST)] [ENX]")
-                    .doc("8.8.0", "O(1)", "Increments the numeric value of a key within bounds, and optionally sets"
-                            + " its expiry time."),
-            write("incrbyfloat", 3, CounterCommands::incrByFloat, DENYOOM, FAST).of("string")
+                    .doc(
+                            "8.8.0",
+                            "O(1)",
+                            "Increments the numeric value of a key within bounds, and optionally sets"
+                                    + " its expiry time."),
+            write("incrbyfloat", 3, CounterCommands::incrByFloat, DENYOOM, FAST)
+                    .of("string")
                     .event("incrbyfloat")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key increment:double")
-                    .doc("2.6.0", "O(1)",
+                    .doc(
+                            "2.6.0",
+                            "O(1)",
                             "Increments the floating-point value of a key by a number. A missing key counts as 0."));
 
     private static final byte[] NOTHING = {};
@@ -105,8 +127,7 @@ public final class CounterCommands {
             value = db.isInteger(ref) ? LongDouble.of(db.integer(ref)) : LongDouble.parse(text, 0, text.length);
             deadline = db.expireAtMillis(ref);
         }
-        LongDouble increment =
-                value == null ? null : LongDouble.parse(args.array(), args.offset(2), args.length(2));
+        LongDouble increment = value == null ? null : LongDouble.parse(args.array(), args.offset(2), args.length(2));
         if (value == null || increment == null) {
             call.reply().error(NOT_A_FLOAT);
             return;

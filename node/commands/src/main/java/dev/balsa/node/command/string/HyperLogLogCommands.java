@@ -20,26 +20,42 @@ import java.util.List;
 /** HyperLogLog commands, which estimate the number of distinct elements. The methods are in the order of the table. */
 public final class HyperLogLogCommands {
     public static final List<Command> TABLE = table(
-            write("pfadd", -2, HyperLogLogCommands::pfadd, DENYOOM, FAST).of("hyperloglog").event("pfadd")
+            write("pfadd", -2, HyperLogLogCommands::pfadd, DENYOOM, FAST)
+                    .of("hyperloglog")
+                    .event("pfadd")
                     .key("RW INSERT", 1)
                     .syntax("key [element...]")
                     .doc("2.8.9", "O(1) per element", "Adds elements to a HyperLogLog."),
-            read("pfcount", -2, HyperLogLogCommands::pfcount).of("hyperloglog").keys("RW ACCESS", 1, -1, 1)
+            read("pfcount", -2, HyperLogLogCommands::pfcount)
+                    .of("hyperloglog")
+                    .keys("RW ACCESS", 1, -1, 1)
                     .notes("RW because it may change the internal representation of the key, and propagate to"
                             + " replicas")
                     .syntax("key...")
-                    .doc("2.8.9", "O(N), N = keys",
+                    .doc(
+                            "2.8.9",
+                            "O(N), N = keys",
                             "Returns the approximate number of distinct elements in one or more HyperLogLogs."),
-            write("pfmerge", -2, HyperLogLogCommands::pfmerge, DENYOOM).of("hyperloglog").event("pfadd")
-                    .key("RW ACCESS INSERT", 1).keys("RO ACCESS", 2, -1, 1)
+            write("pfmerge", -2, HyperLogLogCommands::pfmerge, DENYOOM)
+                    .of("hyperloglog")
+                    .event("pfadd")
+                    .key("RW ACCESS INSERT", 1)
+                    .keys("RO ACCESS", 2, -1, 1)
                     .syntax("destkey:key sourcekey:key@1...")
                     .doc("2.8.9", "O(N), N = keys", "Merges HyperLogLogs into one."),
-            write("pfdebug", 3, HyperLogLogDebug::pfdebug, DENYOOM, ADMIN).of("hyperloglog").silent().internal()
+            write("pfdebug", 3, HyperLogLogDebug::pfdebug, DENYOOM, ADMIN)
+                    .of("hyperloglog")
+                    .silent()
+                    .internal()
                     .key("RW ACCESS", 2)
                     .syntax("subcommand key")
-                    .doc("2.8.9", "O(N), N = registers",
+                    .doc(
+                            "2.8.9",
+                            "O(N), N = registers",
                             "Inspects the internal representation of a HyperLogLog. Intended for tests."),
-            elsewhere("pfselftest", 1, ADMIN).of("hyperloglog").internal()
+            elsewhere("pfselftest", 1, ADMIN)
+                    .of("hyperloglog")
+                    .internal()
                     .doc("2.8.9", "O(N), N = elements counted", "Runs a self-test of the HyperLogLog implementation."));
 
     private static final String NOT_ONE = "WRONGTYPE Key is not a valid HyperLogLog string value.";
@@ -57,8 +73,7 @@ public final class HyperLogLogCommands {
         boolean changed = ref == MISSING;
         Database db = call.db();
         boolean adds = args.count() > 2;
-        if (adds && ref != MISSING
-                && !HyperLogLog.isWhole(db.segment(), db.valueOffset(ref), db.valueLength(ref))) {
+        if (adds && ref != MISSING && !HyperLogLog.isWhole(db.segment(), db.valueOffset(ref), db.valueLength(ref))) {
             call.reply().error(CORRUPT);
             return;
         }

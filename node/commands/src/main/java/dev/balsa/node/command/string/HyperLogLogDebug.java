@@ -66,7 +66,8 @@ public final class HyperLogLogDebug {
         for (long p = db.valueOffset(ref) + HyperLogLog.HEAD_BYTES; p < end; p += bytes) {
             bytes = HyperLogLog.runBytes(db.segment(), p);
             int value = HyperLogLog.runValue(db.segment(), p);
-            text.append(text.isEmpty() ? "" : " ").append(value > 0 ? "v:" + value + "," : bytes == 1 ? "z:" : "Z:")
+            text.append(text.isEmpty() ? "" : " ")
+                    .append(value > 0 ? "v:" + value + "," : bytes == 1 ? "z:" : "Z:")
                     .append(HyperLogLog.runLength(db.segment(), p));
         }
         return text.toString();

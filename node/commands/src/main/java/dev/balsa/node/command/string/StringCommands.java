@@ -35,11 +35,15 @@ import java.util.List;
 /** String commands. The methods are in the order of the table. */
 public final class StringCommands {
     public static final List<Command> TABLE = table(
-            read("get", 2, StringCommands::get, FAST).of("string").key("RO ACCESS", 1)
+            read("get", 2, StringCommands::get, FAST)
+                    .of("string")
+                    .key("RO ACCESS", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Returns the string value of a key."),
-            write("set", -3, StringCommands::set, DENYOOM).of("string")
-                    .events(set -> announceSet(set, 3)).export(Export.TIMED)
+            write("set", -3, StringCommands::set, DENYOOM)
+                    .of("string")
+                    .events(set -> announceSet(set, 3))
+                    .export(Export.TIMED)
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
                     .notes("RW and ACCESS due to the optional `GET` argument")
                     .syntax("key value [condition=(NX | XX | IFEQ ifeq-value^8.4.0 | IFNE ifne-value^8.4.0 | "
@@ -48,98 +52,159 @@ public final class StringCommands {
                             + "unix-time-seconds:unix-time^6.2.0 | PXAT unix-time-milliseconds:unix-time^6.2.0 | "
                             + "KEEPTTL^6.0.0)]")
                     .doc("1.0.0", "O(1)", "Sets the string value of a key, overwriting a value of any type."),
-            write("getset", 3, StringCommands::getSet, DENYOOM, FAST).of("string").event("set")
+            write("getset", 3, StringCommands::getSet, DENYOOM, FAST)
+                    .of("string")
+                    .event("set")
                     .key("RW ACCESS UPDATE", 1)
                     .replaced("6.2.0", "SET with the GET argument")
                     .syntax("key value")
                     .doc("1.0.0", "O(1)", "Sets the string value of a key and returns the previous value."),
-            write("getdel", 2, StringCommands::getDel, FAST).of("string")
-                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).key("RW ACCESS DELETE", 1)
+            write("getdel", 2, StringCommands::getDel, FAST)
+                    .of("string")
+                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del"))
+                    .key("RW ACCESS DELETE", 1)
                     .syntax("key")
                     .doc("6.2.0", "O(1)", "Returns the string value of a key and deletes the key."),
-            write("delex", -2, StringCommands::delEx, FAST).of("string")
-                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
+            write("delex", -2, StringCommands::delEx, FAST)
+                    .of("string")
+                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del"))
+                    .export(Export.WHAT_IS_LEFT)
                     .key("RW DELETE VARIABLE_FLAGS", 1)
                     .syntax("key [condition=(IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE "
                             + "ifdne-digest)]")
-                    .doc("8.4.0", "O(1) by value, O(N) by digest, N = length of the string",
+                    .doc(
+                            "8.4.0",
+                            "O(1) by value, O(N) by digest, N = length of the string",
                             "Deletes a key, optionally only if its value or digest matches or differs from a given"
                                     + " one."),
-            write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").requires(Feature.REDIS_8)
-                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
-                    .key("RM DELETE", 1).syntax("key value")
+            write("delifeq", 3, StringCommands::delIfEq, FAST)
+                    .of("string")
+                    .requires(Feature.REDIS_8)
+                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del"))
+                    .export(Export.WHAT_IS_LEFT)
+                    .key("RM DELETE", 1)
+                    .syntax("key value")
                     .doc("9.0.0", "O(1)", "Deletes a key if its string value equals the given one."),
-            read("digest", 2, StringCommands::digest, FAST).of("string").key("RO ACCESS", 1)
+            read("digest", 2, StringCommands::digest, FAST)
+                    .of("string")
+                    .key("RO ACCESS", 1)
                     .syntax("key")
-                    .doc("8.4.0", "O(N), N = length of the string",
+                    .doc(
+                            "8.4.0",
+                            "O(N), N = length of the string",
                             "Returns the XXH3 digest of the string value of a key."),
-            write("getex", -2, StringCommands::getEx, FAST).of("string")
-                    .events(StringCommands::announceGetEx).export(Export.TIMED).key("RW ACCESS UPDATE", 1)
+            write("getex", -2, StringCommands::getEx, FAST)
+                    .of("string")
+                    .events(StringCommands::announceGetEx)
+                    .export(Export.TIMED)
+                    .key("RW ACCESS UPDATE", 1)
                     .notes("RW and UPDATE because it changes the TTL")
                     .syntax("key [expiration=(EX seconds:integer | PX milliseconds:integer | EXAT "
                             + "unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | PERSIST)]")
                     .doc("6.2.0", "O(1)", "Returns the string value of a key and optionally changes its expiry time."),
-            write("append", 3, StringCommands::append, DENYOOM, FAST).of("string").event("append")
+            write("append", 3, StringCommands::append, DENYOOM, FAST)
+                    .of("string")
+                    .event("append")
                     .key("RW INSERT", 1)
                     .syntax("key value")
-                    .doc("2.0.0", "O(1) amortized",
+                    .doc(
+                            "2.0.0",
+                            "O(1) amortized",
                             "Appends a string to the value of a key. Creates the key if it does not exist."),
-            read("strlen", 2, StringCommands::strlen, FAST).of("string").key("RO", 1)
+            read("strlen", 2, StringCommands::strlen, FAST)
+                    .of("string")
+                    .key("RO", 1)
                     .syntax("key")
                     .doc("2.2.0", "O(1)", "Returns the length of the string value of a key."),
-            write("setrange", 4, StringCommands::setRange, DENYOOM).of("string").event("setrange")
+            write("setrange", 4, StringCommands::setRange, DENYOOM)
+                    .of("string")
+                    .event("setrange")
                     .key("RW UPDATE", 1)
                     .syntax("key offset:integer value")
-                    .doc("2.2.0", "O(N), N = bytes written",
+                    .doc(
+                            "2.2.0",
+                            "O(N), N = bytes written",
                             "Overwrites part of a string at an offset, padding it with zero bytes if necessary."),
-            read("getrange", 4, StringCommands::getRange).of("string").key("RO ACCESS", 1)
+            read("getrange", 4, StringCommands::getRange)
+                    .of("string")
+                    .key("RO ACCESS", 1)
                     .syntax("key start:integer end:integer")
                     .doc("2.4.0", "O(N), N = bytes returned", "Returns a substring of the string value of a key."),
-            read("substr", 4, StringCommands::getRange).of("string").key("RO ACCESS", 1)
+            read("substr", 4, StringCommands::getRange)
+                    .of("string")
+                    .key("RO ACCESS", 1)
                     .replaced("2.0.0", "GETRANGE")
                     .syntax("key start:integer end:integer")
                     .doc("1.0.0", "O(N), N = bytes returned", "Returns a substring of the string value of a key."),
-            read("mget", -2, StringCommands::mget, FAST).of("string").keys("RO ACCESS", 1, -1, 1)
+            read("mget", -2, StringCommands::mget, FAST)
+                    .of("string")
+                    .keys("RO ACCESS", 1, -1, 1)
                     .tips("request_policy:multi_shard")
                     .syntax("key...")
-                    .doc("1.0.0", "O(N), N = keys",
+                    .doc(
+                            "1.0.0",
+                            "O(N), N = keys",
                             "Returns the string values of several keys. Atomic across groups if cross-group-atomicity"
                                     + " is atomic."),
-            write("mset", -3, StringCommands::mset, DENYOOM).of("string")
-                    .events(StringCommands::announceEachArgument).keys("OW UPDATE", 1, -1, 2)
+            write("mset", -3, StringCommands::mset, DENYOOM)
+                    .of("string")
+                    .events(StringCommands::announceEachArgument)
+                    .keys("OW UPDATE", 1, -1, 2)
                     .tips("request_policy:multi_shard", "response_policy:all_succeeded")
                     .syntax("key_value=(key value)...")
-                    .doc("1.0.1", "O(N), N = keys",
+                    .doc(
+                            "1.0.1",
+                            "O(N), N = keys",
                             "Sets the string values of several keys. Atomic across groups up to cross-group-max-bytes."),
-            write("msetnx", -3, StringCommands::msetNx, DENYOOM).of("string")
-                    .events(StringCommands::announceEachArgument).keys("OW INSERT", 1, -1, 2)
+            write("msetnx", -3, StringCommands::msetNx, DENYOOM)
+                    .of("string")
+                    .events(StringCommands::announceEachArgument)
+                    .keys("OW INSERT", 1, -1, 2)
                     .syntax("key_value=(key value)...")
-                    .doc("1.0.1", "O(N), N = keys",
+                    .doc(
+                            "1.0.1",
+                            "O(N), N = keys",
                             "Sets the string values of several keys only if none of them exists."),
             // No tips: a proxy that splits the keys of a request would have to recompute numkeys.
-            write("msetex", -4, StringCommands::msetEx, DENYOOM, MOVABLEKEYS).of("string")
-                    .events(set -> announceSet(set, 2)).export(Export.WHAT_IS_LEFT)
+            write("msetex", -4, StringCommands::msetEx, DENYOOM, MOVABLEKEYS)
+                    .of("string")
+                    .events(set -> announceSet(set, 2))
+                    .export(Export.WHAT_IS_LEFT)
                     .keys(new KeySpec("OW UPDATE", null, 1, new KeySpec.Count(0, 1, 2)))
                     .syntax("numkeys:integer data=(key value)... [condition=(NX | XX)] [expiration=(EX "
                             + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
                             + "unix-time-milliseconds:unix-time | KEEPTTL)]")
-                    .doc("8.4.0", "O(N), N = keys",
+                    .doc(
+                            "8.4.0",
+                            "O(N), N = keys",
                             "Sets the string values of several keys, optionally with a common expiry time."),
-            write("setnx", 3, StringCommands::setNx, DENYOOM, FAST).of("string").event("set")
+            write("setnx", 3, StringCommands::setNx, DENYOOM, FAST)
+                    .of("string")
+                    .event("set")
                     .key("OW INSERT", 1)
                     .syntax("key value")
                     .doc("1.0.0", "O(1)", "Sets the string value of a key only if the key does not exist."),
-            write("setex", 4, StringCommands::setEx, DENYOOM).of("string")
-                    .events(StringCommands::announceWithExpiry).export(Export.TIMED).key("OW UPDATE", 1)
+            write("setex", 4, StringCommands::setEx, DENYOOM)
+                    .of("string")
+                    .events(StringCommands::announceWithExpiry)
+                    .export(Export.TIMED)
+                    .key("OW UPDATE", 1)
                     .syntax("key seconds:integer value")
                     .doc("2.0.0", "O(1)", "Sets the string value of a key with a time to live in seconds."),
-            write("psetex", 4, StringCommands::psetEx, DENYOOM).of("string")
-                    .events(StringCommands::announceWithExpiry).export(Export.TIMED).key("OW UPDATE", 1)
+            write("psetex", 4, StringCommands::psetEx, DENYOOM)
+                    .of("string")
+                    .events(StringCommands::announceWithExpiry)
+                    .export(Export.TIMED)
+                    .key("OW UPDATE", 1)
                     .syntax("key milliseconds:integer value")
                     .doc("2.6.0", "O(1)", "Sets the string value of a key with a time to live in milliseconds."),
-            read("lcs", -3, Lcs::run).of("string").keys("RO ACCESS", 1, 2, 1)
+            read("lcs", -3, Lcs::run)
+                    .of("string")
+                    .keys("RO ACCESS", 1, 2, 1)
                     .syntax("key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]")
-                    .doc("7.0.0", "O(N*M), N and M = lengths of the strings",
+                    .doc(
+                            "7.0.0",
+                            "O(N*M), N and M = lengths of the strings",
                             "Returns the longest common subsequence of two strings."));
 
     private static final byte[] NOTHING = {};
@@ -175,7 +240,8 @@ public final class StringCommands {
         }
         long ref = call.find(1);
         Comparison comparison = options.comparison();
-        if (comparison != null && ref != MISSING
+        if (comparison != null
+                && ref != MISSING
                 && (call.replyIfWrongType(ref) || comparison.refusesOperand(call, options.operandAt()))) {
             return;
         }
@@ -469,10 +535,15 @@ public final class StringCommands {
     private static void putPairs(Call call) {
         Args args = call.args();
         for (int i = 1; i < args.count(); i += 2) {
-            call.db().setString(
-                    args.array(), args.offset(i), args.length(i),
-                    args.array(), args.offset(i + 1), args.length(i + 1),
-                    0);
+            call.db()
+                    .setString(
+                            args.array(),
+                            args.offset(i),
+                            args.length(i),
+                            args.array(),
+                            args.offset(i + 1),
+                            args.length(i + 1),
+                            0);
         }
     }
 
@@ -487,10 +558,15 @@ public final class StringCommands {
             call.remove(keyAt);
             return;
         }
-        call.db().setString(
-                args.array(), args.offset(keyAt), args.length(keyAt),
-                args.array(), args.offset(valueAt), args.length(valueAt),
-                deadlineMillis);
+        call.db()
+                .setString(
+                        args.array(),
+                        args.offset(keyAt),
+                        args.length(keyAt),
+                        args.array(),
+                        args.offset(valueAt),
+                        args.length(valueAt),
+                        deadlineMillis);
     }
 
     /**
@@ -507,8 +583,16 @@ public final class StringCommands {
         if (!Strings.reserve(call, ref, at)) {
             return;
         }
-        call.reply().integer(call.db().setRange(
-                args.array(), args.offset(1), args.length(1), (int) at, args.array(), args.offset(valueAt), size));
+        call.reply()
+                .integer(call.db()
+                        .setRange(
+                                args.array(),
+                                args.offset(1),
+                                args.length(1),
+                                (int) at,
+                                args.array(),
+                                args.offset(valueAt),
+                                size));
     }
 
     /** Replies with the string at {@code ref} or nil. Returns false after replying WRONGTYPE. */

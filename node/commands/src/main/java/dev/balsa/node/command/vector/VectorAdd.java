@@ -52,7 +52,8 @@ final class VectorAdd {
         for (int i = from; i < args.count(); i++) {
             boolean more = i + 1 < args.count();
             if (args.is(i, "NOQUANT") || args.is(i, "Q8") || args.is(i, "BIN")) {
-                metric = args.is(i, "Q8") ? Metric.COSINE_OF_BYTES
+                metric = args.is(i, "Q8")
+                        ? Metric.COSINE_OF_BYTES
                         : args.is(i, "BIN") ? Metric.COSINE_OF_BITS : Metric.COSINE;
             } else if (more && args.is(i, "EF")) {
                 ef = (int) ModuleRows.integer(call, ++i, 1, VectorSearch.EF_MAX, "ERR invalid EF");
@@ -67,7 +68,8 @@ final class VectorAdd {
     }
 
     private boolean create(ModuleKey key, VectorSet.Label label, float[] values) {
-        ModuleRows.require((long) reduced * values.length <= Projection.ELEMENTS_MAX,
+        ModuleRows.require(
+                (long) reduced * values.length <= Projection.ELEMENTS_MAX,
                 "ERR the projection matrix can have " + Projection.ELEMENTS_MAX + " elements");
         key.account().chargeObjects(1, (long) reduced * values.length * Float.BYTES);
         Projection projection = reduced > 0 ? Projection.of(values.length, reduced) : Projection.NONE;
@@ -85,11 +87,13 @@ final class VectorAdd {
         ModuleRows.require(metric == shape.metric(), "ERR asked quantization mismatch with existing vector set");
         ModuleRows.require(m == shape.m(), "ERR asked M value mismatch with existing vector set");
         if (reduced > 0) {
-            ModuleRows.require(old.projection().inputs() > 0,
-                    "ERR cannot add projection to existing set without projection");
-            ModuleRows.require(reduced == shape.dimensions(),
+            ModuleRows.require(
+                    old.projection().inputs() > 0, "ERR cannot add projection to existing set without projection");
+            ModuleRows.require(
+                    reduced == shape.dimensions(),
                     "ERR Vector dimension mismatch - got " + values.length + " but set has " + shape.dimensions());
-            ModuleRows.require(values.length == old.projection().inputs(),
+            ModuleRows.require(
+                    values.length == old.projection().inputs(),
                     "ERR Input dimension mismatch for projection - got " + values.length + " but projection expects "
                             + old.projection().inputs());
         }

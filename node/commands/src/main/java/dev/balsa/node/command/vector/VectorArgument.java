@@ -25,15 +25,18 @@ record VectorArgument(float[] values, int end) {
         int end = at + 2;
         if (args.is(at, "FP32")) {
             int bytes = args.length(at + 1);
-            ModuleRows.require(bytes > 0 && bytes % Float.BYTES == 0 && bytes / Float.BYTES <= VectorSet.DIMENSIONS_MAX,
-                    INVALID);
+            ModuleRows.require(
+                    bytes > 0 && bytes % Float.BYTES == 0 && bytes / Float.BYTES <= VectorSet.DIMENSIONS_MAX, INVALID);
             values = new float[bytes / Float.BYTES];
-            ByteBuffer.wrap(args.array(), args.offset(at + 1), bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer()
+            ByteBuffer.wrap(args.array(), args.offset(at + 1), bytes)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .asFloatBuffer()
                     .get(values);
         } else {
             ModuleRows.require(args.is(at, "VALUES"), INVALID);
-            values = new float[(int) ModuleRows.integer(call, at + 1, 1,
-                    Math.min(VectorSet.DIMENSIONS_MAX, args.count() - end), INVALID)];
+            values = new float
+                    [(int) ModuleRows.integer(
+                            call, at + 1, 1, Math.min(VectorSet.DIMENSIONS_MAX, args.count() - end), INVALID)];
             for (int i = 0; i < values.length; i++) {
                 values[i] = (float) ModuleRows.real(call, end++, INVALID);
             }
@@ -43,10 +46,11 @@ record VectorArgument(float[] values, int end) {
 
     /** Encodes a vector for a set. The bits of NaN differ between processors, so none may arise. */
     static byte[] encode(float[] values, Nodes.Shape shape) {
-        ModuleRows.require(values.length == shape.dimensions(),
+        ModuleRows.require(
+                values.length == shape.dimensions(),
                 "ERR Vector dimension mismatch - got " + values.length + " but set has " + shape.dimensions());
-        ModuleRows.require(Float.isFinite(Metric.length(values)),
-                "ERR the vector's elements or its length are not finite");
+        ModuleRows.require(
+                Float.isFinite(Metric.length(values)), "ERR the vector's elements or its length are not finite");
         return shape.metric().encode(values);
     }
 }

@@ -70,7 +70,9 @@ final class VectorSearch {
             VectorArgument given = VectorArgument.read(call, 2);
             float[] values = given.values();
             boolean projects = values.length == set.projection().inputs();
-            vector = VectorArgument.encode(projects ? set.projection().apply(values) : values, set.nodes().shape());
+            vector = VectorArgument.encode(
+                    projects ? set.projection().apply(values) : values,
+                    set.nodes().shape());
             readOptions(given.end());
         }
         if (exact || set.size() <= Math.max(ef, count)) {
@@ -85,8 +87,8 @@ final class VectorSearch {
         for (int i = from; i < args.count(); i++) {
             boolean more = i + 1 < args.count();
             if (more && args.is(i, "COUNT")) {
-                count = (int) Math.min(set.size(),
-                        ModuleRows.integer(call, ++i, 1, Long.MAX_VALUE, "ERR invalid COUNT"));
+                count = (int)
+                        Math.min(set.size(), ModuleRows.integer(call, ++i, 1, Long.MAX_VALUE, "ERR invalid COUNT"));
             } else if (more && args.is(i, "EF")) {
                 ef = (int) ModuleRows.integer(call, ++i, 1, EF_MAX, "ERR invalid EF");
             } else if (more && args.is(i, "EPSILON")) {
@@ -112,8 +114,14 @@ final class VectorSearch {
     private Nearest search(long vector) {
         // FILTER-EF counts the nodes whose links are followed.
         long expansions = filterVisits > 0 ? filterVisits : (long) count * VISITS_PER_RESULT;
-        return set.graph().search(vector, Math.max(ef, count), filter,
-                filter == null ? Long.MAX_VALUE : expansions * set.nodes().shape().m());
+        return set.graph()
+                .search(
+                        vector,
+                        Math.max(ef, count),
+                        filter,
+                        filter == null
+                                ? Long.MAX_VALUE
+                                : expansions * set.nodes().shape().m());
     }
 
     /** Compares further vectors. Writes the reply and returns false if they were the last. */

@@ -40,27 +40,38 @@ public final class VectorSetCommands {
                             + " [quantization=(NOQUANT | Q8 | BIN)] [EF effort:integer] [SETATTR attributes]"
                             + " [M links:integer]")
                     .doc("8.0.0", "O(log N)", "Adds an element to a vector set, or replaces its vector."),
-            read("vcard", 2, VectorSetCommands::card, FAST).syntax("key")
+            read("vcard", 2, VectorSetCommands::card, FAST)
+                    .syntax("key")
                     .doc("8.0.0", "O(1)", "Replies with the number of elements of a vector set."),
-            read("vdim", 2, VectorSetCommands::dim, FAST).syntax("key")
+            read("vdim", 2, VectorSetCommands::dim, FAST)
+                    .syntax("key")
                     .doc("8.0.0", "O(1)", "Replies with the dimensions of the vectors of a vector set."),
-            read("vemb", -3, VectorSetCommands::embedding, FAST).syntax("key element [RAW]")
+            read("vemb", -3, VectorSetCommands::embedding, FAST)
+                    .syntax("key element [RAW]")
                     .doc("8.0.0", "O(log N)", "Replies with the vector of an element."),
-            read("vgetattr", 3, VectorSetCommands::getAttributes, FAST).syntax("key element")
+            read("vgetattr", 3, VectorSetCommands::getAttributes, FAST)
+                    .syntax("key element")
                     .doc("8.0.0", "O(log N)", "Replies with the attributes of an element."),
-            read("vinfo", 2, VectorSetCommands::info, FAST).syntax("key")
+            read("vinfo", 2, VectorSetCommands::info, FAST)
+                    .syntax("key")
                     .doc("8.0.0", "O(1)", "Replies with the settings and the size of a vector set."),
-            read("vismember", 3, VectorSetCommands::isMember).syntax("key element")
+            read("vismember", 3, VectorSetCommands::isMember)
+                    .syntax("key element")
                     .doc("8.2.0", "O(log N)", "Tests whether a vector set has an element."),
-            read("vlinks", -3, VectorSetCommands::links, FAST).syntax("key element [WITHSCORES]")
+            read("vlinks", -3, VectorSetCommands::links, FAST)
+                    .syntax("key element [WITHSCORES]")
                     .doc("8.0.0", "O(log N)", "Replies with the neighbors of an element in each layer of the graph."),
-            read("vrandmember", -2, VectorSetCommands::random).syntax("key [count:integer]")
+            read("vrandmember", -2, VectorSetCommands::random)
+                    .syntax("key [count:integer]")
                     .doc("8.0.0", "O(M), M = count", "Replies with random elements of a vector set."),
-            read("vrange", -4, VectorSetCommands::range).syntax("key start end [count:integer]")
+            read("vrange", -4, VectorSetCommands::range)
+                    .syntax("key start end [count:integer]")
                     .doc("8.4.0", "O(log N + M), M = count", "Replies with the elements in a lexicographical range."),
-            write("vrem", 3, VectorSetCommands::remove, COSTLY).syntax("key element")
+            write("vrem", 3, VectorSetCommands::remove, COSTLY)
+                    .syntax("key element")
                     .doc("8.0.0", "O(log N)", "Removes an element from a vector set."),
-            write("vsetattr", 4, VectorSetCommands::setAttributes, DENYOOM, FAST).syntax("key element attributes")
+            write("vsetattr", 4, VectorSetCommands::setAttributes, DENYOOM, FAST)
+                    .syntax("key element attributes")
                     .doc("8.0.0", "O(log N)", "Sets or removes the attributes of an element."),
             read("vsim", -4, VectorSearch::run, COSTLY)
                     .syntax("key query=(ELE element | " + VECTOR + ") [WITHSCORES] [WITHATTRIBS] [COUNT count:integer]"
@@ -75,7 +86,9 @@ public final class VectorSetCommands {
     private VectorSetCommands() {}
 
     private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("vectorset", name, arity, body, flags).key("RW ACCESS UPDATE", 1).silent();
+        return ModuleRows.write("vectorset", name, arity, body, flags)
+                .key("RW ACCESS UPDATE", 1)
+                .silent();
     }
 
     private static Row read(String name, int arity, Command.Body body, CommandFlag... flags) {
@@ -125,8 +138,11 @@ public final class VectorSetCommands {
     }
 
     private static void dim(Call call) {
-        call.reply().integer(
-                of(ModuleRows.existingKey(call, 1, TYPE, "ERR key does not exist")).nodes().shape().dimensions());
+        call.reply()
+                .integer(of(ModuleRows.existingKey(call, 1, TYPE, "ERR key does not exist"))
+                        .nodes()
+                        .shape()
+                        .dimensions());
     }
 
     private static void embedding(Call call) {
@@ -247,8 +263,10 @@ public final class VectorSetCommands {
         require(isBound(args, 2), "ERR invalid start range format");
         require(isBound(args, 3), "ERR invalid end range format");
         require(!args.is(2, "+") && !args.is(3, "-"), "ERR '-' can only be used as first argument, '+' only as second");
-        byte[] start = Arrays.copyOfRange(args.copy(2), 1, args.length(2) + (args.text(2).startsWith("(") ? 1 : 0));
-        byte[] end = Arrays.copyOfRange(args.copy(3), 1, args.length(3) + (args.text(3).startsWith("[") ? 1 : 0));
+        byte[] start = Arrays.copyOfRange(
+                args.copy(2), 1, args.length(2) + (args.text(2).startsWith("(") ? 1 : 0));
+        byte[] end = Arrays.copyOfRange(
+                args.copy(3), 1, args.length(3) + (args.text(3).startsWith("[") ? 1 : 0));
         VectorSet set = openOrNull(call);
         int mark = call.reply().arrayLater();
         int replied = 0;
@@ -262,7 +280,10 @@ public final class VectorSetCommands {
     }
 
     private static boolean isBound(Args args, int i) {
-        return args.is(i, "-") || args.is(i, "+") || args.text(i).startsWith("[") || args.text(i).startsWith("(");
+        return args.is(i, "-")
+                || args.is(i, "+")
+                || args.text(i).startsWith("[")
+                || args.text(i).startsWith("(");
     }
 
     private static void remove(Call call) {

@@ -4,8 +4,8 @@ package dev.balsa.node.state.metadata;
  * The metadata that the nodes of the cluster share. It is part of the metadata group's replicated state, and keeps its
  * initial value in the other groups. FLUSHALL does not affect it. Immutable.
  */
-public record ClusterMetadata(SharedUsers users, SharedMap map, RestartLease stopLease, ClusterSpec groups,
-        SharedConfig config) {
+public record ClusterMetadata(
+        SharedUsers users, SharedMap map, RestartLease stopLease, ClusterSpec groups, SharedConfig config) {
     public static final ClusterMetadata NONE = new ClusterMetadata(
             SharedUsers.NONE, SharedMap.NONE, RestartLease.NONE, ClusterSpec.NONE, SharedConfig.NONE);
 

@@ -19,8 +19,8 @@ import java.util.TreeMap;
  *     lists would bootstrap the group twice
  * @param policy the preferences for leaders and replicas; the first release cannot read a spec that has any
  */
-public record ClusterSpec(long version, int desired, int next, SortedMap<Integer, List<String>> bootstrapping,
-        PlacementPolicy policy) {
+public record ClusterSpec(
+        long version, int desired, int next, SortedMap<Integer, List<String>> bootstrapping, PlacementPolicy policy) {
     /** The initial spec, before any change. */
     public static final ClusterSpec NONE = new ClusterSpec(0, 0, 0, new TreeMap<>(), PlacementPolicy.NONE);
 
@@ -76,8 +76,8 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
 
     /** Encodes the spec for {@link #of}. */
     public byte[] toBytes() {
-        List<String> words = new ArrayList<>(List.of(Long.toString(version), Integer.toString(desired),
-                Integer.toString(next)));
+        List<String> words =
+                new ArrayList<>(List.of(Long.toString(version), Integer.toString(desired), Integer.toString(next)));
         bootstrapping.forEach((id, nodes) -> words.add(id + "=" + String.join(",", nodes)));
         words.addAll(policy.words());
         return String.join(" ", words).getBytes(StandardCharsets.US_ASCII);
@@ -98,8 +98,8 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
                 String[] group = words[i].split("=", -1);
                 founding.put(Integer.parseInt(group[0]), List.of(group[1].split(",", -1)));
             }
-            return new ClusterSpec(Long.parseLong(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]),
-                    founding, policy);
+            return new ClusterSpec(
+                    Long.parseLong(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]), founding, policy);
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("no plan of groups", e);
         }

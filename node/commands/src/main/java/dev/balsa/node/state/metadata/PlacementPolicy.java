@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param spread the number of nodes that have a replica of each group
  * @param balance the mode of automatic balancing
  */
-public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, String> leaders, SortedMap<Integer,
-        String> chosen,
-        Spread spread, Balance balance) {
+public record PlacementPolicy(
+        SortedSet<String> drained,
+        SortedMap<Integer, String> leaders,
+        SortedMap<Integer, String> chosen,
+        Spread spread,
+        Balance balance) {
     public static final PlacementPolicy NONE =
             new PlacementPolicy(new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), Spread.ALL, Balance.ON);
     private static final String DRAINED = "drained=";
@@ -31,7 +34,11 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
     private static final String BALANCE = "balance=";
 
     /** The mode of automatic balancing of leaders and replicas. NOW balances leaders immediately, then acts as ON. */
-    public enum Balance { ON, OFF, NOW }
+    public enum Balance {
+        ON,
+        OFF,
+        NOW
+    }
 
     /**
      * The replication factor of all groups except the metadata group, which every node replicates.
@@ -91,12 +98,16 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         TreeSet<String> there = new TreeSet<>(drained);
         there.retainAll(nodes);
         String whole = nodes.contains(spread.whole) ? spread.whole : "";
-        return new PlacementPolicy(there, about(leaders, nodes, groups), about(chosen, nodes, groups),
-                new Spread(spread.replicas, whole), balance);
+        return new PlacementPolicy(
+                there,
+                about(leaders, nodes, groups),
+                about(chosen, nodes, groups),
+                new Spread(spread.replicas, whole),
+                balance);
     }
 
-    private static SortedMap<Integer, String> about(SortedMap<Integer, String> all, Collection<String> nodes,
-            Collection<Integer> groups) {
+    private static SortedMap<Integer, String> about(
+            SortedMap<Integer, String> all, Collection<String> nodes, Collection<Integer> groups) {
         TreeMap<Integer, String> left = new TreeMap<>(all);
         left.keySet().retainAll(groups);
         left.values().retainAll(nodes);
@@ -134,7 +145,8 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
     }
 
     /** Returns a copy with one of {@link #words} applied, or null if the word is not recognized. */
-    @Nullable PlacementPolicy with(String word) {
+    @Nullable
+    PlacementPolicy with(String word) {
         if (word.startsWith(DRAINED)) {
             return drain(word.substring(DRAINED.length()), true);
         }

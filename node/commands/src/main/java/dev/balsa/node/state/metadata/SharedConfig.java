@@ -52,7 +52,8 @@ public record SharedConfig(long version, SortedMap<String, Value> values) {
     /** @throws IllegalArgumentException if the bytes were not produced by {@link #toBytes} */
     public static SharedConfig of(byte[] bytes) {
         Args words = new Args();
-        if (bytes.length == 0 || RespArrays.decode(bytes, 0, bytes.length, words) != bytes.length
+        if (bytes.length == 0
+                || RespArrays.decode(bytes, 0, bytes.length, words) != bytes.length
                 || words.count() % 3 != 1) {
             throw new IllegalArgumentException("malformed cluster settings");
         }

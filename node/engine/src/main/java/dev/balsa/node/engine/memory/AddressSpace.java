@@ -47,7 +47,8 @@ public final class AddressSpace implements AutoCloseable {
     private static final Linker LINKER = Linker.nativeLinker();
 
     // glibc and musl export __errno_location, macOS does not; the flag values differ between the two families.
-    private static final boolean LINUX = LINKER.defaultLookup().find("__errno_location").isPresent();
+    private static final boolean LINUX =
+            LINKER.defaultLookup().find("__errno_location").isPresent();
     private static final int MAP_ANONYMOUS = LINUX ? 0x20 : 0x1000;
     private static final int MAP_NORESERVE = LINUX ? 0x4000 : 0x40;
 

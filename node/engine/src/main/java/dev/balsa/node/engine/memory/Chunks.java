@@ -22,6 +22,7 @@ final class Chunks {
     private final BitSet free = new BitSet();
     /** The free chunks that are still resident. */
     private final BitSet warm = new BitSet();
+
     private int freeCount;
     private int warmCount;
     /** The first chunk that was never used. Chunk 0 is reserved, so that 0 can mean none. */

@@ -38,7 +38,9 @@ final class LiveBlobs {
     }
 
     private boolean isLive(long ref) {
-        return Slabs.offset(ref) > 0 && Slabs.offset(ref) / Chunks.BYTES < chunks.length && bits(ref).get(unit(ref));
+        return Slabs.offset(ref) > 0
+                && Slabs.offset(ref) / Chunks.BYTES < chunks.length
+                && bits(ref).get(unit(ref));
     }
 
     private BitSet bits(long ref) {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 public final class RefStack {
     /** With the link to the next block, these fill a blob of 4 KiB. */
     private static final int PER_BLOCK = 511;
+
     private static final int BLOCK_BYTES = (1 + PER_BLOCK) * Long.BYTES;
 
     private final Slabs slabs;

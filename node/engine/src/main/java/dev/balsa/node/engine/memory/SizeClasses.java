@@ -25,7 +25,8 @@ final class SizeClasses {
             int coarse = i - FINE_COUNT - 1;
             BYTES[i] = i <= FINE_COUNT
                     ? i << FINE_SHIFT
-                    : (FINE_MAX_BYTES << (coarse / STEPS_PER_DOUBLING)) / STEPS_PER_DOUBLING
+                    : (FINE_MAX_BYTES << (coarse / STEPS_PER_DOUBLING))
+                            / STEPS_PER_DOUBLING
                             * (STEPS_PER_DOUBLING + 1 + coarse % STEPS_PER_DOUBLING);
         }
     }

@@ -188,7 +188,8 @@ public final class Slabs implements AutoCloseable {
     boolean isInSparsePage(long ref) {
         int page = page(ref);
         int sizeClass = kind[page] & 0xff;
-        return kind[page] != LARGE && page != rings[sizeClass]
+        return kind[page] != LARGE
+                && page != rings[sizeClass]
                 && used[page] * SPARSE_SHARE < blobsPerPage(sizeClass) * (SPARSE_SHARE - 1);
     }
 

@@ -9,11 +9,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param large null for a packed value, whose bytes are at {@code offset}
  */
-public record ModuleView(ModuleType type, MemorySegment memory, long offset, int length, @Nullable ModuleValue large) {
+public record ModuleView(
+        ModuleType type,
+        MemorySegment memory,
+        long offset,
+        int length,
+        @Nullable ModuleValue large) {
     /** Returns the view of a packed value, which begins with the number of its type. */
     public static ModuleView packed(MemorySegment memory, long offset, int length) {
-        return new ModuleView(ModuleTypes.numbered(memory.get(ValueLayout.JAVA_BYTE, offset)), memory, offset + 1,
-                length - 1, null);
+        return new ModuleView(
+                ModuleTypes.numbered(memory.get(ValueLayout.JAVA_BYTE, offset)), memory, offset + 1, length - 1, null);
     }
 
     /** Returns a copy of the bytes of a packed value. */

@@ -30,7 +30,8 @@ final class Crc64 {
             long first = state ^ (long) LONG.get(bytes, at);
             long second = (long) LONG.get(bytes, at + 8);
             // The second half does not depend on the previous step.
-            state = effect((int) second, 4) ^ effect((int) (second >>> 32), 0)
+            state = effect((int) second, 4)
+                    ^ effect((int) (second >>> 32), 0)
                     ^ (effect((int) first, 12) ^ effect((int) (first >>> 32), 8));
         }
         for (; at < to; at++) {
@@ -65,7 +66,8 @@ final class Crc64 {
 
     /** The contribution of four bytes that are followed by {@code more} bytes. */
     private static long effect(int four, int more) {
-        return TABLE[256 * (more + 3) + (four & 0xff)] ^ TABLE[256 * (more + 2) + ((four >>> 8) & 0xff)]
+        return TABLE[256 * (more + 3) + (four & 0xff)]
+                ^ TABLE[256 * (more + 2) + ((four >>> 8) & 0xff)]
                 ^ (TABLE[256 * (more + 1) + ((four >>> 16) & 0xff)] ^ TABLE[256 * more + (four >>> 24)]);
     }
 

@@ -132,8 +132,9 @@ public final class DumpPayload {
         for (int i = 1; i <= RdbFormat.CHECKSUM_BYTES; i++) {
             written = (written << 8) | (payload[end - i] & 0xff);
         }
-        return written == 0 && version(payload, end) >= RdbFormat.VERSION_HASH_TEMPLATES
-                && version(payload, end) < RdbFormat.VERSION_VALKEY
+        return written == 0
+                        && version(payload, end) >= RdbFormat.VERSION_HASH_TEMPLATES
+                        && version(payload, end) < RdbFormat.VERSION_VALKEY
                 || written == Crc64.update(0, payload, offset, end - RdbFormat.CHECKSUM_BYTES);
     }
 
@@ -145,12 +146,15 @@ public final class DumpPayload {
     public static @Nullable Restored refusalBeforeRedis8(byte[] payload, int offset, int length) {
         if (length <= FOOTER_BYTES) {
             return length == FOOTER_BYTES && version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY
-                    ? Restored.WRONG_VERSION_OR_CHECKSUM : null;
+                    ? Restored.WRONG_VERSION_OR_CHECKSUM
+                    : null;
         }
-        return version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY ? Restored.WRONG_VERSION_OR_CHECKSUM
+        return version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY
+                ? Restored.WRONG_VERSION_OR_CHECKSUM
                 : (payload[offset] >= RdbFormat.TYPE_STREAM_4 || payload[offset] == RdbFormat.TYPE_MODULE)
-                        && verify(payload, offset, length) ? Restored.BAD_FORMAT
-                : null;
+                                && verify(payload, offset, length)
+                        ? Restored.BAD_FORMAT
+                        : null;
     }
 
     /** True if a payload holds a stream that only {@link RdbDialect#REDIS_8_8} can express. */
@@ -181,8 +185,13 @@ public final class DumpPayload {
         try {
             int type = in.readByte();
             boolean valkey = version(payload, offset + length) >= RdbFormat.VERSION_VALKEY;
-            ValueFormat.read(valkey ? RdbFormat.ofValkey(type) : type, in, target.database(), target.key(),
-                    target.deadlineMillis(), target.form());
+            ValueFormat.read(
+                    valkey ? RdbFormat.ofValkey(type) : type,
+                    in,
+                    target.database(),
+                    target.key(),
+                    target.deadlineMillis(),
+                    target.form());
         } catch (IOException e) {
             return Restored.BAD_FORMAT;
         }

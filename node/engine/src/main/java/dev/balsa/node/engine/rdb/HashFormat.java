@@ -51,14 +51,19 @@ final class HashFormat {
 
     /** The latest time that Redis and Balsa accept in a command; Valkey accepts any. */
     private static final long SETTABLE_MAX_MILLIS = (1L << 46) - 1;
+
     private static final int ZIPMAP_WIDE = 254;
     private static final int ZIPMAP_END = 255;
 
     private HashFormat() {}
 
     static boolean isKnown(int code) {
-        return code == TYPE_HASH || code == TYPE_ZIPMAP || code == TYPE_ZIPLIST || code == TYPE_LISTPACK
-                || isTimed(code) || code == TYPE_VALKEY_TIMED;
+        return code == TYPE_HASH
+                || code == TYPE_ZIPMAP
+                || code == TYPE_ZIPLIST
+                || code == TYPE_LISTPACK
+                || isTimed(code)
+                || code == TYPE_VALKEY_TIMED;
     }
 
     /** True for the types that version 12 introduced for field expiry. */
@@ -68,8 +73,9 @@ final class HashFormat {
 
     static int code(EntryView entry, RdbDialect dialect) {
         int code = code(entry);
-        return !isTimed(code) ? code : dialect == RdbDialect.VALKEY_9 ? TYPE_VALKEY_TIMED
-                : dialect.hasFieldTtls() ? code : TYPE_HASH;
+        return !isTimed(code)
+                ? code
+                : dialect == RdbDialect.VALKEY_9 ? TYPE_VALKEY_TIMED : dialect.hasFieldTtls() ? code : TYPE_HASH;
     }
 
     private static int code(EntryView entry) {
@@ -82,7 +88,8 @@ final class HashFormat {
     /** The type code for {@link #writeAt}. */
     static int codeAt(EntryView entry, long millis) {
         int code = code(entry);
-        return code == TYPE_TIMED && LiveFields.of((LargeHash) entry.large(), millis).firstExpiry == 0 ? TYPE_HASH
+        return code == TYPE_TIMED && LiveFields.of((LargeHash) entry.large(), millis).firstExpiry == 0
+                ? TYPE_HASH
                 : code;
     }
 
@@ -382,7 +389,9 @@ final class HashFormat {
         int first = at < bytes.length ? bytes[at] & 0xff : ZIPMAP_END;
         long length = first;
         if (first == ZIPMAP_WIDE && at + 5 <= bytes.length) {
-            length = (bytes[at + 1] & 0xff) | (bytes[at + 2] & 0xff) << 8 | (bytes[at + 3] & 0xff) << 16
+            length = (bytes[at + 1] & 0xff)
+                    | (bytes[at + 2] & 0xff) << 8
+                    | (bytes[at + 3] & 0xff) << 16
                     | (bytes[at + 4] & 0xffL) << 24;
         } else if (first >= ZIPMAP_WIDE) {
             throw in.problem("a damaged zipmap");

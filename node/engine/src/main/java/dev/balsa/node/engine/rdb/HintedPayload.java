@@ -39,8 +39,12 @@ public final class HintedPayload {
 
         void write(RdbOutput out) throws IOException {
             byte[] bytes = new byte[length()];
-            ByteBuffer.wrap(bytes).put(form.getBytes(StandardCharsets.ISO_8859_1)).putInt(form.length())
-                    .putInt(idleSeconds).putShort((short) frequency).putInt(MAGIC);
+            ByteBuffer.wrap(bytes)
+                    .put(form.getBytes(StandardCharsets.ISO_8859_1))
+                    .putInt(form.length())
+                    .putInt(idleSeconds)
+                    .putShort((short) frequency)
+                    .putInt(MAGIC);
             out.writeBytes(bytes, bytes.length);
         }
 
@@ -53,9 +57,12 @@ public final class HintedPayload {
             int formBytes = fixed.getInt();
             int idleSeconds = fixed.getInt();
             int frequency = fixed.getShort();
-            return fixed.getInt() != MAGIC || formBytes < 0 || formBytes >= before ? null : new Trailer(
-                    new String(payload, offset + before - formBytes, formBytes, StandardCharsets.ISO_8859_1),
-                    idleSeconds, frequency);
+            return fixed.getInt() != MAGIC || formBytes < 0 || formBytes >= before
+                    ? null
+                    : new Trailer(
+                            new String(payload, offset + before - formBytes, formBytes, StandardCharsets.ISO_8859_1),
+                            idleSeconds,
+                            frequency);
         }
     }
 
@@ -65,8 +72,8 @@ public final class HintedPayload {
     public static byte @Nullable [] dump(Database database, long ref, int most) {
         EntryView entry = database.entry(ref);
         String form = mayNeedForm(database, ref) ? ValueFormat.form(entry) : null;
-        return write(database, ref, code(database, ref), most,
-                form == null ? null : new Trailer(form, UNKNOWN, UNKNOWN));
+        return write(
+                database, ref, code(database, ref), most, form == null ? null : new Trailer(form, UNKNOWN, UNKNOWN));
     }
 
     private static boolean mayNeedForm(Database database, long ref) {
@@ -75,8 +82,10 @@ public final class HintedPayload {
             case STRING, MODULE -> false;
             case LIST, STREAM -> true;
             case HASH -> database.hashes().size(ref) <= limits.hashMaxListpackEntries();
-            case SET -> !database.isLarge(ref) || database.large(ref).size()
-                    <= Math.max(limits.setMaxIntsetEntries(), limits.setMaxListpackEntries());
+            case SET ->
+                !database.isLarge(ref)
+                        || database.large(ref).size()
+                                <= Math.max(limits.setMaxIntsetEntries(), limits.setMaxListpackEntries());
             case ZSET -> database.isLarge(ref) && database.large(ref).size() <= limits.zsetMaxListpackEntries();
         };
     }
@@ -89,17 +98,24 @@ public final class HintedPayload {
     public static byte @Nullable [] copy(Database database, long ref, int most, boolean withStatistics) {
         boolean recency = database.keyspace().accessPolicy() == AccessPolicy.RECENCY;
         // The type itself holds the active times, for a group whose cluster version ignores the trailer.
-        int code = database.type(ref) == ValueType.STREAM ? StreamFormat.wholeCode((Stream) database.large(ref))
+        int code = database.type(ref) == ValueType.STREAM
+                ? StreamFormat.wholeCode((Stream) database.large(ref))
                 : code(database, ref);
-        return write(database, ref, code, most, new Trailer(
-                Objects.requireNonNullElse(ValueFormat.form(database.entry(ref)), ""),
-                withStatistics && recency ? (int) database.idleSeconds(ref) : UNKNOWN,
-                withStatistics && !recency ? database.frequency(ref) : UNKNOWN));
+        return write(
+                database,
+                ref,
+                code,
+                most,
+                new Trailer(
+                        Objects.requireNonNullElse(ValueFormat.form(database.entry(ref)), ""),
+                        withStatistics && recency ? (int) database.idleSeconds(ref) : UNKNOWN,
+                        withStatistics && !recency ? database.frequency(ref) : UNKNOWN));
     }
 
     private static int code(Database database, long ref) {
         EntryView entry = database.entry(ref);
-        return entry.type() == ValueType.HASH ? HashFormat.codeAt(entry, database.keyspace().logMillis())
+        return entry.type() == ValueType.HASH
+                ? HashFormat.codeAt(entry, database.keyspace().logMillis())
                 : ValueFormat.code(entry, RdbDialect.REDIS_8_8);
     }
 
@@ -123,7 +139,9 @@ public final class HintedPayload {
         if (entry.type() != ValueType.STRING || entry.isInteger() || entry.valueLength() > Decimal.LENGTH_MAX) {
             return false;
         }
-        byte[] text = entry.segment().asSlice(entry.valueOffset(), entry.valueLength()).toArray(ValueLayout.JAVA_BYTE);
+        byte[] text = entry.segment()
+                .asSlice(entry.valueOffset(), entry.valueLength())
+                .toArray(ValueLayout.JAVA_BYTE);
         if (!Decimal.isCanonical(text, 0, text.length)) {
             return false;
         }
@@ -135,8 +153,14 @@ public final class HintedPayload {
     public static DumpPayload.Restored restore(
             byte[] payload, int offset, int length, Database database, byte[] key, long deadlineMillis) {
         Trailer trailer = Trailer.find(payload, offset, length);
-        if (trailer == null || DumpPayload.restore(payload, offset, length, trailer.length(),
-                new Target(database, key, deadlineMillis, trailer.form)) != DumpPayload.Restored.DONE) {
+        if (trailer == null
+                || DumpPayload.restore(
+                                payload,
+                                offset,
+                                length,
+                                trailer.length(),
+                                new Target(database, key, deadlineMillis, trailer.form))
+                        != DumpPayload.Restored.DONE) {
             return DumpPayload.restore(payload, offset, length, database, key, deadlineMillis);
         }
         long ref = database.keyspace().atTime(0, () -> database.find(key, 0, key.length));

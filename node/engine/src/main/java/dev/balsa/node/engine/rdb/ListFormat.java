@@ -39,10 +39,7 @@ final class ListFormat {
     }
 
     static boolean isKnown(int code) {
-        return code == TYPE_STRINGS
-                || code == TYPE_ZIPLIST
-                || code == TYPE_QUICKLIST
-                || code == TYPE_QUICKLIST_2;
+        return code == TYPE_STRINGS || code == TYPE_ZIPLIST || code == TYPE_QUICKLIST || code == TYPE_QUICKLIST_2;
     }
 
     /** The form hint that makes a reader keep the list's encoding, or null. */

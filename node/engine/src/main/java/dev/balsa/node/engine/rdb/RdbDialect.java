@@ -14,6 +14,7 @@ public enum RdbDialect {
 
     /** The features that a dialect may lack, as named in log lines and INFO. */
     public static final String FIELD_TTLS = "field-ttls";
+
     public static final String STREAM_EXTENSIONS = "xnack-and-idmp";
 
     public boolean hasFieldTtls() {

@@ -56,6 +56,7 @@ final class RdbFormat {
 
     /** All value types are below this number. */
     static final int OPCODE_MIN = 200;
+
     static final int OPCODE_HASH_TEMPLATE = 242;
     static final int OPCODE_KEY_METADATA = 243;
     static final int OPCODE_SLOT_INFO = 244;
@@ -96,14 +97,39 @@ final class RdbFormat {
     static final int COMPRESS_MIN_BYTES = 21;
 
     private static final String[] TYPES = {
-        "string", "list", "set", "zset", "hash", "zset (version 2)", "module (version 1)", "module", "unknown",
+        "string",
+        "list",
+        "set",
+        "zset",
+        "hash",
+        "zset (version 2)",
+        "module (version 1)",
+        "module",
+        "unknown",
         "hash (zipmap)",
-        "list (ziplist)", "set (intset)", "zset (ziplist)", "hash (ziplist)", "list (quicklist)", "stream",
+        "list (ziplist)",
+        "set (intset)",
+        "zset (ziplist)",
+        "hash (ziplist)",
+        "list (quicklist)",
+        "stream",
         "hash (listpack)",
-        "zset (listpack)", "list (quicklist 2)", "stream (version 2)", "set (listpack)", "stream (version 3)",
-        "hash (with field expiry, preview)", "hash (listpack with field expiry, preview)", "hash (with field expiry)",
-        "hash (listpack with field expiry)", "stream (version 4)", "stream (version 5)", "array",
-        "hash (template)", "hash (template)", "hash (template)", "hash (template)"
+        "zset (listpack)",
+        "list (quicklist 2)",
+        "stream (version 2)",
+        "set (listpack)",
+        "stream (version 3)",
+        "hash (with field expiry, preview)",
+        "hash (listpack with field expiry, preview)",
+        "hash (with field expiry)",
+        "hash (listpack with field expiry)",
+        "stream (version 4)",
+        "stream (version 5)",
+        "array",
+        "hash (template)",
+        "hash (template)",
+        "hash (template)",
+        "hash (template)"
     };
 
     private RdbFormat() {}
@@ -115,8 +141,11 @@ final class RdbFormat {
 
     /** Returns the lowest version that has a type. */
     static int version(int type) {
-        return type == HashFormat.TYPE_VALKEY_TIMED ? VERSION_VALKEY : type == TYPE_STREAM_5 ? VERSION_STREAM_EXTENSIONS
-                : HashFormat.isTimed(type) ? VERSION_FIELD_EXPIRY : VERSION;
+        return type == HashFormat.TYPE_VALKEY_TIMED
+                ? VERSION_VALKEY
+                : type == TYPE_STREAM_5
+                        ? VERSION_STREAM_EXTENSIONS
+                        : HashFormat.isTimed(type) ? VERSION_FIELD_EXPIRY : VERSION;
     }
 
     static byte[] magic(int version) {

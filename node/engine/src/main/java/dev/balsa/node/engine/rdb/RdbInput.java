@@ -333,7 +333,9 @@ final class RdbInput {
     }
 
     private int stringLength(long length, long compressedLength) throws IOException {
-        if (length < 0 || length > RdbFormat.STRING_MAX_BYTES || compressedLength < 0
+        if (length < 0
+                || length > RdbFormat.STRING_MAX_BYTES
+                || compressedLength < 0
                 || length > compressedLength * Lzf.EXPANSION_MAX) {
             throw problem("impossible length of a compressed string: " + Long.toUnsignedString(length));
         }

@@ -45,8 +45,13 @@ public final class RdbMerge {
      * @param files the files by group
      * @param fields additional header fields
      */
-    public static void write(SortedMap<Integer, FileChannel> files, Ownership ownership, Map<String, byte[]> fields,
-            FileChannel into, RdbProgress progress) throws IOException {
+    public static void write(
+            SortedMap<Integer, FileChannel> files,
+            Ownership ownership,
+            Map<String, byte[]> fields,
+            FileChannel into,
+            RdbProgress progress)
+            throws IOException {
         RdbMerge merge = new RdbMerge(ownership);
         TreeMap<Integer, Long> keysAt = new TreeMap<>();
         for (Map.Entry<Integer, FileChannel> file : files.entrySet()) {
@@ -109,8 +114,10 @@ public final class RdbMerge {
             usedBytes += Long.parseLong(new String(value, StandardCharsets.US_ASCII));
         }
         // Balsa's other fields hold the state of one group, and only that group reads them.
-        if (first && (!name.startsWith("balsa-") || name.equals(RdbFormat.FORMS_FIELD)
-                || name.equals(RdbFormat.INDEXES_FIELD))) {
+        if (first
+                && (!name.startsWith("balsa-")
+                        || name.equals(RdbFormat.FORMS_FIELD)
+                        || name.equals(RdbFormat.INDEXES_FIELD))) {
             fields.put(name, value);
         }
     }

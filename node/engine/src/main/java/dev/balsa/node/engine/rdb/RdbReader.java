@@ -218,8 +218,8 @@ public final class RdbReader {
 
     private void select(long index) throws IOException {
         if (index < 0 || index >= keyspace.databases()) {
-            throw in.problem("database " + Long.toUnsignedString(index)
-                    + " is out of range: there are " + keyspace.databases() + " databases");
+            throw in.problem("database " + Long.toUnsignedString(index) + " is out of range: there are "
+                    + keyspace.databases() + " databases");
         }
         database = keyspace.database((int) index);
     }

@@ -22,8 +22,8 @@ public record RdbSaveOptions(
         RdbDialect dialect,
         Consumer<String> lost) {
     /** Options for a file that omits nothing. */
-    public RdbSaveOptions(long createdSeconds, long usedBytes, AuxFields fields, boolean compress,
-            RdbProgress progress) {
+    public RdbSaveOptions(
+            long createdSeconds, long usedBytes, AuxFields fields, boolean compress, RdbProgress progress) {
         this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.REDIS_8_8, _ -> {});
     }
 

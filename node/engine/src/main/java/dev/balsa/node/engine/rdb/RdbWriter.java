@@ -144,12 +144,13 @@ public final class RdbWriter {
     private void writeEntry(EntryView entry) throws IOException {
         int code = ValueFormat.code(entry, options.dialect());
         version = Math.max(version, RdbFormat.version(code));
-        boolean lossy = options.dialect() != RdbDialect.REDIS_8_8 && code != HashFormat.TYPE_VALKEY_TIMED
+        boolean lossy = options.dialect() != RdbDialect.REDIS_8_8
+                && code != HashFormat.TYPE_VALKEY_TIMED
                 && code != ValueFormat.code(entry, RdbDialect.REDIS_8_8);
         String form = ValueFormat.form(entry);
         if (lossy) {
-            options.lost().accept(entry.type() == ValueType.HASH ? RdbDialect.FIELD_TTLS
-                    : RdbDialect.STREAM_EXTENSIONS);
+            options.lost()
+                    .accept(entry.type() == ValueType.HASH ? RdbDialect.FIELD_TTLS : RdbDialect.STREAM_EXTENSIONS);
         } else if (form != null) {
             writeField(RdbFormat.NEXT_FIELD, form);
         }

@@ -50,10 +50,7 @@ final class SortedSetFormat {
     }
 
     static boolean isKnown(int code) {
-        return code == TYPE_TEXT_SCORES
-                || code == TYPE_BINARY_SCORES
-                || code == TYPE_ZIPLIST
-                || code == TYPE_LISTPACK;
+        return code == TYPE_TEXT_SCORES || code == TYPE_BINARY_SCORES || code == TYPE_ZIPLIST || code == TYPE_LISTPACK;
     }
 
     static void write(EntryView entry, RdbOutput out) throws IOException {
@@ -145,8 +142,8 @@ final class SortedSetFormat {
     }
 
     /** Adds the members of a listpack, validating its structure, the scores and their ascending order. */
-    private static void addPacked(
-            RdbInput in, MemorySegment memory, long at, int length, SortedSetBuilder builder) throws IOException {
+    private static void addPacked(RdbInput in, MemorySegment memory, long at, int length, SortedSetBuilder builder)
+            throws IOException {
         Listpack listpack = new Listpack(memory);
         if (!listpack.isValid(at, length)) {
             throw in.problem("a sorted set has a damaged listpack");

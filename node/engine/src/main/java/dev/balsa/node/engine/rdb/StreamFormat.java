@@ -40,8 +40,11 @@ final class StreamFormat {
     private StreamFormat() {}
 
     static boolean isKnown(int code) {
-        return code == RdbFormat.TYPE_STREAM || code == RdbFormat.TYPE_STREAM_2 || code == RdbFormat.TYPE_STREAM_3
-                || code == RdbFormat.TYPE_STREAM_4 || code == RdbFormat.TYPE_STREAM_5;
+        return code == RdbFormat.TYPE_STREAM
+                || code == RdbFormat.TYPE_STREAM_2
+                || code == RdbFormat.TYPE_STREAM_3
+                || code == RdbFormat.TYPE_STREAM_4
+                || code == RdbFormat.TYPE_STREAM_5;
     }
 
     // -- writing ------------------------------------------------------------------------------------------------

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  *     would choose
  */
 @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
-record Target(Database database, byte[] key, long deadlineMillis, @Nullable String form) {
+record Target(
+        Database database,
+        byte[] key,
+        long deadlineMillis,
+        @Nullable String form) {
     /** The form hint for a value that is large regardless of its elements. */
     static final String HASHTABLE = "hashtable";
 

@@ -339,7 +339,8 @@ final class ChunkTree {
 
     private long estimateBytes(Node node) {
         if (!node.isLeaf() && node.used > 3) {
-            return estimateBytes(node.children[0]) + estimateBytes(node.children[node.used - 1])
+            return estimateBytes(node.children[0])
+                    + estimateBytes(node.children[node.used - 1])
                     + (node.used - 2) * estimateBytes(node.children[node.used / 2]);
         }
         long bytes = 0;

@@ -218,7 +218,9 @@ public final class CountedTree {
         }
         boolean stays = nodes.ref(node, at) == old
                 && (score == oldScore
-                        || (at > 0 && at < nodes.count(node) - 1 && nodes.score(node, at - 1) < score
+                        || (at > 0
+                                && at < nodes.count(node) - 1
+                                && nodes.score(node, at - 1) < score
                                 && score < nodes.score(node, at + 1)));
         if (stays) {
             nodes.setMember(node, at, score, ref);
@@ -256,8 +258,10 @@ public final class CountedTree {
 
     /** As {@link #countBelow(double, boolean)} by name, for sets whose members all have the same score. */
     public int countBelow(byte[] name, int offset, int length, boolean orEqual) {
-        return root == 0 ? 0 : countWhile(node ->
-                bisect(nodes.count(node), i -> isBelow(nodes.ref(node, i), name, offset, length, orEqual)));
+        return root == 0
+                ? 0
+                : countWhile(node ->
+                        bisect(nodes.count(node), i -> isBelow(nodes.ref(node, i), name, offset, length, orEqual)));
     }
 
     /**

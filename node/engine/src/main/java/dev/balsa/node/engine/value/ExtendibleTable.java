@@ -65,6 +65,7 @@ public class ExtendibleTable {
     private static final int LEAF_MAX = 1024;
     /** A leaf of at most this length is not shrunk. */
     private static final int SHORT_LENGTH = 16;
+
     private static final int MEAN_BYTES_PER_ENTRY = 13;
 
     final BlobSpace space;
@@ -115,7 +116,8 @@ public class ExtendibleTable {
 
     /** Bytes of the nodes; an estimate if there are several leaves. */
     public final long usedBytes() {
-        return root == 0 ? 0
+        return root == 0
+                ? 0
                 : space.capacity(root) + (isDirectory(shape(memory, root)) ? size() * MEAN_BYTES_PER_ENTRY : 0);
     }
 

@@ -11,6 +11,7 @@ import java.util.function.LongPredicate;
 public final class HashTable extends ExtendibleTable {
     /** The number of bucket positions from which {@link #random} draws; few buckets have more elements. */
     private static final int BUCKET_PLACES = 24;
+
     private static final int SAMPLE = 16;
 
     private final Elements elements;

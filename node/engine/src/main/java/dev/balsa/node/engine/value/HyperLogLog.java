@@ -166,9 +166,9 @@ public final class HyperLogLog {
     /** Registers of the run at {@code p}. */
     public static int runLength(MemorySegment memory, long p) {
         int first = memory.get(BYTE, p) & 0xff;
-        return first >= 0x80 ? (first & 3) + 1
-                : first < 0x40 ? first + 1
-                : ((first & 0x3f) << 8 | (memory.get(BYTE, p + 1) & 0xff)) + 1;
+        return first >= 0x80
+                ? (first & 3) + 1
+                : first < 0x40 ? first + 1 : ((first & 0x3f) << 8 | (memory.get(BYTE, p + 1) & 0xff)) + 1;
     }
 
     /** The value of the registers of the run at {@code p}, 0 to 32. */

@@ -41,6 +41,7 @@ public final class IdMap {
     private final int width;
     /** For each chunk, its number of entries above its reference. */
     private long[] chunks = EMPTY;
+
     private int chunkCount;
     private int chunksEpoch;
     private long size;
@@ -300,7 +301,8 @@ public final class IdMap {
     private void resize(int index, int entries) {
         long ref = refOf(index);
         long capacity = space.capacity(ref);
-        ref = entries * entryBytes() <= capacity ? space.writable(ref)
+        ref = entries * entryBytes() <= capacity
+                ? space.writable(ref)
                 : space.reallocate(ref, Math.clamp(2 * capacity, entries * entryBytes(), CHUNK_BYTES));
         blobBytes += space.capacity(ref) - capacity;
         setChunk(index, ref, entries);

@@ -23,6 +23,7 @@ public final class IdempotentProducers {
 
     /** The producer that wrote least recently comes first, and so does each producer's oldest ID. */
     private final LinkedHashMap<String, LinkedHashMap<String, StreamId>> producers = new LinkedHashMap<>();
+
     private int seconds = DEFAULT_SECONDS;
     private int idsMax = DEFAULT_IDS;
     private long added;
@@ -101,7 +102,8 @@ public final class IdempotentProducers {
         if (ids.remove(id) == null) {
             resize(RECORD_BYTES + producer.length() + id.length());
         }
-        while (!ids.isEmpty() && (ids.size() >= idsMax || isExpired(ids.firstEntry().getValue(), nowMillis))) {
+        while (!ids.isEmpty()
+                && (ids.size() >= idsMax || isExpired(ids.firstEntry().getValue(), nowMillis))) {
             forget(producer, ids.pollFirstEntry().getKey());
         }
         ids.put(id, entry);
@@ -109,7 +111,8 @@ public final class IdempotentProducers {
     }
 
     private void expireProducers(long nowMillis) {
-        while (!producers.isEmpty() && isExpired(producers.firstEntry().getValue().lastEntry().getValue(), nowMillis)) {
+        while (!producers.isEmpty()
+                && isExpired(producers.firstEntry().getValue().lastEntry().getValue(), nowMillis)) {
             var idle = producers.pollFirstEntry();
             idle.getValue().keySet().forEach(id -> forget(idle.getKey(), id));
         }

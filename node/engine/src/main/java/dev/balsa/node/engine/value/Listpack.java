@@ -217,9 +217,7 @@ public final class Listpack {
         if ((first & 0xc0) == 0x80) {
             return first & SHORT_STRING_MAX;
         }
-        return (first & 0xf0) == 0xe0
-                ? (first & 0x0f) << 8 | (memory.get(BYTE, p + 1) & 0xff)
-                : memory.get(INT, p + 1);
+        return (first & 0xf0) == 0xe0 ? (first & 0x0f) << 8 | (memory.get(BYTE, p + 1) & 0xff) : memory.get(INT, p + 1);
     }
 
     /** Length of the entry as text, number or not. */
@@ -549,7 +547,8 @@ public final class Listpack {
      * stays in bounds.
      */
     public boolean isValid(long at, long length) {
-        if (length < EMPTY_BYTES || (bytes(at) & 0xffff_ffffL) != length
+        if (length < EMPTY_BYTES
+                || (bytes(at) & 0xffff_ffffL) != length
                 || (memory.get(BYTE, at + length - 1) & 0xff) != END) {
             return false;
         }

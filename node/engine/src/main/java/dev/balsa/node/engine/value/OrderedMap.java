@@ -35,6 +35,7 @@ public final class OrderedMap {
     private final ValueSpace space;
     /** Each leaf has the keys from its bound up to the next bound. */
     private final TreeMap<byte[], Leaf> leaves = new TreeMap<>(Arrays::compareUnsigned);
+
     private long bytes;
     private byte[] compactedUpTo = LOWEST;
 
@@ -66,8 +67,8 @@ public final class OrderedMap {
         Reader old = new Reader(load(leaf));
         boolean found = old.seek(key);
         ByteBuffer middle = ByteBuffer.allocate(key.length + 5 * VARINT_MAX_BYTES);
-        writeHead(middle, old.sharedWithPrevious, key.length).put(key, old.sharedWithPrevious,
-                key.length - old.sharedWithPrevious);
+        writeHead(middle, old.sharedWithPrevious, key.length)
+                .put(key, old.sharedWithPrevious, key.length - old.sharedWithPrevious);
         writeVarint(middle, value);
         int tail = old.end;
         if (!found && old.start < old.bytes.length) {
@@ -186,8 +187,8 @@ public final class OrderedMap {
     }
 
     private void store(Leaf leaf, int at, byte[] from, int offset, int length) {
-        MemorySegment.copy(from, offset, space.memory(), ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf.ref) + at,
-                length);
+        MemorySegment.copy(
+                from, offset, space.memory(), ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf.ref) + at, length);
     }
 
     /** The first key does not count, because long keys with a common prefix would otherwise get a leaf each. */
@@ -234,6 +235,7 @@ public final class OrderedMap {
         int value;
         /** After {@link #seek}: the bytes that the key has in common with the previous entry, and with this one. */
         int sharedWithPrevious;
+
         int sharedWithSought;
 
         Reader(byte[] bytes) {
@@ -280,7 +282,8 @@ public final class OrderedMap {
                         same++;
                     }
                     sharedWithSought = shared + same;
-                    if (same == most ? sharedWithSought == key.length
+                    if (same == most
+                            ? sharedWithSought == key.length
                             : (bytes[restAt + same] & 0xff) > (key[sharedWithSought] & 0xff)) {
                         return same == rest;
                     }

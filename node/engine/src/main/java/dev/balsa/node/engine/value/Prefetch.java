@@ -20,6 +20,7 @@ public final class Prefetch {
 
     /** The result of the latest step for each key, so that the compiler cannot eliminate the reads. */
     private final long[] found = new long[AT_ONCE];
+
     private final long[] ends = new long[AT_ONCE];
     private final long[] words = new long[AT_ONCE];
     private final long[] hashes = new long[AT_ONCE];

@@ -25,8 +25,9 @@ public final class Score {
      */
     public static double parse(byte[] text, int offset, int length) {
         double value = read(text, offset, offset + length);
-        boolean outOfRange = Double.isInfinite(value) ? !isWord(text, offset, length) : value == 0
-                && hasOtherDigitThanZero(text, offset, offset + length);
+        boolean outOfRange = Double.isInfinite(value)
+                ? !isWord(text, offset, length)
+                : value == 0 && hasOtherDigitThanZero(text, offset, offset + length);
         return outOfRange ? Double.NaN : value;
     }
 

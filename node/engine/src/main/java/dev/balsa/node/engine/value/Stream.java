@@ -210,7 +210,8 @@ public final class Stream extends LargeValue {
     }
 
     public IdempotentProducers producersForWrite() {
-        IdempotentProducers own = producers == null ? new IdempotentProducers(space)
+        IdempotentProducers own = producers == null
+                ? new IdempotentProducers(space)
                 : space.mustCopy(producers.epoch) ? producers.copy() : producers;
         producers = own;
         return own;
@@ -220,8 +221,10 @@ public final class Stream extends LargeValue {
     public void configureProducers(int seconds, int ids) {
         IdempotentProducers own = producersForWrite();
         own.configure(seconds, ids);
-        if (seconds == IdempotentProducers.DEFAULT_SECONDS && ids == IdempotentProducers.DEFAULT_IDS
-                && own.added() == 0 && own.duplicates() == 0) {
+        if (seconds == IdempotentProducers.DEFAULT_SECONDS
+                && ids == IdempotentProducers.DEFAULT_IDS
+                && own.added() == 0
+                && own.duplicates() == 0) {
             producers = null;
         }
     }
@@ -410,9 +413,12 @@ public final class Stream extends LargeValue {
     public void trimmable(Trim trim, Predicate<StreamId> keeps, List<StreamId> ids) {
         StreamCursor cursor = range(StreamId.ZERO, StreamId.MAX, false);
         long node = IdMap.NONE;
-        while (cursor.next() && (trim.byLength() ? length - ids.size() > trim.maxLength()
-                : cursor.id().compareTo(trim.minId()) < 0)) {
-            if (cursor.node() != node && trim.limit() != 0
+        while (cursor.next()
+                && (trim.byLength()
+                        ? length - ids.size() > trim.maxLength()
+                        : cursor.id().compareTo(trim.minId()) < 0)) {
+            if (cursor.node() != node
+                    && trim.limit() != 0
                     && ids.size() + nodes.entries(cursor.node()) > trim.limit()) {
                 break;
             }
@@ -443,7 +449,12 @@ public final class Stream extends LargeValue {
         while (cursor.next()) {
             boolean stop = trim.byLength()
                     ? length - removed <= trim.maxLength()
-                    : IdMap.compare(cursor.ms(), cursor.seq(), trim.minId().ms(), trim.minId().seq()) >= 0;
+                    : IdMap.compare(
+                                    cursor.ms(),
+                                    cursor.seq(),
+                                    trim.minId().ms(),
+                                    trim.minId().seq())
+                            >= 0;
             if (stop || cursor.node() != place) {
                 break;
             }

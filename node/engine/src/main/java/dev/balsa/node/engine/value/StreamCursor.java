@@ -83,9 +83,10 @@ public final class StreamCursor {
     private boolean isWithinRange(long place) {
         IdMap map = nodes.map();
         long bound = backwards || place == IdMap.NONE ? place : map.next(place);
-        return bound != IdMap.NONE && (backwards
-                ? IdMap.compare(map.ms(bound), map.seq(bound), start.ms(), start.seq()) >= 0
-                : IdMap.compare(map.ms(bound), map.seq(bound), end.ms(), end.seq()) <= 0);
+        return bound != IdMap.NONE
+                && (backwards
+                        ? IdMap.compare(map.ms(bound), map.seq(bound), start.ms(), start.seq()) >= 0
+                        : IdMap.compare(map.ms(bound), map.seq(bound), end.ms(), end.seq()) <= 0);
     }
 
     private long following(long place) {

@@ -47,6 +47,7 @@ public final class StreamGroup {
 
     /** The number of pending entries without a consumer, and the total number of releases. */
     private long releasedCount;
+
     private long releases;
 
     StreamGroup(ValueSpace space, byte[] name, StreamId last, long entriesRead) {
@@ -54,8 +55,14 @@ public final class StreamGroup {
     }
 
     private StreamGroup(
-            ValueSpace space, byte[] name, StreamId last, long entriesRead, IdMap pending,
-            @Nullable StreamConsumer[] byNumber, int[] order, int size) {
+            ValueSpace space,
+            byte[] name,
+            StreamId last,
+            long entriesRead,
+            IdMap pending,
+            @Nullable StreamConsumer[] byNumber,
+            int[] order,
+            int size) {
         epoch = space.epoch();
         this.space = space;
         this.name = name;
@@ -68,8 +75,8 @@ public final class StreamGroup {
     }
 
     StreamGroup fork(ValueSpace to) {
-        return withReleases(new StreamGroup(
-                to, name, last, entriesRead, pending.fork(to), byNumber.clone(), order.clone(), size));
+        return withReleases(
+                new StreamGroup(to, name, last, entriesRead, pending.fork(to), byNumber.clone(), order.clone(), size));
     }
 
     private StreamGroup withReleases(StreamGroup twin) {
@@ -227,7 +234,9 @@ public final class StreamGroup {
 
     /** Returns the name of the consumer that has a pending entry; it is empty if the entry is released. */
     public byte[] ownerName(long place) {
-        return isReleased(place) ? new byte[0] : consumerAt((int) pending.get(place, CONSUMER)).name();
+        return isReleased(place)
+                ? new byte[0]
+                : consumerAt((int) pending.get(place, CONSUMER)).name();
     }
 
     /** True if a pending entry belongs to no consumer, so that any consumer may claim it immediately. */
@@ -250,10 +259,12 @@ public final class StreamGroup {
      */
     public List<StreamId> idleSince(long millis, long limit, Predicate<StreamId> wanted) {
         record Idle(long rank, StreamId id) {}
-        TreeSet<Idle> oldest = new TreeSet<>(Comparator.comparingLong(Idle::rank).thenComparing(Idle::id));
+        TreeSet<Idle> oldest =
+                new TreeSet<>(Comparator.comparingLong(Idle::rank).thenComparing(Idle::id));
         for (long place = pending.first(); place != IdMap.NONE; place = pending.next(place)) {
             long rank = pending.get(place, DELIVERED_AT) + (isReleased(place) ? Long.MIN_VALUE : 0);
-            if ((isReleased(place) || rank <= millis) && (oldest.size() < limit || rank < oldest.last().rank())) {
+            if ((isReleased(place) || rank <= millis)
+                    && (oldest.size() < limit || rank < oldest.last().rank())) {
                 StreamId id = new StreamId(pending.ms(place), pending.seq(place));
                 if (wanted.test(id) && oldest.add(new Idle(rank, id)) && oldest.size() > limit) {
                     oldest.pollLast();

@@ -118,8 +118,11 @@ final class StreamNodes {
 
     private static long entryBytes(long ms, long seq, StreamFields fields, boolean same) {
         int count = fields.count();
-        long bytes = (long) Listpack.numberBytes(0) + Listpack.numberBytes(ms) + Listpack.numberBytes(seq)
-                + Listpack.numberBytes(pieces(count, same)) + (same ? 0 : Listpack.numberBytes(count));
+        long bytes = (long) Listpack.numberBytes(0)
+                + Listpack.numberBytes(ms)
+                + Listpack.numberBytes(seq)
+                + Listpack.numberBytes(pieces(count, same))
+                + (same ? 0 : Listpack.numberBytes(count));
         for (int i = same ? 1 : 0; i < 2 * count; i += same ? 2 : 1) {
             bytes += Listpack.entryBytes(fields.array(), fields.offset(i), fields.length(i));
         }

@@ -14,6 +14,7 @@ public final class TableCursor {
     private final long to;
     /** The lowest hash beyond the current leaf. */
     private long nextLeaf;
+
     private long entry;
     private long leafEnd;
     private long hash;

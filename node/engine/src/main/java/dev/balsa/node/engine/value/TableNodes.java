@@ -30,6 +30,7 @@ final class TableNodes {
     private static final int ARRAY_MAX = 8;
     /** Few linear searches among random hashes are longer. */
     private static final int PROBES_MAX = 16;
+
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 

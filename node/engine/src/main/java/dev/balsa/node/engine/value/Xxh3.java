@@ -109,9 +109,7 @@ public final class Xxh3 {
     }
 
     private static long longer(MemorySegment m, long at, int length) {
-        long[] sums = {
-            PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1
-        };
+        long[] sums = {PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1};
         long block = at;
         for (int left = length; left > BLOCK_BYTES; left -= BLOCK_BYTES, block += BLOCK_BYTES) {
             for (int i = 0; i < BLOCK_STRIPES; i++) {

@@ -30,9 +30,13 @@ class SlabsTest {
         for (int size = 1; size <= SizeClasses.LARGEST_BYTES; size++) {
             int sizeClass = SizeClasses.classFor(size);
             int bytes = SizeClasses.bytes(sizeClass);
-            assertThat(bytes).isGreaterThanOrEqualTo(size).isLessThanOrEqualTo(Math.max((size + 7) & ~7, size + size / 8));
+            assertThat(bytes)
+                    .isGreaterThanOrEqualTo(size)
+                    .isLessThanOrEqualTo(Math.max((size + 7) & ~7, size + size / 8));
             assertThat(bytes % 8).isZero();
-            assertThat(sizeClass == 1 || SizeClasses.bytes(sizeClass - 1) < size).as("smallest for " + size).isTrue();
+            assertThat(sizeClass == 1 || SizeClasses.bytes(sizeClass - 1) < size)
+                    .as("smallest for " + size)
+                    .isTrue();
         }
         assertThat(SizeClasses.classFor(SizeClasses.LARGEST_BYTES)).isEqualTo(SizeClasses.COUNT);
     }
@@ -53,7 +57,9 @@ class SlabsTest {
                     byte pattern = (byte) random.nextInt(256);
                     long ref = slabs.allocate(bytes);
                     sinceSeal.add(ref);
-                    assertThat(slabs.capacity(ref)).isEqualTo(Slabs.capacityFor(bytes)).isGreaterThanOrEqualTo(bytes);
+                    assertThat(slabs.capacity(ref))
+                            .isEqualTo(Slabs.capacityFor(bytes))
+                            .isGreaterThanOrEqualTo(bytes);
                     slabs.memory().asSlice(Slabs.offset(ref), bytes).fill(pattern);
                     expected += slabs.capacity(ref);
                     blobs.add(new Blob(ref, bytes, pattern));
@@ -77,7 +83,8 @@ class SlabsTest {
                     } else {
                         slabs.seal();
                         sinceSeal.clear();
-                        blobs.forEach(blob -> assertThat(slabs.isFresh(blob.ref)).isFalse());
+                        blobs.forEach(
+                                blob -> assertThat(slabs.isFresh(blob.ref)).isFalse());
                     }
                     sealed = !sealed;
                 }
@@ -96,7 +103,9 @@ class SlabsTest {
         long seed = Seed.of(SlabsTest.class);
         Random random = new Random(seed);
         try (Slabs slabs = new Slabs(1L << 30, false)) {
-            long[] blobs = IntStream.range(0, 100_000).mapToLong(_ -> slabs.allocate(88)).toArray();
+            long[] blobs = IntStream.range(0, 100_000)
+                    .mapToLong(_ -> slabs.allocate(88))
+                    .toArray();
             long live = slabs.usedBytes();
             for (int snapshot = 0; snapshot < 30; snapshot++) {
                 List<Long> old = new ArrayList<>();
@@ -184,8 +193,10 @@ class SlabsTest {
     private static void checkPattern(Slabs slabs, Blob blob) {
         long at = Slabs.offset(blob.ref);
         assertThat(slabs.memory().get(ValueLayout.JAVA_BYTE, at)).isEqualTo(blob.pattern);
-        assertThat(slabs.memory().get(ValueLayout.JAVA_BYTE, at + blob.bytes / 2)).isEqualTo(blob.pattern);
-        assertThat(slabs.memory().get(ValueLayout.JAVA_BYTE, at + blob.bytes - 1)).isEqualTo(blob.pattern);
+        assertThat(slabs.memory().get(ValueLayout.JAVA_BYTE, at + blob.bytes / 2))
+                .isEqualTo(blob.pattern);
+        assertThat(slabs.memory().get(ValueLayout.JAVA_BYTE, at + blob.bytes - 1))
+                .isEqualTo(blob.pattern);
     }
 
     private static int size(Random random) {

@@ -53,10 +53,10 @@ class ForeignFileTest {
         try (Keyspace keyspace = load(file)) {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
         }
-        assertThat(repaired).hasSize(8)
-                .allMatch(line -> line.matches("key 'nothing \\d+' is empty and was skipped"));
+        assertThat(repaired).hasSize(8).allMatch(line -> line.matches("key 'nothing \\d+' is empty and was skipped"));
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
-            assertThatThrownBy(() -> RdbReader.load(file, keyspace, new Recorded())).isInstanceOf(RdbException.class);
+            assertThatThrownBy(() -> RdbReader.load(file, keyspace, new Recorded()))
+                    .isInstanceOf(RdbException.class);
         }
     }
 
@@ -79,8 +79,10 @@ class ForeignFileTest {
             }
             string(out, "key");
         });
-        assertThatThrownBy(() -> load(keys)).hasMessageContaining("7 keys hold data of a module")
-                .hasMessageContaining("'document 0' (").hasMessageContaining("and 2 more")
+        assertThatThrownBy(() -> load(keys))
+                .hasMessageContaining("7 keys hold data of a module")
+                .hasMessageContaining("'document 0' (")
+                .hasMessageContaining("and 2 more")
                 .hasMessageContaining("delete these");
     }
 
@@ -106,9 +108,11 @@ class ForeignFileTest {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
         }
         assertThatThrownBy(() -> load(file("REDIS0099", out -> {
-            out.writeByte(40);
-            out.writeString("novel");
-        }))).hasMessageContaining("'novel'").hasMessageContaining("type 40");
+                    out.writeByte(40);
+                    out.writeString("novel");
+                })))
+                .hasMessageContaining("'novel'")
+                .hasMessageContaining("type 40");
     }
 
     @Test
@@ -147,13 +151,14 @@ class ForeignFileTest {
             assertThat(List.of("29", "30", "31", "32"))
                     .allSatisfy(key -> assertThat(dump(keyspace, key)).isEqualTo(dump(keyspace, "4")));
         }
-        Map.of("9xy", "a template that is not defined", "7x", "1 values for 2 fields").forEach((values, problem) ->
-                assertThatThrownBy(() -> load(file("REDIS0015", out -> {
-                    hashes.write(out);
-                    out.writeByte(30);
-                    out.writeString("damaged");
-                    listpack(out, values);
-                }))).hasMessageContaining(problem));
+        Map.of("9xy", "a template that is not defined", "7x", "1 values for 2 fields")
+                .forEach((values, problem) -> assertThatThrownBy(() -> load(file("REDIS0015", out -> {
+                            hashes.write(out);
+                            out.writeByte(30);
+                            out.writeString("damaged");
+                            listpack(out, values);
+                        })))
+                        .hasMessageContaining(problem));
     }
 
     @Test
@@ -192,8 +197,11 @@ class ForeignFileTest {
     private static void listpack(RdbOutput out, String entries) throws IOException {
         ByteBuffer pack = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
         pack.putInt(0).putShort((short) entries.length());
-        entries.chars().forEach(c -> pack.put(Character.isDigit(c) ? new byte[] {(byte) (c - '0'), 1}
-                : new byte[] {(byte) 0x81, (byte) c, 2}));
+        entries.chars()
+                .forEach(c -> pack.put(
+                        Character.isDigit(c)
+                                ? new byte[] {(byte) (c - '0'), 1}
+                                : new byte[] {(byte) 0x81, (byte) c, 2}));
         pack.put((byte) 0xff).putInt(0, pack.position());
         out.writeString(pack.array(), pack.position());
     }

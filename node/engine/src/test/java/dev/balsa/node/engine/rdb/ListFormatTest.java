@@ -50,7 +50,10 @@ class ListFormatTest {
             }
             RdbReader.load(file, loaded, new RdbTest.Fields());
             assertThat(RdbTest.digest(loaded)).isEqualTo(before);
-            assertThat(encodings(loaded)).isEqualTo(encodings(saved)).contains("quicklist").contains("listpack");
+            assertThat(encodings(loaded))
+                    .isEqualTo(encodings(saved))
+                    .contains("quicklist")
+                    .contains("listpack");
             for (int i = 0; i < 20_000; i++) {
                 long seed = random.nextLong();
                 change(saved, seed);
@@ -79,7 +82,9 @@ class ListFormatTest {
             several.writeLength(2);
             several.writeString(HexFormat.of().parseHex(ziplist), ziplist.length() / 2);
             several.writeString(HexFormat.of().parseHex(ziplist), ziplist.length() / 2);
-            assertThat(read(keyspace, ListFormat.TYPE_QUICKLIST, several)).hasSize(6).endsWith("Hello World");
+            assertThat(read(keyspace, ListFormat.TYPE_QUICKLIST, several))
+                    .hasSize(6)
+                    .endsWith("Hello World");
 
             RdbOutput plain = new RdbOutput(100);
             plain.writeLength(2);
@@ -175,7 +180,8 @@ class ListFormatTest {
         for (int i = 0; i < KEYS; i++) {
             byte[] key = RdbTest.bytes("k" + i);
             long ref = keyspace.database(0).find(key, 0, key.length);
-            all.append(ref == Keyspace.MISSING ? "none" : keyspace.database(0).encoding(ref)).append(' ');
+            all.append(ref == Keyspace.MISSING ? "none" : keyspace.database(0).encoding(ref))
+                    .append(' ');
         }
         return all.toString();
     }
@@ -201,9 +207,10 @@ class ListFormatTest {
         Database db = keyspace.database(0);
         byte[] key = RdbTest.bytes("k" + random.nextInt(KEYS));
         Lists list = new Lists(keyspace).open(db, key, 0, key.length, db.find(key, 0, key.length));
-        byte[] value = RdbTest.bytes(random.nextBoolean()
-                ? Integer.toString(random.nextInt(30))
-                : "w".repeat(random.nextInt(random.nextInt(30) == 0 ? 9_000 : 300)));
+        byte[] value = RdbTest.bytes(
+                random.nextBoolean()
+                        ? Integer.toString(random.nextInt(30))
+                        : "w".repeat(random.nextInt(random.nextInt(30) == 0 ? 9_000 : 300)));
         long size = list.size();
         int kind = size == 0 ? 0 : random.nextInt(12);
         switch (kind) {

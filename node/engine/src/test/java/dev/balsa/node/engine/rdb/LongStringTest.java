@@ -57,8 +57,10 @@ class LongStringTest {
                     .isEqualTo(DumpPayload.Restored.DONE);
 
             long ref = db.find(key, 0, 1);
-            assertThat(db.segment().asSlice(db.valueOffset(ref), db.valueLength(ref))
-                    .mismatch(MemorySegment.ofArray(plain))).isEqualTo(-1);
+            assertThat(db.segment()
+                            .asSlice(db.valueOffset(ref), db.valueLength(ref))
+                            .mismatch(MemorySegment.ofArray(plain)))
+                    .isEqualTo(-1);
         }
     }
 

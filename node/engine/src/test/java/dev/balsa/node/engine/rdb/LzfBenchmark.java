@@ -30,7 +30,8 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 @Measurement(iterations = 5, time = 1)
 @Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC")
 public class LzfBenchmark {
-    private static final String[] WORDS = "leader follower term log entry index vote snapshot commit apply".split(" ", -1);
+    private static final String[] WORDS =
+            "leader follower term log entry index vote snapshot commit apply".split(" ", -1);
 
     @Param({"100", "10000", "1000000"})
     private int bytes;
@@ -51,7 +52,9 @@ public class LzfBenchmark {
         Random random = new Random(1);
         StringBuilder words = new StringBuilder();
         while (words.length() < bytes) {
-            words.append(WORDS[random.nextInt(WORDS.length)]).append(random.nextInt(100)).append(' ');
+            words.append(WORDS[random.nextInt(WORDS.length)])
+                    .append(random.nextInt(100))
+                    .append(' ');
         }
         text = words.substring(0, bytes).getBytes(US_ASCII);
         packed = new byte[bytes];

@@ -47,8 +47,8 @@ class RdbTest {
                     Keyspace loaded = keyspace()) {
                 SequencedMap<String, byte[]> fields = new LinkedHashMap<>();
                 fields.put("balsa-index", new byte[] {0, -1, 10, 13});
-                RdbSaveOptions options = RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes())
-                        .withFields(AuxFields.of(fields));
+                RdbSaveOptions options =
+                        RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes()).withFields(AuxFields.of(fields));
                 DataDigest digest = digest(keyspace);
                 Path file = save(keyspace, compress ? options.withCompression() : options);
                 Fields heard = new Fields();
@@ -56,9 +56,12 @@ class RdbTest {
 
                 assertThat(keys).isEqualTo(digest.keys());
                 assertThat(digest(loaded)).isEqualTo(digest);
-                assertThat(loaded.database(3).sizeWithExpiry()).isEqualTo(keyspace.database(3).sizeWithExpiry());
+                assertThat(loaded.database(3).sizeWithExpiry())
+                        .isEqualTo(keyspace.database(3).sizeWithExpiry());
                 assertThat(heard.fields.get("balsa-index")).isEqualTo(new byte[] {0, -1, 10, 13});
-                assertThat(heard.fields.get("ctime")).asString(StandardCharsets.US_ASCII).isEqualTo("1700000000");
+                assertThat(heard.fields.get("ctime"))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("1700000000");
             }
         }
     }
@@ -176,7 +179,8 @@ class RdbTest {
         out.writeByte(RdbFormat.OPCODE_EOF);
         out.writeChecksum();
         try (Keyspace keyspace = keyspace()) {
-            assertThat(RdbReader.load(write(out.toByteArray()), keyspace, new Fields())).isEqualTo(1);
+            assertThat(RdbReader.load(write(out.toByteArray()), keyspace, new Fields()))
+                    .isEqualTo(1);
             long ref = keyspace.database(2).find(bytes("key"), 0, 3);
             assertThat(keyspace.database(2).expireAtMillis(ref)).isEqualTo(0x7000_0000L * 1000);
         }
@@ -235,8 +239,8 @@ class RdbTest {
     void a_dumped_value_restores_and_a_damaged_payload_changes_nothing() {
         try (Keyspace keyspace = keyspace()) {
             Database database = keyspace.database(0);
-            for (String value : new String[] {"", "12", "-40000", "70000", "12345678901", "hello",
-                    "x".repeat(70_000)}) {
+            for (String value :
+                    new String[] {"", "12", "-40000", "70000", "12345678901", "hello", "x".repeat(70_000)}) {
                 byte[] v = bytes(value);
                 database.setString(bytes("a"), 0, 1, v, 0, v.length, 0);
                 byte[] payload = DumpPayload.dump(database, database.find(bytes("a"), 0, 1));
@@ -273,14 +277,13 @@ class RdbTest {
         Random random = new Random(seed);
         for (int i = 0; i < keys; i++) {
             byte[] key = bytes("key:" + i + "x".repeat(random.nextInt(100) == 0 ? 300 : 0));
-            String text =
-                    switch (random.nextInt(6)) {
-                        case 0 -> Integer.toString(random.nextInt() >> random.nextInt(32));
-                        case 1 -> Long.toString(random.nextLong());
-                        case 2 -> "ab".repeat(random.nextInt(3_000));
-                        case 3 -> "";
-                        default -> Long.toHexString(random.nextLong()).repeat(1 + random.nextInt(10));
-                    };
+            String text = switch (random.nextInt(6)) {
+                case 0 -> Integer.toString(random.nextInt() >> random.nextInt(32));
+                case 1 -> Long.toString(random.nextLong());
+                case 2 -> "ab".repeat(random.nextInt(3_000));
+                case 3 -> "";
+                default -> Long.toHexString(random.nextLong()).repeat(1 + random.nextInt(10));
+            };
             byte[] value = bytes(text);
             long deadline = random.nextInt(4) == 0 ? NOW + 1 + random.nextInt(1 << 30) : 0;
             keyspace.database(random.nextInt(4)).setString(key, 0, key.length, value, 0, value.length, deadline);

@@ -62,7 +62,8 @@ class RedisInteropTest {
                 RdbReader.load(first.resolve("dump.rdb"), keyspace, new RdbTest.Fields());
                 RdbSaveOptions options = RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes());
                 try (Snapshot snapshot = keyspace.snapshot()) {
-                    RdbWriter.save(snapshot, second.resolve("dump.rdb"), compressed ? options.withCompression() : options);
+                    RdbWriter.save(
+                            snapshot, second.resolve("dump.rdb"), compressed ? options.withCompression() : options);
                 }
                 assertThat(keyspace.database(2).sizeWithExpiry()).isPositive();
             }
@@ -82,9 +83,10 @@ class RedisInteropTest {
             Database database = keyspace.database(0);
             for (int i = 0; i < 5_000; i++) {
                 byte[] key = RdbTest.bytes("k" + i);
-                byte[] value = RdbTest.bytes(random.nextBoolean()
-                        ? Long.toString(random.nextLong() >> random.nextInt(64))
-                        : Long.toHexString(random.nextLong()) + "/".repeat(random.nextInt(300)));
+                byte[] value = RdbTest.bytes(
+                        random.nextBoolean()
+                                ? Long.toString(random.nextLong() >> random.nextInt(64))
+                                : Long.toHexString(random.nextLong()) + "/".repeat(random.nextInt(300)));
                 database.setString(key, 0, key.length, value, 0, value.length, i % 7 == 0 ? 4_000_000_000_000L + i : 0);
             }
             try (Snapshot snapshot = keyspace.snapshot()) {
@@ -114,7 +116,8 @@ class RedisInteropTest {
 
     private void check(Path file) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), file.toString())
-                .redirectErrorStream(true).start();
+                .redirectErrorStream(true)
+                .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(said).contains("RDB looks OK");
@@ -154,7 +157,9 @@ class RedisInteropTest {
         RedisServer server = RedisServer.start(in, "--rdbcompression", compression);
         started.add(server);
         Redis redis = new Redis(RawClient.connect(server.port()));
-        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !redis.client.call("PING").startsWith("-LOADING"));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> !redis.client.call("PING").startsWith("-LOADING"));
         return redis;
     }
 

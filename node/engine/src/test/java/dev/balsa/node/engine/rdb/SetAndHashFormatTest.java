@@ -42,18 +42,21 @@ class SetAndHashFormatTest {
                 .isEqualTo("set listpack [1, a, b]");
         // A zipmap of Redis 2.4: a=1, and b=22 with two spare bytes.
         assertThat(restored("09" + "0f" + "02" + "01" + "61" + "01" + "00" + "31" + "01" + "62" + "02" + "02" + "3232"
-                + "0000" + "ff")).isEqualTo("hash listpack [a=1, b=22]");
+                        + "0000" + "ff"))
+                .isEqualTo("hash listpack [a=1, b=22]");
         // A ziplist of Redis 6: a=1.
         assertThat(restored("0d" + "10" + "10000000" + "0d000000" + "0200" + "00" + "01" + "61" + "03" + "f2" + "ff"))
                 .isEqualTo("hash listpack [a=1]");
         // Fields with TTLs as Redis 7.4 dumps them: as a listpack and as a hash table.
         assertThat(restored("19" + "8813000000000000" + "17" + "17000000" + "0600" + "816102" + "0101" + "f1881303"
-                + "816202" + "0201" + "0001" + "ff")).isEqualTo("hash listpackex [a=1@5000, b=2@0]");
+                        + "816202" + "0201" + "0001" + "ff"))
+                .isEqualTo("hash listpackex [a=1@5000, b=2@0]");
         assertThat(restored("18" + "8813000000000000" + "02" + "00" + "0162" + "c002" + "01" + "0161" + "c001"))
                 .isEqualTo("hash hashtable [a=1@5000, b=2@0]");
         // The same two in the format of the 7.4 release candidates, which lacks the earliest expiry time.
-        assertThat(restored("17" + "17" + "17000000" + "0600" + "816102" + "0101" + "f1881303"
-                + "816202" + "0201" + "0001" + "ff")).isEqualTo("hash listpackex [a=1@5000, b=2@0]");
+        assertThat(restored("17" + "17" + "17000000" + "0600" + "816102" + "0101" + "f1881303" + "816202" + "0201"
+                        + "0001" + "ff"))
+                .isEqualTo("hash listpackex [a=1@5000, b=2@0]");
         assertThat(restored("16" + "02" + "00" + "0162" + "c002" + "5388" + "0161" + "c001"))
                 .isEqualTo("hash hashtable [a=1@5000, b=2@0]");
     }

@@ -85,13 +85,7 @@ class SortedSetFormatTest {
 
     @Test
     void scores_as_text_of_the_oldest_files_are_read() {
-        byte[] value = {
-            3, 4,
-            1, 'a', 3, '1', '.', '5',
-            1, 'b', (byte) 254,
-            1, 'c', (byte) 255,
-            1, 'd', 2, '-', '7'
-        };
+        byte[] value = {3, 4, 1, 'a', 3, '1', '.', '5', 1, 'b', (byte) 254, 1, 'c', (byte) 255, 1, 'd', 2, '-', '7'};
         assertThat(restore("k", payload(value))).isEqualTo(DumpPayload.Restored.DONE);
         open("k");
         assertThat(shown()).isEqualTo("c -Infinity, d -7.0, a 1.5, b Infinity, ");
@@ -137,7 +131,9 @@ class SortedSetFormatTest {
                     while (keyspace.reclaim(1_000)) {}
                 } else {
                     assertThat(restored).isEqualTo(DumpPayload.Restored.BAD_FORMAT);
-                    assertThat(keyspace.usedBytes()).as("seed %d, change %d", seed, i).isEqualTo(used);
+                    assertThat(keyspace.usedBytes())
+                            .as("seed %d, change %d", seed, i)
+                            .isEqualTo(used);
                     if (before != null) {
                         assertThat(RdbTest.digest(keyspace)).isEqualTo(before);
                     }
@@ -153,9 +149,7 @@ class SortedSetFormatTest {
         fill("k", 5);
         byte[] payload = dump("k");
         assertThat(restore("k2", payload)).isEqualTo(DumpPayload.Restored.DONE);
-        byte[] falling = {
-            17, 17, 17, 0, 0, 0, 4, 0, (byte) 0x81, 'a', 2, 5, 1, (byte) 0x81, 'b', 2, 4, 1, (byte) 0xff
-        };
+        byte[] falling = {17, 17, 17, 0, 0, 0, 4, 0, (byte) 0x81, 'a', 2, 5, 1, (byte) 0x81, 'b', 2, 4, 1, (byte) 0xff};
         assertThat(restore("k3", payload(falling))).isEqualTo(DumpPayload.Restored.BAD_FORMAT);
         falling[16] = 6;
         assertThat(restore("k3", payload(falling))).isEqualTo(DumpPayload.Restored.DONE);
@@ -220,8 +214,10 @@ class SortedSetFormatTest {
         ScoredMembers members = members();
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < members.count(); i++) {
-            text.append(new String(members.bytes(), members.offset(i), members.length(i),
-                    StandardCharsets.ISO_8859_1)).append(' ').append(members.score(i)).append(", ");
+            text.append(new String(members.bytes(), members.offset(i), members.length(i), StandardCharsets.ISO_8859_1))
+                    .append(' ')
+                    .append(members.score(i))
+                    .append(", ");
         }
         return text.toString();
     }

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.Test;
 class StreamFuzzTest {
     private static final byte[] KEY = RdbTest.bytes("s");
     private static final byte[] TO = RdbTest.bytes("t");
-    private static final EncodingLimits LIMITS =
-            new EncodingLimits(128, 64, 512, 128, 64, 128, 64, -2, 4096, 3, 3000);
+    private static final EncodingLimits LIMITS = new EncodingLimits(128, 64, 512, 128, 64, 128, 64, -2, 4096, 3, 3000);
 
     @Test
     void every_flipped_byte_and_every_cut_is_refused_or_gives_a_whole_stream() {
@@ -48,7 +47,9 @@ class StreamFuzzTest {
                 byte[] cut = Arrays.copyOf(payload, length + 10);
                 cut[length] = payload[body];
                 cut[length + 1] = payload[body + 1];
-                assertThat(restore(keyspace, seal(cut), before)).as("cut at " + length).isFalse();
+                assertThat(restore(keyspace, seal(cut), before))
+                        .as("cut at " + length)
+                        .isFalse();
             }
             assertThat(refused).isGreaterThan(body);
             assertThat(restore(keyspace, payload, before)).isTrue();
@@ -110,7 +111,9 @@ class StreamFuzzTest {
 
     private static void fill(Stream stream) {
         for (int i = 1; i <= 8; i++) {
-            stream.add(new StreamId(1000 + i, i % 3), new Fields("name", "v" + i, i % 4 == 0 ? "other" : "n", "" + i),
+            stream.add(
+                    new StreamId(1000 + i, i % 3),
+                    new Fields("name", "v" + i, i % 4 == 0 ? "other" : "n", "" + i),
                     LIMITS);
         }
         stream.delete(new StreamId(1002, 2));

@@ -161,7 +161,8 @@ class CountedTreeTest {
         for (int i = 0; i < 1_000; i++) {
             String name = name(400);
             byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
-            long below = names.stream().filter(other -> other.compareTo(name) < 0).count();
+            long below =
+                    names.stream().filter(other -> other.compareTo(name) < 0).count();
             assertThat(set.tree().countBelow(bytes, 0, bytes.length, false)).isEqualTo((int) below);
             assertThat(set.tree().bisectRanks(bytes, 0, bytes.length, false)).isEqualTo((int) below);
             assertThat(set.tree().countBelow(bytes, 0, bytes.length, true))
@@ -248,10 +249,10 @@ class CountedTreeTest {
         }
         for (int i = 0; i < 50; i++) {
             double bound = random.nextBoolean() ? random.nextInt(22) - 1 : random.nextGaussian() * 1e9;
-            assertThat(tree.countBelow(bound, false)).as(at)
-                    .isEqualTo((int) expected.stream().filter(scored -> scored.score < bound).count());
-            assertThat(tree.countBelow(bound, true)).as(at)
-                    .isEqualTo((int) expected.stream().filter(scored -> scored.score <= bound).count());
+            assertThat(tree.countBelow(bound, false)).as(at).isEqualTo((int)
+                    expected.stream().filter(scored -> scored.score < bound).count());
+            assertThat(tree.countBelow(bound, true)).as(at).isEqualTo((int)
+                    expected.stream().filter(scored -> scored.score <= bound).count());
         }
     }
 }

@@ -25,7 +25,9 @@ class ElementsTest {
             long a = elements.create(space, first, 0, first.length, 0);
             long b = elements.create(space, second, 0, second.length, 8);
             int expected = Integer.signum(Arrays.compareUnsigned(first, second));
-            assertThat(Integer.signum(elements.compare(a, b))).as("seed %d", seed).isEqualTo(expected);
+            assertThat(Integer.signum(elements.compare(a, b)))
+                    .as("seed %d", seed)
+                    .isEqualTo(expected);
             assertThat(Integer.signum(elements.compareName(ValueSpace.offset(a), second, 0, second.length)))
                     .as("seed %d", seed)
                     .isEqualTo(expected);

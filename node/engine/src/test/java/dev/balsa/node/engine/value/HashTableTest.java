@@ -110,7 +110,9 @@ class HashTableTest {
         }
         // Chi-square with 2,999 degrees of freedom: mean 2,999, standard deviation 77. The bound is six standard
         // deviations.
-        double chi = Arrays.stream(picked).mapToDouble(n -> (n - 200.0) * (n - 200.0) / 200.0).sum();
+        double chi = Arrays.stream(picked)
+                .mapToDouble(n -> (n - 200.0) * (n - 200.0) / 200.0)
+                .sum();
         assertThat(chi).isLessThan(3_000 + 6 * 78);
     }
 

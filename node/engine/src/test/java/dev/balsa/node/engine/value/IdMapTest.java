@@ -77,8 +77,12 @@ class IdMapTest {
     private void poll(Random random, IdMap map, NavigableMap<StreamId, Long> model) {
         for (int i = 0; i < 100; i++) {
             StreamId id = id(random);
-            assertThat(shown(map, map.floor(id.ms(), id.seq()))).as("seed %d", seed).isEqualTo(model.floorKey(id));
-            assertThat(shown(map, map.ceiling(id.ms(), id.seq()))).as("seed %d", seed).isEqualTo(model.ceilingKey(id));
+            assertThat(shown(map, map.floor(id.ms(), id.seq())))
+                    .as("seed %d", seed)
+                    .isEqualTo(model.floorKey(id));
+            assertThat(shown(map, map.ceiling(id.ms(), id.seq())))
+                    .as("seed %d", seed)
+                    .isEqualTo(model.ceilingKey(id));
         }
         long last = map.last();
         for (StreamId id : model.descendingKeySet()) {

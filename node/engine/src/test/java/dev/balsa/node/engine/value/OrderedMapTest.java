@@ -44,14 +44,17 @@ class OrderedMapTest {
                 byte[] key = key();
                 assertThat(map.get(key)).as("seed %d", seed).isEqualTo(model.getOrDefault(key, OrderedMap.ABSENT));
                 OrderedMap.Cursor cursor = map.from(key);
-                model.tailMap(key).keySet().stream().limit(3).forEach(
-                        next -> assertThat(cursor.next() && cursor.compareTo(next) == 0).as("seed %d", seed).isTrue());
+                model.tailMap(key).keySet().stream()
+                        .limit(3)
+                        .forEach(next -> assertThat(cursor.next() && cursor.compareTo(next) == 0)
+                                .as("seed %d", seed)
+                                .isTrue());
                 if (step < 25_000 && random.nextInt(4) > 0) {
                     model.put(key, random.nextInt(Integer.MAX_VALUE) >> random.nextInt(31));
                     map.put(key, model.getOrDefault(key, 0));
                 } else {
-                    byte[] removed = Objects.requireNonNullElse(model.ceilingKey(key), model.isEmpty() ? key
-                            : model.firstKey());
+                    byte[] removed =
+                            Objects.requireNonNullElse(model.ceilingKey(key), model.isEmpty() ? key : model.firstKey());
                     model.remove(removed);
                     map.remove(removed);
                 }

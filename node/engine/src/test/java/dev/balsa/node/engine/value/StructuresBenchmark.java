@@ -37,9 +37,14 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
-@Fork(value = 1, jvmArgsAppend = {
-    "-XX:+UseCompactObjectHeaders", "-XX:+UseSerialGC", "-Xmx1g", "--enable-native-access=ALL-UNNAMED"
-})
+@Fork(
+        value = 1,
+        jvmArgsAppend = {
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+UseSerialGC",
+            "-Xmx1g",
+            "--enable-native-access=ALL-UNNAMED"
+        })
 public class StructuresBenchmark {
     private static final int PACKED = 64;
     private static final int LIST_LIMIT = -2;
@@ -90,7 +95,10 @@ public class StructuresBenchmark {
             stream.add(new StreamId(1 + i, 0), new Pair(names[i]), EncodingLimits.DEFAULT);
         }
         added = elements;
-        ziplist = ZiplistTest.ziplist(Arrays.stream(names).limit(PACKED).map(name -> new String(name, US_ASCII)).toList());
+        ziplist = ZiplistTest.ziplist(Arrays.stream(names)
+                .limit(PACKED)
+                .map(name -> new String(name, US_ASCII))
+                .toList());
         pack = ValueSpace.offset(space.allocate(PACKED * 32));
         fieldsAt = ValueSpace.offset(space.allocate(PACKED * 32));
         intset = ValueSpace.offset(space.allocate(PACKED * 16));

@@ -59,7 +59,8 @@ class Xxh3Test {
             generator *= 0x9E3779B185EBCA8DL;
         }
         VECTORS.forEach((length, hash) -> assertThat(hex(Xxh3.hash(MemorySegment.ofArray(bytes), 7, length)))
-                .as("length " + length).isEqualTo(hash));
+                .as("length " + length)
+                .isEqualTo(hash));
     }
 
     @Test

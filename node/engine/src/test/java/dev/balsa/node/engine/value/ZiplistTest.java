@@ -21,8 +21,8 @@ class ZiplistTest {
     @Test
     void bytes_that_redis_wrote_are_read() {
         // RPUSH k 2 5 "Hello World" in redis-server, as its documentation prints it.
-        byte[] bytes = HexFormat.of().parseHex(
-                "1c000000" + "0e000000" + "0300" + "00f3" + "02f6" + "020b48656c6c6f20576f726c64" + "ff");
+        byte[] bytes = HexFormat.of()
+                .parseHex("1c000000" + "0e000000" + "0300" + "00f3" + "02f6" + "020b48656c6c6f20576f726c64" + "ff");
 
         assertThat(read(bytes)).containsExactly("2", "5", "Hello World");
     }
@@ -31,8 +31,24 @@ class ZiplistTest {
     void every_kind_of_entry_is_read() {
         List<String> elements = new ArrayList<>();
         for (long number : new long[] {
-            0, 12, 13, -1, 127, -128, 128, 32_767, -32_768, 32_768, 8_388_607, -8_388_608, 8_388_608, Integer.MAX_VALUE,
-            Integer.MIN_VALUE, 1L << 31, Long.MAX_VALUE, Long.MIN_VALUE
+            0,
+            12,
+            13,
+            -1,
+            127,
+            -128,
+            128,
+            32_767,
+            -32_768,
+            32_768,
+            8_388_607,
+            -8_388_608,
+            8_388_608,
+            Integer.MAX_VALUE,
+            Integer.MIN_VALUE,
+            1L << 31,
+            Long.MAX_VALUE,
+            Long.MIN_VALUE
         }) {
             elements.add(Long.toString(number));
         }
@@ -49,9 +65,10 @@ class ZiplistTest {
         Random random = new Random(SEED);
         List<String> elements = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            elements.add(random.nextBoolean()
-                    ? Long.toString(random.nextLong() >> random.nextInt(64))
-                    : "y".repeat(random.nextInt(300)));
+            elements.add(
+                    random.nextBoolean()
+                            ? Long.toString(random.nextLong() >> random.nextInt(64))
+                            : "y".repeat(random.nextInt(300)));
         }
         byte[] good = ziplist(elements);
         for (int i = 0; i < good.length; i++) {

@@ -65,7 +65,8 @@ final class BaseLibrary {
     private static Object assertion(LuaState x, Object[] args) {
         Object value = Arguments.any(x, args, 1);
         if (value == Nil.NIL || value == Boolean.FALSE) {
-            throw x.error(Arguments.string(x, args, 2, LuaString.of("assertion failed!")).toString());
+            throw x.error(Arguments.string(x, args, 2, LuaString.of("assertion failed!"))
+                    .toString());
         }
         return args;
     }

@@ -155,7 +155,9 @@ final class Format {
         };
         boolean negative = text.startsWith("-");
         String magnitude = negative ? text.substring(1) : text;
-        padded(sign(negative), verb < 'a' ? upper(magnitude) : magnitude,
+        padded(
+                sign(negative),
+                verb < 'a' ? upper(magnitude) : magnitude,
                 zeros && !Double.isNaN(d) && !Double.isInfinite(d));
     }
 

@@ -16,7 +16,17 @@ import org.jspecify.annotations.Nullable;
 final class JsonDecoder {
     /** Token kinds, with the names used in error messages. */
     private enum Kind {
-        T_OBJ_BEGIN, T_OBJ_END, T_ARR_BEGIN, T_ARR_END, T_STRING, T_NUMBER, T_BOOLEAN, T_NULL, T_COLON, T_COMMA, T_END,
+        T_OBJ_BEGIN,
+        T_OBJ_END,
+        T_ARR_BEGIN,
+        T_ARR_END,
+        T_STRING,
+        T_NUMBER,
+        T_BOOLEAN,
+        T_NULL,
+        T_COLON,
+        T_COMMA,
+        T_END,
         T_ERROR
     }
 
@@ -110,7 +120,7 @@ final class JsonDecoder {
         LuaTable table = new LuaTable(x.budget());
         next();
         if (kind != Kind.T_ARR_END) {
-            for (int i = 1;; i++) {
+            for (int i = 1; ; i++) {
                 table.set(x.budget(), i, value());
                 next();
                 if (kind == Kind.T_ARR_END) {

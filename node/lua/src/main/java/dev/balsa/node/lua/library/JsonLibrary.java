@@ -58,7 +58,8 @@ final class JsonLibrary {
             JsonSettings s = settings(x);
             limit(x, args, 1);
             s.encodeInvalid = option(x, args, s.encodeInvalid, "off", "on", "null");
-            return s.encodeInvalid == JsonSettings.NUMBERS_NULL ? LuaString.of("null")
+            return s.encodeInvalid == JsonSettings.NUMBERS_NULL
+                    ? LuaString.of("null")
                     : (Object) (s.encodeInvalid == JsonSettings.NUMBERS_WRITTEN);
         });
         add(out, "decode_invalid_numbers", (x, args) -> {
@@ -115,7 +116,11 @@ final class JsonLibrary {
         return value;
     }
 
-    private void integer(BiConsumer<String, Builtin> out, String name, long most, ToLongFunction<JsonSettings> get,
+    private void integer(
+            BiConsumer<String, Builtin> out,
+            String name,
+            long most,
+            ToLongFunction<JsonSettings> get,
             BiConsumer<JsonSettings, Long> set) {
         add(out, name, (x, args) -> {
             JsonSettings s = settings(x);

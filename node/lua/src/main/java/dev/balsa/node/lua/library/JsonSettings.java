@@ -4,6 +4,7 @@ package dev.balsa.node.lua.library;
 final class JsonSettings {
     /** The nesting limit regardless of a script's settings, so that the Java stack cannot overflow. */
     static final int DEPTH_MAX = 1000;
+
     static final int NUMBERS_REFUSED = 0;
     static final int NUMBERS_WRITTEN = 1;
     static final int NUMBERS_NULL = 2;

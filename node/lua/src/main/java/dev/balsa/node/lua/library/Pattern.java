@@ -102,7 +102,7 @@ final class Pattern {
                         return si == s.length ? si : NONE;
                     }
                 }
-                default -> { }
+                default -> {}
             }
             int end = classEnd(pi);
             boolean matches = si < s.length && single(s[si] & 0xFF, pi, end);

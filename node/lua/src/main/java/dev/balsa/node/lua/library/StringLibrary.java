@@ -227,8 +227,8 @@ final class StringLibrary {
             LuaString s = Arguments.string(x, args, 1);
             LuaString pattern = Arguments.string(x, args, 2);
             Object replacement = Arguments.value(args, 3);
-            boolean fits = Values.isText(replacement) || replacement instanceof LuaTable
-                    || replacement instanceof LuaFunction;
+            boolean fits =
+                    Values.isText(replacement) || replacement instanceof LuaTable || replacement instanceof LuaFunction;
             if (!fits) {
                 throw Arguments.bad(x, 3, "string/function/table expected");
             }

@@ -87,7 +87,7 @@ final class StructLibrary {
 
     private void control(int option) {
         switch (option) {
-            case ' ' -> { }
+            case ' ' -> {}
             case '>' -> bigEndian = true;
             case '<' -> bigEndian = false;
             case '!' -> {
@@ -168,7 +168,7 @@ final class StructLibrary {
             switch (option) {
                 case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I' ->
                     values.add(integer(data, from, (int) size, option >= 'a'));
-                case 'x' -> { }
+                case 'x' -> {}
                 case 'f' -> values.add((double) Float.intBitsToFloat((int) bits(data, from, 4)));
                 case 'd' -> values.add(Double.longBitsToDouble(bits(data, from, 8)));
                 case 'c' -> {

@@ -38,8 +38,7 @@ final class TableLibrary {
             x.budget().step(1);
             Object value = table.get((int) i);
             if (!Values.isText(value)) {
-                throw x.error("invalid value (" + TypeNames.of(value) + ") at index " + i
-                        + " in table for 'concat'");
+                throw x.error("invalid value (" + TypeNames.of(value) + ") at index " + i + " in table for 'concat'");
             }
             out.add(Values.text(value));
             if (i < last) {

@@ -27,10 +27,12 @@ final class Expressions {
             case Expr.Constant(Object value) -> {
                 return out.constant(value);
             }
-            case Expr.LocalName(Local local) when !local.isCaptured() -> {
+            case Expr.LocalName(Local local)
+            when !local.isCaptured() -> {
                 return local.register();
             }
-            case Expr.Paren(Expr inner) when !inner.isMulti() -> {
+            case Expr.Paren(Expr inner)
+            when !inner.isMulti() -> {
                 return operand(inner);
             }
             default -> {
@@ -173,7 +175,8 @@ final class Expressions {
     int call(Expr.Call call, int results, boolean tail) {
         int floor = out.free();
         int function = call.function() instanceof Expr.LocalName(Local local) && !local.isCaptured()
-                ? local.register() : operand(call.function());
+                ? local.register()
+                : operand(call.function());
         return callOn(call, function, floor, results, tail);
     }
 
@@ -304,7 +307,8 @@ final class Expressions {
         switch (e) {
             case Expr.Paren(Expr inner) -> jumps.addAll(jump(inner, when));
             case Expr.Unary unary when unary.operator() == Operator.NOT -> jumps.addAll(jump(unary.operand(), !when));
-            case Expr.Binary binary when binary.operator().isComparison() -> {
+            case Expr.Binary binary
+            when binary.operator().isComparison() -> {
                 boolean late = binary.left() instanceof Expr.LocalName(Local local) && local.isCaptured();
                 int early = late ? 0 : operand(binary.left());
                 int right = operand(binary.right());

@@ -16,7 +16,8 @@ final class Fold {
     }
 
     static Expr binary(Expr.Binary e) {
-        if (e.left() instanceof Expr.Constant(Double l) && e.right() instanceof Expr.Constant(Double r)
+        if (e.left() instanceof Expr.Constant(Double l)
+                && e.right() instanceof Expr.Constant(Double r)
                 && !e.operator().isComparison()) {
             if (r == 0 && (e.operator() == Operator.DIV || e.operator() == Operator.MOD)) {
                 return e;

@@ -241,7 +241,8 @@ final class Generator {
         int conditions = s.conditions().size();
         for (int i = 0; i < s.blocks().size(); i++) {
             boolean last = i == s.blocks().size() - 1;
-            List<Integer> over = i < conditions ? expressions.jump(s.conditions().get(i), false) : List.of();
+            List<Integer> over =
+                    i < conditions ? expressions.jump(s.conditions().get(i), false) : List.of();
             block(s.blocks().get(i));
             if (!last) {
                 ends.add(out.emit(Op.JUMP, 0, 0, 0));

@@ -323,7 +323,7 @@ final class Lexer {
                 save('\n');
                 newLine();
             }
-            case END -> { }
+            case END -> {}
             default -> {
                 if (!isDigit(c)) {
                     saveAndAdvance();

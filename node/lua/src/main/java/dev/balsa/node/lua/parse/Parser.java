@@ -63,7 +63,8 @@ final class Parser {
         if (accept(what)) {
             return;
         }
-        throw line == lexer.line() ? lexer.error("'" + what.text() + "' expected")
+        throw line == lexer.line()
+                ? lexer.error("'" + what.text() + "' expected")
                 : lexer.error("'" + what.text() + "' expected (to close '" + opened.text() + "' at line " + line + ")");
     }
 
@@ -270,8 +271,7 @@ final class Parser {
 
     private Statement returnStatement() {
         lexer.next();
-        List<Expr> values =
-                endsBlock(token()) || token() == Token.SEMICOLON ? List.of() : expressions();
+        List<Expr> values = endsBlock(token()) || token() == Token.SEMICOLON ? List.of() : expressions();
         return new Statement.Return(values, lexer.lastLine());
     }
 
@@ -297,8 +297,10 @@ final class Parser {
     }
 
     private void checkTarget(Expr target) {
-        boolean variable = target instanceof Expr.LocalName || target instanceof Expr.UpvalueName
-                || target instanceof Expr.GlobalName || target instanceof Expr.Index;
+        boolean variable = target instanceof Expr.LocalName
+                || target instanceof Expr.UpvalueName
+                || target instanceof Expr.GlobalName
+                || target instanceof Expr.Index;
         if (!variable) {
             throw lexer.error("syntax error");
         }
@@ -522,8 +524,8 @@ final class Parser {
         List<Statement> body = block();
         int endLine = lexer.line();
         match(Token.END_WORD, Token.FUNCTION, line);
-        Expr.FunctionBody made = new Expr.FunctionBody(line, parameters, variadic,
-                variadic && !scope.usesVarargs(), scope.captures(), body, endLine);
+        Expr.FunctionBody made = new Expr.FunctionBody(
+                line, parameters, variadic, variadic && !scope.usesVarargs(), scope.captures(), body, endLine);
         scope = outer;
         return new Expr.Function(made);
     }

@@ -29,7 +29,8 @@ final class Scope {
         this.line = line;
     }
 
-    @Nullable Scope around() {
+    @Nullable
+    Scope around() {
         return around;
     }
 

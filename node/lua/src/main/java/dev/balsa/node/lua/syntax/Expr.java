@@ -49,8 +49,13 @@ public sealed interface Expr {
 
     /** A function and its captures: locals or upvalues of the enclosing function. */
     record FunctionBody(
-            int line, List<Local> parameters, boolean variadic, boolean needsArg, List<Capture> captures,
-            List<Statement> body, int endLine) {}
+            int line,
+            List<Local> parameters,
+            boolean variadic,
+            boolean needsArg,
+            List<Capture> captures,
+            List<Statement> body,
+            int endLine) {}
 
     /** The source of an upvalue. */
     record Capture(@Nullable Local local, int upvalue) {}

@@ -4,8 +4,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The operators, with their left and right precedence. */
 public enum Operator {
-    OR(1, 1), AND(2, 2), LT(3, 3), GT(3, 3), LE(3, 3), GE(3, 3), NE(3, 3), EQ(3, 3), CONCAT(5, 4), ADD(6, 6),
-    SUB(6, 6), MUL(7, 7), DIV(7, 7), MOD(7, 7), POW(10, 9), NEGATE(8, 8), NOT(8, 8), LENGTH(8, 8);
+    OR(1, 1),
+    AND(2, 2),
+    LT(3, 3),
+    GT(3, 3),
+    LE(3, 3),
+    GE(3, 3),
+    NE(3, 3),
+    EQ(3, 3),
+    CONCAT(5, 4),
+    ADD(6, 6),
+    SUB(6, 6),
+    MUL(7, 7),
+    DIV(7, 7),
+    MOD(7, 7),
+    POW(10, 9),
+    NEGATE(8, 8),
+    NOT(8, 8),
+    LENGTH(8, 8);
 
     private final int left;
     private final int right;

@@ -20,11 +20,11 @@ public sealed interface Statement {
     /** One block per condition, plus one for else if present. */
     record If(List<Expr> conditions, List<List<Statement>> blocks) implements Statement {}
 
-    record NumericFor(Local variable, Expr first, Expr last, @Nullable Expr step, List<Statement> body, int line)
+    record NumericFor(
+            Local variable, Expr first, Expr last, @Nullable Expr step, List<Statement> body, int line)
             implements Statement {}
 
-    record GenericFor(List<Local> variables, List<Expr> values, List<Statement> body, int line)
-            implements Statement {}
+    record GenericFor(List<Local> variables, List<Expr> values, List<Statement> body, int line) implements Statement {}
 
     record LocalFunction(Local local, Expr.Function function, int line) implements Statement {}
 

@@ -30,8 +30,11 @@ public final class LuaString implements Comparable<LuaString> {
 
     /** A copy of {@code length} bytes from {@code from}. */
     public static LuaString copyOf(byte[] bytes, int from, int length) {
-        return length == 0 ? EMPTY : length == 1 ? SINGLE[bytes[from] & 0xFF]
-                : new LuaString(Arrays.copyOfRange(bytes, from, from + length));
+        return length == 0
+                ? EMPTY
+                : length == 1
+                        ? SINGLE[bytes[from] & 0xFF]
+                        : new LuaString(Arrays.copyOfRange(bytes, from, from + length));
     }
 
     private static LuaString[] singles() {

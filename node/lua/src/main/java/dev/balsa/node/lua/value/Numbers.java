@@ -12,6 +12,7 @@ public final class Numbers {
     private static final int LUA_DIGITS = 14;
     /** Space for 14 digits, a point and a sign, after one byte that is never used. */
     public static final int SHORT_BYTES = 24;
+
     private static final double SCALE = 1e6;
     private static final int SCALE_DIGITS = 6;
     /** Powers of ten that are exact. */
@@ -41,7 +42,8 @@ public final class Numbers {
     public static LuaString format(double d) {
         byte[] short14 = new byte[SHORT_BYTES];
         int from = shortText(d, short14);
-        return from == 0 ? LuaString.of(general(d, LUA_DIGITS, false))
+        return from == 0
+                ? LuaString.of(general(d, LUA_DIGITS, false))
                 : LuaString.copyOf(short14, from, SHORT_BYTES - from);
     }
 
@@ -177,7 +179,9 @@ public final class Numbers {
             return special(d);
         }
         String sign = d < 0 || d == 0 && 1 / d < 0 ? "-" : "";
-        String text = new BigDecimal(Math.abs(d)).setScale(precision, RoundingMode.HALF_EVEN).toPlainString();
+        String text = new BigDecimal(Math.abs(d))
+                .setScale(precision, RoundingMode.HALF_EVEN)
+                .toPlainString();
         return sign + text + (alternate && precision == 0 ? "." : "");
     }
 
@@ -399,7 +403,9 @@ public final class Numbers {
         if (negative || i < text.length() && text.charAt(i) == '+') {
             i++;
         }
-        if (base == 16 && text.regionMatches(true, i, "0x", 0, 2) && i + 2 < text.length()
+        if (base == 16
+                && text.regionMatches(true, i, "0x", 0, 2)
+                && i + 2 < text.length()
                 && Character.digit(text.charAt(i + 2), 16) >= 0) {
             i += 2;
         }
@@ -411,8 +417,7 @@ public final class Numbers {
             if (digit < 0) {
                 break;
             }
-            over |= Math.unsignedMultiplyHigh(value, base) != 0
-                    || Long.compareUnsigned(value * base, -1L - digit) > 0;
+            over |= Math.unsignedMultiplyHigh(value, base) != 0 || Long.compareUnsigned(value * base, -1L - digit) > 0;
             value = value * base + digit;
         }
         if (i == start) {

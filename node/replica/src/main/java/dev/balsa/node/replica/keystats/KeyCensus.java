@@ -26,6 +26,7 @@ public final class KeyCensus {
     private static final long IDLE_MILLIS = 2;
     /** The minimum pause between scans. The pause is also at least {@code REST_FACTOR} times the last scan's cost. */
     private static final long REST_NANOS = 5_000_000_000L;
+
     private static final long REST_FACTOR = 100;
     private static final int LARGEST_MAX = 20;
     private static final int LARGE_NAME_MAX_BYTES = 4_096;
@@ -176,8 +177,11 @@ public final class KeyCensus {
                 if (largest.size() == LARGEST_MAX) {
                     largest.remove();
                 }
-                largest.add(new KeyCounts.Large(new String(whole, StandardCharsets.ISO_8859_1), database,
-                        keys.entry(ref).typeLabel(), bytes));
+                largest.add(new KeyCounts.Large(
+                        new String(whole, StandardCharsets.ISO_8859_1),
+                        database,
+                        keys.entry(ref).typeLabel(),
+                        bytes));
             }
         }
 
@@ -190,9 +194,15 @@ public final class KeyCensus {
             double factor = tree.keys() == 0 ? 1 : (double) keys / tree.keys();
             List<KeyCounts.Prefix> prefixes = tree.prefixes();
             prefixes.replaceAll(prefix -> prefix.scaled(factor));
-            return new KeyCounts(keys, Math.min(keys, tree.keys()), millis,
-                    Math.round(tree.bytes() * factor), Math.round(tree.lasting() * factor),
-                    Math.round(tree.missingBytes() * factor), prefixes, new ArrayList<>(largest));
+            return new KeyCounts(
+                    keys,
+                    Math.min(keys, tree.keys()),
+                    millis,
+                    Math.round(tree.bytes() * factor),
+                    Math.round(tree.lasting() * factor),
+                    Math.round(tree.missingBytes() * factor),
+                    prefixes,
+                    new ArrayList<>(largest));
         }
     }
 }

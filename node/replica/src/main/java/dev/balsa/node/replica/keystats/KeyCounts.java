@@ -14,8 +14,15 @@ import java.util.Map;
  * @param millis the time of the scan, since the epoch; the oldest one for several groups
  * @param missingBytes the maximum undercount of any prefix
  */
-public record KeyCounts(long keys, long counted, long millis, long bytes, long lasting, long missingBytes,
-        List<Prefix> prefixes, List<Large> largest) {
+public record KeyCounts(
+        long keys,
+        long counted,
+        long millis,
+        long bytes,
+        long lasting,
+        long missingBytes,
+        List<Prefix> prefixes,
+        List<Large> largest) {
     private static final int LARGEST_MAX = 20;
 
     /**
@@ -26,8 +33,8 @@ public record KeyCounts(long keys, long counted, long millis, long bytes, long l
      */
     public record Prefix(String name, long keys, long bytes, long lasting) {
         Prefix scaled(double factor) {
-            return new Prefix(name, Math.round(keys * factor), Math.round(bytes * factor),
-                    Math.round(lasting * factor));
+            return new Prefix(
+                    name, Math.round(keys * factor), Math.round(bytes * factor), Math.round(lasting * factor));
         }
 
         private Prefix plus(Prefix more) {
@@ -63,9 +70,18 @@ public record KeyCounts(long keys, long counted, long millis, long bytes, long l
             largest.addAll(part.largest);
         }
         largest.sort(Comparator.comparingLong(Large::bytes).reversed());
-        return new KeyCounts(keys, counted, parts.isEmpty() ? 0 : millis, bytes, lasting, missing,
-                prefixes.values().stream().sorted(Comparator.comparingLong(Prefix::bytes).reversed()
-                        .thenComparing(Prefix::name)).toList(),
+        return new KeyCounts(
+                keys,
+                counted,
+                parts.isEmpty() ? 0 : millis,
+                bytes,
+                lasting,
+                missing,
+                prefixes.values().stream()
+                        .sorted(Comparator.comparingLong(Prefix::bytes)
+                                .reversed()
+                                .thenComparing(Prefix::name))
+                        .toList(),
                 List.copyOf(largest.subList(0, Math.min(LARGEST_MAX, largest.size()))));
     }
 }

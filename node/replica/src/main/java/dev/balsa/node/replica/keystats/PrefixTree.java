@@ -55,6 +55,7 @@ final class PrefixTree {
         final @Nullable Row above;
         /** 0 for the root, 1 for a top-level prefix. */
         final int depth;
+
         long keys;
         long size;
         long lasting;
@@ -160,7 +161,8 @@ final class PrefixTree {
     }
 
     private void forgetSmallOnes() {
-        List<Row> first = new ArrayList<>(rows.values().stream().filter(row -> row.depth == 1).toList());
+        List<Row> first = new ArrayList<>(
+                rows.values().stream().filter(row -> row.depth == 1).toList());
         first.sort(Comparator.comparingLong(row -> row.size));
         List<Row> small = first.subList(0, first.size() / 2);
         small.forEach(row -> row.forgotten = true);
@@ -189,8 +191,8 @@ final class PrefixTree {
     List<KeyCounts.Prefix> prefixes() {
         List<KeyCounts.Prefix> found = new ArrayList<>(rows.size());
         for (Row row : rows.values()) {
-            found.add(new KeyCounts.Prefix(new String(row.bytes, StandardCharsets.ISO_8859_1), row.keys, row.size,
-                    row.lasting));
+            found.add(new KeyCounts.Prefix(
+                    new String(row.bytes, StandardCharsets.ISO_8859_1), row.keys, row.size, row.lasting));
         }
         return found;
     }

@@ -53,7 +53,10 @@ class KeyCensusTest {
     }
 
     private KeyCounts.Prefix prefix(KeyCounts counts, String name) {
-        return counts.prefixes().stream().filter(one -> one.name().equals(name)).findAny().orElseThrow();
+        return counts.prefixes().stream()
+                .filter(one -> one.name().equals(name))
+                .findAny()
+                .orElseThrow();
     }
 
     @Test
@@ -66,9 +69,10 @@ class KeyCensusTest {
         assertThat(prefix(early, "a:").keys()).isBetween(28_000L, 32_000L);
         Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> counts().counted() == 40_001);
         KeyCounts all = counts();
-        long each = onLoop(() -> keyspace.database(0).memoryBytes(
-                keyspace.database(0).find("b:0".getBytes(StandardCharsets.US_ASCII), 0, 3)));
-        assertThat(prefix(all, "a:")).extracting(KeyCounts.Prefix::keys, KeyCounts.Prefix::lasting)
+        long each = onLoop(() -> keyspace.database(0)
+                .memoryBytes(keyspace.database(0).find("b:0".getBytes(StandardCharsets.US_ASCII), 0, 3)));
+        assertThat(prefix(all, "a:"))
+                .extracting(KeyCounts.Prefix::keys, KeyCounts.Prefix::lasting)
                 .containsExactly(30_000L, 7_500L);
         assertThat(prefix(all, "b:").bytes()).isBetween(10_000 * (each - 32), 10_000 * (each + 32));
         assertThat(KeyCounts.sum(List.of(all)).largest().getFirst().name()).isEqualTo("c0");

@@ -24,8 +24,16 @@ class PrefixTreeTest {
 
     @Test
     void a_prefix_ends_with_a_colon_or_with_the_last_sign_before_a_number() {
-        for (String name : List.of("app:cart:1", "app:cart:2", "app:order:1", "session-17", "my_page/9", "plain",
-                "a1b2", "x.y", "a b(1)")) {
+        for (String name : List.of(
+                "app:cart:1",
+                "app:cart:2",
+                "app:order:1",
+                "session-17",
+                "my_page/9",
+                "plain",
+                "a1b2",
+                "x.y",
+                "a b(1)")) {
             add(name, 10);
         }
         assertThat(found()).containsOnlyKeys("app:", "app:cart:", "app:order:", "session-", "my_page/");
@@ -52,8 +60,12 @@ class PrefixTreeTest {
         }
         Map<String, KeyCounts.Prefix> found = found();
         assertThat(found.size()).isLessThan(5_000);
-        assertThat(found.get("large:")).isNotNull().extracting(KeyCounts.Prefix::bytes).isEqualTo(1_000_000L);
-        assertThat(found.get("tenant7:")).isNotNull()
+        assertThat(found.get("large:"))
+                .isNotNull()
+                .extracting(KeyCounts.Prefix::bytes)
+                .isEqualTo(1_000_000L);
+        assertThat(found.get("tenant7:"))
+                .isNotNull()
                 .extracting(KeyCounts.Prefix::bytes, InstanceOfAssertFactories.LONG)
                 .isBetween(1_000_010 - tree.missingBytes(), 1_000_010L);
         assertThat(tree.missingBytes()).isPositive().isLessThan(1_000);

@@ -29,9 +29,14 @@ import picocli.CommandLine.Parameters;
         })
 final class BalanceCommand extends Subcommand implements Callable<Integer> {
     /** In lower case, as typed on the command line. */
-    private enum Mode { on, off, now }
+    private enum Mode {
+        on,
+        off,
+        now
+    }
 
-    @Parameters(paramLabel = "on|off|now",
+    @Parameters(
+            paramLabel = "on|off|now",
             description = "on enables balancing, off disables it, and now rebalances leaders without the usual delay.")
     @SuppressWarnings("NullAway.Init")
     private Mode mode;
@@ -46,16 +51,21 @@ final class BalanceCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
         if (!dryRun) {
-            boolean news = new Balance(() -> cluster.again(access), access).set(switch (mode) {
-                case on -> PlacementPolicy.Balance.ON;
-                case off -> PlacementPolicy.Balance.OFF;
-                case now -> PlacementPolicy.Balance.NOW;
-            });
-            say(!news ? "nothing to do: this mode is already set" : switch (mode) {
-                case on -> "automatic balancing is on; 'balsa cluster balance off' disables it";
-                case off -> "automatic balancing is off; 'balsa cluster balance on' enables it";
-                case now -> "rebalancing leaders";
-            });
+            boolean news = new Balance(() -> cluster.again(access), access)
+                    .set(
+                            switch (mode) {
+                                case on -> PlacementPolicy.Balance.ON;
+                                case off -> PlacementPolicy.Balance.OFF;
+                                case now -> PlacementPolicy.Balance.NOW;
+                            });
+            say(
+                    !news
+                            ? "nothing to do: this mode is already set"
+                            : switch (mode) {
+                                case on -> "automatic balancing is on; 'balsa cluster balance off' disables it";
+                                case off -> "automatic balancing is off; 'balsa cluster balance on' enables it";
+                                case now -> "rebalancing leaders";
+                            });
         }
         say("balance: " + Balance.next(cluster.again(access)));
         return 0;

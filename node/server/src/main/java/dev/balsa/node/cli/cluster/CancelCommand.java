@@ -5,7 +5,6 @@ import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.GroupCount;
 import dev.balsa.node.cli.remote.SlotRequests;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +22,9 @@ import picocli.CommandLine.Option;
         description = "Cancel all slot migrations and any change of the number of groups. Slots that have already"
                 + " moved stay in their new group.")
 final class CancelCommand extends Subcommand implements Callable<Integer> {
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Wait up to this many seconds until the batches in progress have finished.")
     private int timeout;
 
@@ -39,7 +40,8 @@ final class CancelCommand extends Subcommand implements Callable<Integer> {
         GroupCount groups = new GroupCount(() -> cluster.report(access), access);
         SlotRequests orders = new SlotRequests(() -> cluster.again(access), access);
         if (dryRun) {
-            List<String> plan = Stream.concat(groups.underWay().stream(), orders.underWay().stream()).toList();
+            List<String> plan = Stream.concat(groups.underWay().stream(), orders.underWay().stream())
+                    .toList();
             (plan.isEmpty() ? List.of("nothing to do: no slots are moving") : plan).forEach(this::say);
             return 0;
         }

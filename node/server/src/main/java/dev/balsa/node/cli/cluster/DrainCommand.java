@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
             "  balsa cluster drain db2 --undo --addr db1:6379"
         })
 final class DrainCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "NODE",
+    @Parameters(
+            paramLabel = "NODE",
             description = "Node to drain: its name in 'balsa status', its host:port or its id.")
     @SuppressWarnings("NullAway.Init")
     private String name;
@@ -40,7 +41,9 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--undo", description = "Allow the node to lead groups again.")
     private boolean undo;
 
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Wait up to this many seconds until the node leads no group.")
     private int timeout;
 
@@ -60,16 +63,20 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean news = leading.drain(node, !undo, dryRun);
         if (undo) {
-            say(!news ? "nothing to do: " + who + " is not drained"
-                    : who + (dryRun ? " would" : " may") + " lead again; 'balsa cluster drain " + who
-                            + "' drains it");
+            say(
+                    !news
+                            ? "nothing to do: " + who + " is not drained"
+                            : who + (dryRun ? " would" : " may") + " lead again; 'balsa cluster drain " + who
+                                    + "' drains it");
             return 0;
         }
         List<Integer> led = leading.ledBy(node);
         if (dryRun) {
-            say(!news ? "nothing to do: " + who + " is already drained"
-                    : who + " would be drained; it currently leads "
-                            + (led.isEmpty() ? "no group" : MembershipChanges.groups(led)));
+            say(
+                    !news
+                            ? "nothing to do: " + who + " is already drained"
+                            : who + " would be drained; it currently leads "
+                                    + (led.isEmpty() ? "no group" : MembershipChanges.groups(led)));
             return 0;
         }
         say(who + (news ? " is being drained" : " is already drained") + "; 'balsa cluster drain " + who
@@ -77,9 +84,11 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
         if (timeout > 0) {
             if (!leading.awaitDrained(node, until)) {
                 List<Integer> still = leading.ledBy(node);
-                throw new UserError("timeout after " + timeout + " s: " + (still.isEmpty() ? "a group has no leader"
-                        : who + " still leads " + MembershipChanges.groups(still)
-                                + " because no other member is up to date")
+                throw new UserError("timeout after " + timeout + " s: "
+                        + (still.isEmpty()
+                                ? "a group has no leader"
+                                : who + " still leads " + MembershipChanges.groups(still)
+                                        + " because no other member is up to date")
                         + ". Draining continues in the background");
             }
             say(who + " leads no group");

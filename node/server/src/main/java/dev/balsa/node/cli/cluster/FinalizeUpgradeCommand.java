@@ -33,7 +33,9 @@ import picocli.CommandLine.Parameters;
             "  balsa cluster finalize-upgrade --addr db1:6379"
         })
 final class FinalizeUpgradeCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..1", paramLabel = "VERSION",
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "VERSION",
             description = "Cluster version to raise to (default: the newest). The alias 'level' requires it.")
     private @Nullable Integer version;
 
@@ -46,7 +48,8 @@ final class FinalizeUpgradeCommand extends Subcommand implements Callable<Intege
     @Override
     public Integer call() throws IOException {
         // The alias without a version reads like a query, and must not start an irreversible change.
-        if (version == null && !spec.root().commandLine().getParseResult().expandedArgs().contains(spec.name())) {
+        if (version == null
+                && !spec.root().commandLine().getParseResult().expandedArgs().contains(spec.name())) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'VERSION'");
         }
         int number = version == null ? ClusterVersion.NEWEST.number() : version;

@@ -36,7 +36,9 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "N", description = "Desired number of groups, from 1 to 1024.")
     private int count;
 
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Wait up to this many seconds until resharding has finished.")
     private int timeout;
 

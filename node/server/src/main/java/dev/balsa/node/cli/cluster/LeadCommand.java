@@ -34,14 +34,19 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "GROUP", description = "Id of the group, as shown by 'balsa status'.")
     private int group;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE",
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NODE",
             description = "Preferred leader: its name in 'balsa status', its host:port or its id.")
     private @Nullable String name;
 
     @Option(names = "--undo", description = "Clear the preference, so that the cluster chooses the group's leader.")
     private boolean undo;
 
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Wait up to this many seconds until the node leads the group.")
     private int timeout;
 
@@ -59,8 +64,10 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
         ConnectOptions access = cluster.access();
         LeaderPreference leading = new LeaderPreference(() -> cluster.again(access), access);
         if (name == null) {
-            say(!leading.leadByChoice(group, dryRun) ? "nothing to do: no preferred leader is set for group " + group
-                    : "the cluster " + (dryRun ? "would choose" : "chooses") + " the leader of group " + group);
+            say(
+                    !leading.leadByChoice(group, dryRun)
+                            ? "nothing to do: no preferred leader is set for group " + group
+                            : "the cluster " + (dryRun ? "would choose" : "chooses") + " the leader of group " + group);
             return 0;
         }
         ClusterReport report = cluster.again(access);
@@ -70,9 +77,11 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
         boolean news = leading.lead(group, node, dryRun);
         boolean leads = leading.ledBy(node).contains(group);
         if (dryRun) {
-            say(!news && leads ? "nothing to do: " + who + " leads group " + group
-                    : who + " would lead group " + group
-                            + (leads ? " whenever it is up; it is the current leader" : ""));
+            say(
+                    !news && leads
+                            ? "nothing to do: " + who + " leads group " + group
+                            : who + " would lead group " + group
+                                    + (leads ? " whenever it is up; it is the current leader" : ""));
             return 0;
         }
         say(who + " is " + (news ? "" : "already ") + "the preferred leader of group " + group

@@ -36,11 +36,16 @@ final class MoveCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "SLOTS", description = "Slots and slot ranges to move, for example 0-100,200.")
     private String slots = "";
 
-    @Option(names = "--to", required = true, paramLabel = "GROUP",
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "GROUP",
             description = "Id of the target group, as shown by 'balsa status'.")
     private int target;
 
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Wait up to this many seconds until the slots have moved.")
     private int timeout;
 
@@ -57,14 +62,17 @@ final class MoveCommand extends Subcommand implements Callable<Integer> {
         SlotRequests orders = new SlotRequests(() -> cluster.again(access), access);
         if (dryRun) {
             List<String> plan = orders.plan(desired, target);
-            (plan.isEmpty() ? List.of("nothing to do: group " + target + " already owns these slots")
-                    : plan).forEach(this::say);
+            (plan.isEmpty() ? List.of("nothing to do: group " + target + " already owns these slots") : plan)
+                    .forEach(this::say);
             return 0;
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         int count = orders.give(desired, target);
-        say(count == 0 ? "nothing to do: group " + target + " already owns these slots"
-                : count + " slots are moving to group " + target + "; 'balsa cluster cancel' stops the migration");
+        say(
+                count == 0
+                        ? "nothing to do: group " + target + " already owns these slots"
+                        : count + " slots are moving to group " + target
+                                + "; 'balsa cluster cancel' stops the migration");
         if (timeout > 0 && !orders.await(desired, target, until, new ChangeProgress(this::say))) {
             throw new UserError("timeout after " + timeout + " s; the migration continues in the background");
         }

@@ -23,11 +23,16 @@ abstract class NodeRemoval extends Subcommand implements Callable<Integer> {
     /** The attempts after a conflict of the compare-and-set, in addition to those that --wait allows. */
     private static final int ATTEMPTS = 10;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", order = 1,
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            order = 1,
             description = "Wait up to this many seconds until the node can leave safely and has left all groups.")
     private int timeout;
 
-    @Option(names = "--dry-run", order = 2,
+    @Option(
+            names = "--dry-run",
+            order = 2,
             description = "Check the change and show its effect, without changing anything.")
     private boolean dryRun;
 

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
             "  balsa cluster ok-to-stop db2 --wait 300 && systemctl restart balsa"
         })
 final class OkToStopCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "NODE",
+    @Parameters(
+            paramLabel = "NODE",
             description = "Node to check: its name in 'balsa status', its host:port or its id.")
     @SuppressWarnings("NullAway.Init")
     private String node;
@@ -37,15 +38,17 @@ final class OkToStopCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final AnyNode cluster = new AnyNode();
 
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Retry for up to this many seconds while the answer is no.")
     private int timeout;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConnectOptions who = cluster.access();
-        StopCheck question = new StopCheck(() -> cluster.report(who), who,
-                spec.commandLine().getErr()::println);
+        StopCheck question =
+                new StopCheck(() -> cluster.report(who), who, spec.commandLine().getErr()::println);
         String objection = question.ask(node, timeout);
         say(objection == null ? "yes" : "no: " + objection);
         spec.commandLine().getErr().flush();

@@ -65,7 +65,10 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Show the plan and the possible losses, without changing anything.")
     private boolean dryRun;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "600",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            defaultValue = "600",
             description = "Wait up to this many seconds until the cluster serves (default: ${DEFAULT-VALUE}).")
     private int timeout;
 
@@ -97,8 +100,8 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         // The first question fails if no node responds. The others wait for an election that may be in progress.
         ClusterReport report = cluster.again(access);
         if (!hasLeaders(report)) {
-            report = Objects.requireNonNullElseGet(await(access, ELECTION, RecoverCommand::hasLeaders),
-                    () -> cluster.again(access));
+            report = Objects.requireNonNullElseGet(
+                    await(access, ELECTION, RecoverCommand::hasLeaders), () -> cluster.again(access));
         }
         if (hasLeaders(report)) {
             say("nothing to do: every group has a leader. 'balsa cluster remove' removes a node that is gone");
@@ -115,7 +118,9 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         long requestedNanos = System.nanoTime();
         request(Objects.requireNonNull(report.map().node(recovery.survivors().getFirst())), recovery, access);
         say("the survivors are restarting and applying their logs");
-        ClusterReport recovered = await(access, Duration.ofSeconds(timeout),
+        ClusterReport recovered = await(
+                access,
+                Duration.ofSeconds(timeout),
                 now -> isDone(now, recovery) || isCanceled(now, recovery, requestedNanos));
         if (recovered == null) {
             throw new UserError("timeout after " + timeout + " s; the recovery continues in the background: see 'balsa"
@@ -160,16 +165,21 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
     }
 
     private static boolean isDone(ClusterReport report, Recovery recovery) {
-        return report.map().epoch() > recovery.epoch() && hasLeaders(report) && report.answers().stream()
-                .filter(answer -> recovery.survivors().contains(answer.node().id()))
-                .allMatch(answer -> answer.report() != null && Recovery.of(answer.report()).equals(recovery)
-                        && ReplicaHealth.isUpToDate(report, answer.node()));
+        return report.map().epoch() > recovery.epoch()
+                && hasLeaders(report)
+                && report.answers().stream()
+                        .filter(answer ->
+                                recovery.survivors().contains(answer.node().id()))
+                        .allMatch(answer -> answer.report() != null
+                                && Recovery.of(answer.report()).equals(recovery)
+                                && ReplicaHealth.isUpToDate(report, answer.node()));
     }
 
     /** Returns whether the first survivor has restarted without the recovery. */
     private static boolean isCanceled(ClusterReport report, Recovery recovery, long requestedNanos) {
         NodeReport first = report.statusOf(recovery.survivors().getFirst());
-        return first != null && !Recovery.of(first).equals(recovery)
+        return first != null
+                && !Recovery.of(first).equals(recovery)
                 && first.number("uptime-millis") < TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNanos);
     }
 
@@ -210,8 +220,11 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         for (ClusterMap.Group group : cluster.again(access).map().groups()) {
             RespReply reply = new GroupLeader(group.id(), () -> cluster.again(access), access)
                     .ask(InternalCommand.OWNED_SLOTS.array());
-            owned += reply instanceof RespReply.Array(List<RespReply> items) && !items.isEmpty()
-                    && items.getFirst() instanceof RespReply.Int(long count) ? count : group.slotSet().cardinality();
+            owned += reply instanceof RespReply.Array(List<RespReply> items)
+                            && !items.isEmpty()
+                            && items.getFirst() instanceof RespReply.Int(long count)
+                    ? count
+                    : group.slotSet().cardinality();
         }
         return owned;
     }

@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "  balsa cluster remove db3 --wait 600 --addr db1:6379"
         })
 final class RemoveNodeCommand extends NodeRemoval {
-    @Parameters(paramLabel = "NODE",
+    @Parameters(
+            paramLabel = "NODE",
             description = "Node to remove: its name in 'balsa status', its host:port or its id.")
     @SuppressWarnings("NullAway.Init")
     private String name;
@@ -51,8 +52,10 @@ final class RemoveNodeCommand extends NodeRemoval {
     @Override
     String describe(ClusterReport report, ClusterMap.Node node, boolean planned) {
         int others = report.map().nodes().size() - 1;
-        return report.map().name(node) + (planned ? " can be removed; " + others + " would remain"
-                : " was removed from the map, which now has " + others + " nodes. To add it again, start it with an"
-                        + " empty directory and 'join'");
+        return report.map().name(node)
+                + (planned
+                        ? " can be removed; " + others + " would remain"
+                        : " was removed from the map, which now has " + others
+                                + " nodes. To add it again, start it with an" + " empty directory and 'join'");
     }
 }

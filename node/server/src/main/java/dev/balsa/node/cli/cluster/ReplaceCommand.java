@@ -25,12 +25,16 @@ import picocli.CommandLine.Parameters;
             "  balsa cluster replace db3 db4 --dry-run"
         })
 final class ReplaceCommand extends NodeRemoval {
-    @Parameters(index = "0", paramLabel = "OLD",
+    @Parameters(
+            index = "0",
+            paramLabel = "OLD",
             description = "Node to replace: its name in 'balsa status', its host:port or its id.")
     @SuppressWarnings("NullAway.Init")
     private String old;
 
-    @Parameters(index = "1", paramLabel = "NEW",
+    @Parameters(
+            index = "1",
+            paramLabel = "NEW",
             description = "Replacement node: its name in 'balsa status', its host:port or its id.")
     @SuppressWarnings("NullAway.Init")
     private String successor;
@@ -58,7 +62,9 @@ final class ReplaceCommand extends NodeRemoval {
     String describe(ClusterReport report, ClusterMap.Node node, boolean planned) {
         ClusterMap map = report.map();
         return map.name(node) + (planned ? " would leave" : " leaves") + " when " + map.name(report.node(successor))
-                + " has all data" + (planned ? "; " + (map.nodes().size() - 1) + " nodes would remain"
+                + " has all data"
+                + (planned
+                        ? "; " + (map.nodes().size() - 1) + " nodes would remain"
                         : ". To add it again, start it with an empty directory and 'join'");
     }
 
@@ -67,12 +73,13 @@ final class ReplaceCommand extends NodeRemoval {
         for (ClusterReport.Lead lead : report.leads()) {
             String name = report.map().name(leaving.id());
             if (lead.group().members().equals(List.of(leaving.id()))) {
-                throw new UserError(name + " holds the only copy of group " + lead.group().id()
-                        + ". First run: balsa cluster replicas 3 --wait 600");
+                throw new UserError(name + " holds the only copy of group "
+                        + lead.group().id() + ". First run: balsa cluster replicas 3 --wait 600");
             }
             if (lead.leader() == null && lead.group().members().contains(leaving.id())) {
                 // A node that has just died may have been the leader.
-                throw new NotYet(name + " may hold the last up-to-date copy of group " + lead.group().id()
+                throw new NotYet(name + " may hold the last up-to-date copy of group "
+                        + lead.group().id()
                         + ", which has no leader: start this node, or a quorum of the other members");
             }
         }
@@ -80,7 +87,10 @@ final class ReplaceCommand extends NodeRemoval {
 
     /** Returns the address of a node that remains in the cluster. */
     private static String join(ClusterReport report, ClusterMap.Node leaving) {
-        return report.map().nodes().stream().filter(node -> !node.equals(leaving)).findFirst().orElse(leaving)
+        return report.map().nodes().stream()
+                .filter(node -> !node.equals(leaving))
+                .findFirst()
+                .orElse(leaving)
                 .clusterAddress();
     }
 }

@@ -39,11 +39,15 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private String count;
 
-    @Option(names = {"--full-replica", "--whole"}, paramLabel = "NODE",
+    @Option(
+            names = {"--full-replica", "--whole"},
+            paramLabel = "NODE",
             description = "Node that keeps a replica of every group, regardless of the number of replicas.")
     private @Nullable String whole;
 
-    @Option(names = "--wait", paramLabel = "SECONDS",
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
             description = "Wait up to this many seconds until all replicas are in place.")
     private int timeout;
 
@@ -60,9 +64,11 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
         }
         ConnectOptions access = cluster.access();
         ReplicaCount replicas = new ReplicaCount(questions -> cluster.again(access, questions), access);
-        PlacementPolicy.Spread desired = count.equals("all") ? PlacementPolicy.Spread.ALL
-                : new PlacementPolicy.Spread(Integer.parseInt(count),
-                whole == null ? "" : cluster.again(access).node(whole).id());
+        PlacementPolicy.Spread desired = count.equals("all")
+                ? PlacementPolicy.Spread.ALL
+                : new PlacementPolicy.Spread(
+                        Integer.parseInt(count),
+                        whole == null ? "" : cluster.again(access).node(whole).id());
         if (dryRun) {
             List<String> plan = replicas.plan(desired);
             (plan.isEmpty() ? List.of("nothing to do") : plan).forEach(this::say);

@@ -9,8 +9,13 @@ import picocli.CommandLine.ParameterException;
         name = "backup",
         description = "Take and inspect online backups: consistent full copies, and a change log for point-in-time"
                 + " recovery.",
-        subcommands = {BackupNowCommand.class, BackupKeepCommand.class, BackupListCommand.class,
-                BackupLogCommand.class, BackupVerifyCommand.class},
+        subcommands = {
+            BackupNowCommand.class,
+            BackupKeepCommand.class,
+            BackupListCommand.class,
+            BackupLogCommand.class,
+            BackupVerifyCommand.class
+        },
         footer = {
             "",
             "Examples:",

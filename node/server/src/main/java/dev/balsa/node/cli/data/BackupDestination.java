@@ -11,7 +11,9 @@ final class BackupDestination {
     @SuppressWarnings("NullAway.Init")
     private String place;
 
-    @Option(names = "--key-file", paramLabel = "FILE",
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
             description = "File with the key that encrypts the backups (default: no encryption).")
     private String keyFile = "";
 

@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code balsa backup keep}: continuous backup until the process is stopped. */
-@Command(name = "keep",
+@Command(
+        name = "keep",
         description = "Back up continuously until stopped: take a full backup at intervals, and archive every change in"
                 + " between.")
 final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
@@ -23,17 +24,27 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final BackupOrigin origin = new BackupOrigin();
 
-    @Option(names = "--every", defaultValue = "6h", paramLabel = "DURATION", converter = Length.class,
+    @Option(
+            names = "--every",
+            defaultValue = "6h",
+            paramLabel = "DURATION",
+            converter = Length.class,
             description = "Interval between full backups, for example 30m, 12h or 7d (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Duration every;
 
-    @Option(names = {"--retention", "--for"}, paramLabel = "DURATION", converter = Length.class,
+    @Option(
+            names = {"--retention", "--for"},
+            paramLabel = "DURATION",
+            converter = Length.class,
             description = "Delete backups and changes that are not needed to restore to any time within this period,"
                     + " for example 7d. The newest backup is always kept (default: delete nothing).")
     private @Nullable Duration keep;
 
-    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+    @Option(
+            names = "--spool",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
             description = "Directory that buffers changes while the destination is unavailable (default:"
                     + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
@@ -44,8 +55,12 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
         quiet();
         Scratch.requireWritable(spool);
         Archive archive = place.archive();
-        new ContinuousBackup(origin.originEvenIfDown(this::say), archive,
-                new ContinuousBackup.Plan(every, keep, true, spool), this::say).run();
+        new ContinuousBackup(
+                        origin.originEvenIfDown(this::say),
+                        archive,
+                        new ContinuousBackup.Plan(every, keep, true, spool),
+                        this::say)
+                .run();
         return 0;
     }
 }

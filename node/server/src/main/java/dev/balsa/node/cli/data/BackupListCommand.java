@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code balsa backup list}. */
-@Command(name = "list",
+@Command(
+        name = "list",
         description = "List the backups, and the time range that each one covers for point-in-time recovery.")
 final class BackupListCommand extends Subcommand implements Callable<Integer> {
     @Mixin
@@ -22,7 +23,11 @@ final class BackupListCommand extends Subcommand implements Callable<Integer> {
         Archive.Catalog catalog = place.archive().catalog();
         for (Backup backup : catalog.backups()) {
             Instant end = catalog.log().end(backup);
-            say(String.format(Locale.ROOT, "%s  %s  %10s%s", backup.id(), backup.recoveryPoint(),
+            say(String.format(
+                    Locale.ROOT,
+                    "%s  %s  %10s%s",
+                    backup.id(),
+                    backup.recoveryPoint(),
                     Length.size(backup.bytes()),
                     end.equals(backup.recoveryPoint()) ? "" : "  and any second up to " + end));
         }

@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "log",
         sortOptions = false,
-        description = "Search the change log. The output has three columns: the preceding recovery point, the "
-                + "database and the command. Pass that time to 'balsa restore --at' to get the state before the change.",
+        description =
+                "Search the change log. The output has three columns: the preceding recovery point, the "
+                        + "database and the command. Pass that time to 'balsa restore --at' to get the state before the change.",
         footer = {
             "",
             "Exit status: 0 if a change was found, 1 if none was.",
@@ -37,15 +38,24 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final KeyPatterns keys = new KeyPatterns();
 
-    @Option(names = "--command", split = ",", paramLabel = "NAME",
+    @Option(
+            names = "--command",
+            split = ",",
+            paramLabel = "NAME",
             description = "Show only changes made by these commands (comma-separated).")
     private List<String> commands = List.of();
 
-    @Option(names = "--from", paramLabel = "TIME", converter = InstantConverter.class,
+    @Option(
+            names = "--from",
+            paramLabel = "TIME",
+            converter = InstantConverter.class,
             description = "Show only changes after this time (UTC unless it has an offset).")
     private @Nullable Instant from;
 
-    @Option(names = "--to", paramLabel = "TIME", converter = InstantConverter.class,
+    @Option(
+            names = "--to",
+            paramLabel = "TIME",
+            converter = InstantConverter.class,
             description = "Show only changes before this time (UTC unless it has an offset).")
     private @Nullable Instant to;
 
@@ -65,7 +75,8 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
     private void show(Instant before, int database, Args logged) {
         SlotsEmptied flush = SlotsEmptied.of(logged);
         Args command = flush == null ? logged : Args.of(flush.database() == SlotsEmptied.ALL ? "FLUSHALL" : "FLUSHDB");
-        if (isChange(command) && (commands.isEmpty() || commands.stream().anyMatch(command.text(0)::equalsIgnoreCase))
+        if (isChange(command)
+                && (commands.isEmpty() || commands.stream().anyMatch(command.text(0)::equalsIgnoreCase))
                 && concernsKeys(command)) {
             found = true;
             int affected = flush == null || flush.database() == SlotsEmptied.ALL ? database : flush.database();

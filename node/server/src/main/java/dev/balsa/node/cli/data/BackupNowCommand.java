@@ -24,7 +24,10 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final BackupOrigin origin = new BackupOrigin();
 
-    @Option(names = {"--retention", "--keep"}, paramLabel = "DURATION", converter = Length.class,
+    @Option(
+            names = {"--retention", "--keep"},
+            paramLabel = "DURATION",
+            converter = Length.class,
             description = "After the backup, delete older backups and changes that are not needed to restore to any"
                     + " time within this period, for example 7d or 12h (default: delete nothing).")
     private @Nullable Duration keep;

@@ -14,17 +14,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code balsa backup verify}. */
-@Command(name = "verify",
+@Command(
+        name = "verify",
         description = "Verify a backup by reading it as a restore would. The exit status is 1 if anything is missing.")
 final class BackupVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final BackupDestination place = new BackupDestination();
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "ID",
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "ID",
             description = "Id of the backup to verify (default: the newest recovery point).")
     private String id = "";
 
-    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+    @Option(
+            names = "--spool",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
             description = "Directory for temporary files; needs as much space as the data set (default:"
                     + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
@@ -35,7 +42,7 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
         quiet();
         Archive archive = place.archive();
         try (Fetched fetched =
-                Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::say);
+                        Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::say);
                 Staging staging = fetched.load()) {
             fetched.requireComplete();
             say("backup verified: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "

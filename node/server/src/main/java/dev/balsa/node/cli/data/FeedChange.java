@@ -26,7 +26,9 @@ record FeedChange(String id, long millis, long database, String slots, List<byte
     /** Parses the reply to an XREAD of one feed. */
     static List<FeedChange> allOf(RespReply reply) {
         return reply instanceof RespReply.Array(var streams)
-                ? items(items(streams.getFirst()).get(1)).stream().map(FeedChange::of).toList()
+                ? items(items(streams.getFirst()).get(1)).stream()
+                        .map(FeedChange::of)
+                        .toList()
                 : List.of();
     }
 
@@ -37,8 +39,12 @@ record FeedChange(String id, long millis, long database, String slots, List<byte
         for (int i = scoped ? 7 : 5; i < fields.size(); i += 2) {
             command.add(((RespReply.Bulk) fields.get(i)).bytes());
         }
-        return new FeedChange(text(items(entry).getFirst()), Long.parseLong(text(fields.get(1))),
-                Long.parseLong(text(fields.get(3))), scoped ? text(fields.get(5)) : "", command);
+        return new FeedChange(
+                text(items(entry).getFirst()),
+                Long.parseLong(text(fields.get(1))),
+                Long.parseLong(text(fields.get(3))),
+                scoped ? text(fields.get(5)) : "",
+                command);
     }
 
     private static List<RespReply> items(RespReply reply) {
@@ -70,9 +76,17 @@ record FeedChange(String id, long millis, long database, String slots, List<byte
     }
 
     String json(String feed) {
-        Map<String, Object> line = Json.object("feed", feed, "id", id,
-                "time", Instant.ofEpochMilli(millis).toString(), "db", database,
-                "command", command.stream().map(FeedChange::textOrBase64).toList());
+        Map<String, Object> line = Json.object(
+                "feed",
+                feed,
+                "id",
+                id,
+                "time",
+                Instant.ofEpochMilli(millis).toString(),
+                "db",
+                database,
+                "command",
+                command.stream().map(FeedChange::textOrBase64).toList());
         if (!slots.isEmpty()) {
             line.put("slots", slots);
         }
@@ -81,7 +95,10 @@ record FeedChange(String id, long millis, long database, String slots, List<byte
 
     private static Object textOrBase64(byte[] word) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(word)).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(word))
+                    .toString();
         } catch (CharacterCodingException notUtf8) {
             return Json.object("base64", Base64.getEncoder().encodeToString(word));
         }

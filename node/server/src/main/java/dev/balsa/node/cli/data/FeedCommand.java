@@ -44,25 +44,33 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
     private static final int AGAIN_MILLIS = 500;
     /** The time for which an idle round blocks. It is short because the groups are polled in turn. */
     private static final int IDLE_MILLIS = 200;
+
     private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** The interval at which a warning is repeated, and after which waiting for another feed is reported. */
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final int SHUTDOWN_SECONDS = 5;
 
     @Mixin
     private final AnyNode cluster = new AnyNode();
 
-    @Option(names = "--match", defaultValue = "*", paramLabel = "PATTERN",
+    @Option(
+            names = "--match",
+            defaultValue = "*",
+            paramLabel = "PATTERN",
             description = "Print only changes whose key matches this pattern, as in KEYS, and all flushes.")
     @SuppressWarnings("NullAway.Init")
     private String pattern;
 
-    @Option(names = "--state", paramLabel = "FILE",
+    @Option(
+            names = "--state",
+            paramLabel = "FILE",
             description = "File that stores the position in the feed; the next run resumes from it.")
     private @Nullable Path state;
 
     /** Held from the printing of a batch until its position is saved. */
     private final Lock output = new ReentrantLock(true);
+
     private final Map<String, Long> warnedNanos = new HashMap<>();
     private final Map<FeedPositions.Feed, Long> waitingSinceNanos = new HashMap<>();
     private FeedPositions positions = new FeedPositions();
@@ -124,18 +132,19 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
     /** Fetches the list of feeds, which also proves that the node is in contact with all groups. */
     private boolean list(FeedNodes nodes) throws IOException {
         boolean listed = nodes.call(client -> {
-            nodes.discover(client);
-            list(client);
-            return true;
-        }).isPresent();
+                    nodes.discover(client);
+                    list(client);
+                    return true;
+                })
+                .isPresent();
         emit(List.of());
         return listed;
     }
 
     private void list(RespClient client) throws IOException {
         try {
-            positions.adopt(((RespReply.Array) client.ask(InternalCommand.FEEDS.array("GROUPS"))).items().stream()
-                    .map(NodeReport::of).toList());
+            positions.adopt(((RespReply.Array) client.ask(InternalCommand.FEEDS.array("GROUPS")))
+                    .items().stream().map(NodeReport::of).toList());
         } catch (UserError e) {
             String line = String.valueOf(e.getMessage());
             boolean older = line.contains("wrong number of arguments") || line.contains("is not finalized");
@@ -144,8 +153,8 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
             }
             List<RespReply> feeds = ((RespReply.Array) client.ask(InternalCommand.FEEDS.array())).items();
             for (int i = 0; i < feeds.size(); i += 2) {
-                positions.adoptSlotKey(((RespReply.Bulk) feeds.get(i)).text(),
-                        ((RespReply.Bulk) feeds.get(i + 1)).text());
+                positions.adoptSlotKey(
+                        ((RespReply.Bulk) feeds.get(i)).text(), ((RespReply.Bulk) feeds.get(i + 1)).text());
             }
         }
     }
@@ -175,10 +184,18 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
 
     private List<FeedChange> read(RespClient client, FeedPositions.Feed feed, int blockMillis) throws IOException {
         try {
-            return FeedChange.allOf(blockMillis == 0
-                    ? client.ask("XREAD", "COUNT", "1000", "STREAMS", feed.key(), feed.id())
-                    : client.ask("XREAD", "COUNT", "1000", "BLOCK", Integer.toString(blockMillis), "STREAMS",
-                            feed.key(), feed.id()));
+            return FeedChange.allOf(
+                    blockMillis == 0
+                            ? client.ask("XREAD", "COUNT", "1000", "STREAMS", feed.key(), feed.id())
+                            : client.ask(
+                                    "XREAD",
+                                    "COUNT",
+                                    "1000",
+                                    "BLOCK",
+                                    Integer.toString(blockMillis),
+                                    "STREAMS",
+                                    feed.key(),
+                                    feed.id()));
         } catch (UserError e) {
             String line = String.valueOf(e.getMessage());
             if (line.startsWith("ERR slots have moved")) {
@@ -218,7 +235,10 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
 
     private void print(FeedPositions.Feed feed, List<FeedChange> changes) throws IOException {
         byte[] glob = pattern.getBytes(StandardCharsets.UTF_8);
-        emit(changes.stream().filter(change -> change.matches(glob)).map(change -> change.json(feed.name())).toList());
+        emit(changes.stream()
+                .filter(change -> change.matches(glob))
+                .map(change -> change.json(feed.name()))
+                .toList());
     }
 
     /** Prints lines, and then saves the positions. */

@@ -23,8 +23,11 @@ final class FeedGeneration {
 
     /** @param state the state file, if there is one */
     FeedGeneration(@Nullable Path state) throws IOException {
-        file = state == null ? null : new NumberFile(Path.of(state + ".generation"),
-                "The recovery generation of the positions in the feed's state file.");
+        file = state == null
+                ? null
+                : new NumberFile(
+                        Path.of(state + ".generation"),
+                        "The recovery generation of the positions in the feed's state file.");
         if (state != null && file != null && Files.exists(state) && Files.exists(file.path())) {
             known = file.read();
         }

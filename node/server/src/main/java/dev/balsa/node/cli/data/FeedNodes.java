@@ -43,8 +43,13 @@ final class FeedNodes implements AutoCloseable {
     /** Learns the addresses of the nodes. */
     void discover(RespClient connected) throws IOException {
         try {
-            addresses = Stream.concat(Stream.of(first, current), ClusterReport.map(connected, current).nodes().stream()
-                    .filter(node -> node.port() != 0).map(node -> node.host() + ":" + node.port())).distinct().toList();
+            addresses = Stream.concat(
+                            Stream.of(first, current),
+                            ClusterReport.map(connected, current).nodes().stream()
+                                    .filter(node -> node.port() != 0)
+                                    .map(node -> node.host() + ":" + node.port()))
+                    .distinct()
+                    .toList();
         } catch (UserError refused) {
             if (!reached) {
                 warnings.accept("only " + first + " will be used, because the other nodes are unknown: "
@@ -64,7 +69,8 @@ final class FeedNodes implements AutoCloseable {
         String problem = "";
         UserError permanent = null;
         boolean temporary = false;
-        for (String address : Stream.concat(Stream.of(current), addresses.stream()).distinct().toList()) {
+        for (String address :
+                Stream.concat(Stream.of(current), addresses.stream()).distinct().toList()) {
             try {
                 T result = exchange.run(connect(address));
                 reached = true;

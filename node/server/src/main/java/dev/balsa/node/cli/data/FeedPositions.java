@@ -33,9 +33,11 @@ final class FeedPositions {
         private String name;
         /** The key for XREAD: the group key, once it is known. */
         private String key;
+
         private String id;
         /** The number of the last DEPARTED marker that was read. */
         private long departed;
+
         private boolean removed;
         private @Nullable Feed source;
         private long sourceDeparted;
@@ -60,7 +62,8 @@ final class FeedPositions {
         }
 
         /** Returns the feed that must be read further before this one, or null. */
-        @Nullable Feed awaited() {
+        @Nullable
+        Feed awaited() {
             return source != null && source.departed < sourceDeparted ? source : null;
         }
 
@@ -93,8 +96,11 @@ final class FeedPositions {
 
     /** Returns the content of the state file. */
     List<String> lines() {
-        return feeds.stream().map(feed -> feed.departed == 0 ? feed.name + " " + feed.id
-                : feed.key + " " + feed.id + " " + feed.departed).sorted().toList();
+        return feeds.stream()
+                .map(feed ->
+                        feed.departed == 0 ? feed.name + " " + feed.id : feed.key + " " + feed.id + " " + feed.departed)
+                .sorted()
+                .toList();
     }
 
     List<Feed> all() {
@@ -130,7 +136,8 @@ final class FeedPositions {
      */
     void adopt(List<NodeReport> listing) {
         for (Feed feed : feeds) {
-            if (!feed.hasGroupKey() && listing.stream().noneMatch(listed -> listed.text("alias").equals(feed.key))) {
+            if (!feed.hasGroupKey()
+                    && listing.stream().noneMatch(listed -> listed.text("alias").equals(feed.key))) {
                 throw new UserError("the cluster no longer has the feed " + feed.key + ", so changes after " + feed.id
                         + " may be lost. Copy the data again, and delete the state file");
             }

@@ -40,7 +40,8 @@ final class Fetched implements AutoCloseable {
     }
 
     /** Returns the lines of an ACL file, or null if the backup has no users. */
-    @Nullable List<String> users() {
+    @Nullable
+    List<String> users() {
         return result.users();
     }
 

@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
             "  balsa import /var/lib/redis --replace        uses the AOF files if present, otherwise the dump"
         })
 public final class ImportCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE",
+    @Parameters(
+            paramLabel = "FILE",
             description = "File to import: dump.rdb, appendonly.aof, an appendonlydir, or a directory that contains"
                     + " one of them.")
     @SuppressWarnings("NullAway.Init")
@@ -43,7 +44,8 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
     @Mixin
     private final AnyNode cluster = new AnyNode();
 
-    @Option(names = "--replace",
+    @Option(
+            names = "--replace",
             description = "Overwrite the value and TTL of existing keys that have the same name as an imported key."
                     + " Other keys are not deleted.")
     private boolean replace;
@@ -54,7 +56,8 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
             throw new UserError(file + " cannot be read");
         }
         PrintWriter out = spec.commandLine().getOut();
-        try (Staging staging = read(out); ImportLink link = new ImportLink(cluster.address(), cluster.access(), out)) {
+        try (Staging staging = read(out);
+                ImportLink link = new ImportLink(cluster.address(), cluster.access(), out)) {
             say(staging.toString());
             ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, 0), this::say);
             try {

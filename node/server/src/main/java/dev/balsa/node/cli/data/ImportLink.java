@@ -83,8 +83,10 @@ final class ImportLink implements AutoCloseable {
         if (isTransient(line)) {
             throw new IOException(line);
         }
-        throw new UserError(line.startsWith("MOVED ")
-                ? "this port is for cluster-aware clients: use the node's 'port', not its 'cluster-port'" : line);
+        throw new UserError(
+                line.startsWith("MOVED ")
+                        ? "this port is for cluster-aware clients: use the node's 'port', not its 'cluster-port'"
+                        : line);
     }
 
     private RespClient client() throws IOException {

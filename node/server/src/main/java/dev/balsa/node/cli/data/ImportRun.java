@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 final class ImportRun {
     /** The number of small keys that are pipelined, to hide the round-trip time. */
     private static final int TOGETHER = 512;
+
     private static final int TOGETHER_BYTES = 2 << 20;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -60,7 +61,8 @@ final class ImportRun {
     private static RespReply define(RespClient client, List<String> command, boolean repeated) throws IOException {
         client.send(command.stream().map(Letters::bytes).toArray(byte[][]::new));
         RespReply reply = client.receive();
-        return repeated && reply instanceof RespReply.Error(String line) && line.endsWith("already exists") ? reply
+        return repeated && reply instanceof RespReply.Error(String line) && line.endsWith("already exists")
+                ? reply
                 : ImportLink.good(reply);
     }
 
@@ -95,10 +97,11 @@ final class ImportRun {
         try {
             link.select(highest);
         } catch (UserError e) {
-            throw !"ERR DB index is out of range".equals(e.getMessage()) ? e
+            throw !"ERR DB index is out of range".equals(e.getMessage())
+                    ? e
                     : new UserError(
                             "there are keys in database " + highest + ", which the server does not have: start it"
-                            + " with 'databases " + (highest + 1) + "'. Nothing was imported");
+                                    + " with 'databases " + (highest + 1) + "'. Nothing was imported");
         }
         link.select(0);
     }

@@ -26,9 +26,8 @@ final class InstantConverter implements ITypeConverter<Instant> {
             Instant today = LocalDate.now(time.getOffset()).atTime(time).toInstant();
             return today.isAfter(Instant.now()) ? today.minusSeconds(24 * 60 * 60) : today;
         } catch (DateTimeException e) {
-            throw new TypeConversionException(
-                    "'" + text + "' is not a valid time: use 14:03:20 or "
-                            + "2026-12-20T14:03:20, in UTC or with an offset such as +08:00");
+            throw new TypeConversionException("'" + text + "' is not a valid time: use 14:03:20 or "
+                    + "2026-12-20T14:03:20, in UTC or with an offset such as +08:00");
         }
     }
 }

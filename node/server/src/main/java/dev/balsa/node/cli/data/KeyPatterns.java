@@ -8,7 +8,9 @@ import picocli.CommandLine.Option;
 
 /** The option {@code --match}. */
 final class KeyPatterns implements Predicate<byte[]> {
-    @Option(names = "--match", paramLabel = "PATTERN",
+    @Option(
+            names = "--match",
+            paramLabel = "PATTERN",
             description = "Include only keys that match this pattern, as in KEYS. May be repeated.")
     private List<String> patterns = List.of();
 
@@ -18,7 +20,8 @@ final class KeyPatterns implements Predicate<byte[]> {
 
     @Override
     public boolean test(byte[] key) {
-        return patterns.stream().map(pattern -> pattern.getBytes(StandardCharsets.UTF_8))
+        return patterns.stream()
+                .map(pattern -> pattern.getBytes(StandardCharsets.UTF_8))
                 .anyMatch(pattern -> Glob.matches(pattern, 0, pattern.length, key, 0, key.length));
     }
 }

@@ -45,8 +45,8 @@ final class LargeKeyImport {
     }
 
     /** @param deadline the key's expiry time, as an argument for RESTORE */
-    LargeKeyImport(ImportLink link, EntryView entry, byte[] key, byte[] deadline, FieldExpiryShift fields,
-            boolean replace) {
+    LargeKeyImport(
+            ImportLink link, EntryView entry, byte[] key, byte[] deadline, FieldExpiryShift fields, boolean replace) {
         this.fields = fields;
         this.deadline = deadline;
         this.link = link;
@@ -72,9 +72,8 @@ final class LargeKeyImport {
                 // Start over.
             }
         }
-        throw new UserError(
-                "another client keeps modifying the temporary key '" + new String(name, StandardCharsets.ISO_8859_1)
-                + "': is another import running?");
+        throw new UserError("another client keeps modifying the temporary key '"
+                + new String(name, StandardCharsets.ISO_8859_1) + "': is another import running?");
     }
 
     private long number(byte[]... command) throws IOException {
@@ -85,7 +84,8 @@ final class LargeKeyImport {
     }
 
     private void add(List<byte[][]> commands, long after) throws IOException {
-        List<byte[][]> all = new ArrayList<>(commands.stream().map(fields::command).toList());
+        List<byte[][]> all =
+                new ArrayList<>(commands.stream().map(fields::command).toList());
         all.add(new byte[][] {word("PEXPIRE"), name, word(ABANDONED_MILLIS)});
         link.run((client, repeated) -> {
             long now = watch(client);
@@ -105,7 +105,8 @@ final class LargeKeyImport {
 
     private boolean finish() throws IOException {
         List<byte[][]> last = List.of(
-                entry.expireAtMillis() == 0 ? new byte[][] {word("PERSIST"), name}
+                entry.expireAtMillis() == 0
+                        ? new byte[][] {word("PERSIST"), name}
                         : new byte[][] {word("PEXPIREAT"), name, deadline},
                 new byte[][] {word(replace ? "RENAME" : "RENAMENX"), name, key});
         boolean moved = link.run((client, repeated) -> {
@@ -136,8 +137,10 @@ final class LargeKeyImport {
         RespReply answer = client.receive();
         ImportLink.good(watched);
         // The payload of a module value has become that value.
-        return entry.type() == ValueType.MODULE && answer instanceof RespReply.Error(String line)
-                && line.startsWith("WRONGTYPE") ? KeyPieces.ANY_SIZE
+        return entry.type() == ValueType.MODULE
+                        && answer instanceof RespReply.Error(String line)
+                        && line.startsWith("WRONGTYPE")
+                ? KeyPieces.ANY_SIZE
                 : ((RespReply.Int) ImportLink.good(answer)).value();
     }
 

@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code balsa migrate abort}: cancels a migration and makes the cluster writable. */
-@Command(name = "abort",
+@Command(
+        name = "abort",
         description = "Abort a migration. The cluster keeps the data copied so far, stops replicating and accepts"
                 + " writes. The source is not changed.")
 final class MigrateAbortCommand extends Subcommand implements Callable<Integer> {

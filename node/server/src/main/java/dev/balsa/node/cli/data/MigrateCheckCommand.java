@@ -10,14 +10,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code balsa migrate check}: checks the preconditions of a migration. */
-@Command(name = "check",
+@Command(
+        name = "check",
         description = "Check whether a migration can succeed, without changing anything. Tests versions, ACL"
                 + " permissions, the type of every key and one value of each type.")
 final class MigrateCheckCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final MigrateOptions options = new MigrateOptions();
 
-    @Option(names = "--by", defaultValue = "psync", paramLabel = "METHOD",
+    @Option(
+            names = "--by",
+            defaultValue = "psync",
+            paramLabel = "METHOD",
             description = "Migration method to check: psync (default) or scan.")
     @SuppressWarnings("NullAway.Init")
     private String way;

@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
         name = "migrate",
         description = "Migrate from a running Redis: copy its data, then replicate its changes until the cutover.",
         subcommands = {
-            MigrateCheckCommand.class, MigrateVerifyCommand.class, MigrateFinishCommand.class, MigrateAbortCommand.class
+            MigrateCheckCommand.class,
+            MigrateVerifyCommand.class,
+            MigrateFinishCommand.class,
+            MigrateAbortCommand.class
         },
         footer = {
             "",
@@ -33,18 +36,25 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
     @Mixin
     private final MigrateOptions options = new MigrateOptions();
 
-    @Option(names = "--replace",
+    @Option(
+            names = "--replace",
             description = "Delete all existing keys of the target cluster before copying. Without this option, a target"
                     + " that has keys is refused.")
     private boolean replace;
 
-    @Option(names = "--by", defaultValue = "psync", paramLabel = "METHOD",
+    @Option(
+            names = "--by",
+            defaultValue = "psync",
+            paramLabel = "METHOD",
             description = "Migration method. psync (default) replicates from the source. scan copies the source"
                     + " repeatedly until a pass finds no changes; use it if the source refuses PSYNC.")
     @SuppressWarnings("NullAway.Init")
     private String way;
 
-    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+    @Option(
+            names = "--spool",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
             description = "Directory that buffers the copy and the changes not yet applied to the target (default:"
                     + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
@@ -55,9 +65,11 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
         quiet();
         Typos.rejectMisspelledSubcommand(spec);
         boolean scans = isScan(way);
-        Thread interrupted = new Thread(() -> say(scans ? "stopped    the target has only some of the keys: run the"
-                + " command again with --replace" : "stopped    a replicating target stays read-only: run the same"
-                + " command to resume, or 'balsa migrate abort'"));
+        Thread interrupted = new Thread(() -> say(
+                scans
+                        ? "stopped    the target has only some of the keys: run the" + " command again with --replace"
+                        : "stopped    a replicating target stays read-only: run the same"
+                                + " command to resume, or 'balsa migrate abort'"));
         Runtime.getRuntime().addShutdownHook(interrupted);
         try (MigrationTarget target = options.target()) {
             if (scans) {

@@ -9,7 +9,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code balsa migrate finish}: switches writes over to the cluster. */
-@Command(name = "finish",
+@Command(
+        name = "finish",
         description = "Cut over to the cluster: briefly pause writes on the source, apply the last change, and make"
                 + " the cluster writable. The source rejects writes afterwards. 'balsa migrate' must be running.")
 final class MigrateFinishCommand extends Subcommand implements Callable<Integer> {

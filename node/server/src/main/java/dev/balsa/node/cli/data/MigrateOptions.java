@@ -14,7 +14,9 @@ import picocli.CommandLine.Parameters;
 
 /** The options that specify the source and the target of a migration. */
 final class MigrateOptions {
-    @Parameters(arity = "0..1", paramLabel = "redis://HOST:PORT",
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "redis://HOST:PORT",
             description = "URL of the source Redis; use rediss:// for TLS. The password is read from"
                     + " BALSA_SOURCE_PASSWORD.")
     private @Nullable String source;
@@ -22,19 +24,20 @@ final class MigrateOptions {
     @Option(names = "--to", paramLabel = "HOST:PORT", description = AccessOptions.ADDRESS_HELP)
     private @Nullable String target;
 
-    @Option(names = "--source-cacert", paramLabel = "FILE",
+    @Option(
+            names = "--source-cacert",
+            paramLabel = "FILE",
             description = "CA certificate for verifying the source (default: Java's trust store).")
     private String sourceCa = "";
 
-    @Option(names = "--source-cert", paramLabel = "FILE",
-            description = "Client certificate to present to the source.")
+    @Option(names = "--source-cert", paramLabel = "FILE", description = "Client certificate to present to the source.")
     private String sourceCert = "";
 
-    @Option(names = "--source-key", paramLabel = "FILE",
-            description = "Private key for --source-cert.")
+    @Option(names = "--source-key", paramLabel = "FILE", description = "Private key for --source-cert.")
     private String sourceKey = "";
 
-    @Option(names = "--source-any-name",
+    @Option(
+            names = "--source-any-name",
             description = "Do not verify the host name in the source's certificate. Requires --source-cacert.")
     private boolean anyName;
 
@@ -53,20 +56,26 @@ final class MigrateOptions {
         String password = Objects.requireNonNullElse(System.getenv(SourceAddress.PASSWORD), "");
         boolean hasOwn = !(sourceCa + sourceCert + sourceKey).isEmpty();
         if (hasOwn && !source().tls() || anyName && sourceCa.isEmpty()) {
-            throw new UserError("the --source options need a rediss:// address, and --source-any-name needs"
-                    + " --source-cacert");
+            throw new UserError(
+                    "the --source options need a rediss:// address, and --source-any-name needs" + " --source-cacert");
         }
         if (!source().tls()) {
             return new ConnectOptions(source().user(), password, null);
         }
-        return sharesTlsOptions() ? access.withTls(source().user(), password, true)
-                : new ConnectOptions(source().user(),
-                password, AccessOptions.context(sourceCert, sourceKey, sourceCa, "", false), !anyName);
+        return sharesTlsOptions()
+                ? access.withTls(source().user(), password, true)
+                : new ConnectOptions(
+                        source().user(),
+                        password,
+                        AccessOptions.context(sourceCert, sourceKey, sourceCa, "", false),
+                        !anyName);
     }
 
     /** Without --tls, the options --cacert, --cert and --key can only refer to a rediss:// source. */
     private boolean sharesTlsOptions() {
-        return access.hasUnusedTlsOptions() && source != null && source().tls()
+        return access.hasUnusedTlsOptions()
+                && source != null
+                && source().tls()
                 && (sourceCa + sourceCert + sourceKey).isEmpty();
     }
 

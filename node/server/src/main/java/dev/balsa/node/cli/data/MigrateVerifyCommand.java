@@ -11,14 +11,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code balsa migrate verify}: compares the source and the target. */
-@Command(name = "verify",
+@Command(
+        name = "verify",
         description = "Compare all values of the source and the target at a consistent point, while both keep running."
                 + " 'balsa migrate' must be running. The exit status is 1 if they differ.")
 final class MigrateVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private final MigrateOptions options = new MigrateOptions();
 
-    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+    @Option(
+            names = "--spool",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
             description = "Directory for temporary files; needs space for two copies of the data set (default:"
                     + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
@@ -27,9 +31,11 @@ final class MigrateVerifyCommand extends Subcommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException {
         quiet();
-        try (MigrationTarget target = options.target(); Scratch scratch = Scratch.in(spool)) {
-            boolean same = new LiveComparison(options.source(), options.sourceAccess(), target, scratch.directory(),
-                    this::say).run();
+        try (MigrationTarget target = options.target();
+                Scratch scratch = Scratch.in(spool)) {
+            boolean same = new LiveComparison(
+                            options.source(), options.sourceAccess(), target, scratch.directory(), this::say)
+                    .run();
             return same ? 0 : 1;
         }
     }

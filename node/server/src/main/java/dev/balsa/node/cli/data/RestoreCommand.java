@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         sortOptions = false,
-        description = "Restore a backup into a running cluster or an RDB file, by default at the newest recovery"
-                + " point.",
+        description =
+                "Restore a backup into a running cluster or an RDB file, by default at the newest recovery" + " point.",
         footer = {
             "",
             "Times are UTC unless they have an offset: 14:03:20, 2026-12-20T14:03:20+08:00. The state is that of the "
@@ -47,40 +47,57 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     private static final int TIMEOUT_MILLIS = 10_000;
     /** The value of --into without an argument. It is not empty, so that an unset shell variable is refused. */
     private static final String DEFAULT_ADDRESS = "<default>";
+
     @Mixin
     private final BackupDestination place = new BackupDestination();
 
-    @Option(names = "--at", paramLabel = "TIME", converter = InstantConverter.class,
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = InstantConverter.class,
             description = "Restore to the last recovery point at or before this time (UTC unless it has an offset).")
     private @Nullable Instant at;
 
-    @Option(names = "--before", paramLabel = "COMMAND",
+    @Option(
+            names = "--before",
+            paramLabel = "COMMAND",
             description = "Restore to just before the last command that starts with these words, for example FLUSHALL"
                     + " or \"DEL users\".")
     private String before = "";
 
-    @Option(names = "--id", paramLabel = "ID",
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
             description = "Restore the full backup with this id, without later changes.")
     private String id = "";
 
     @Mixin
     private final KeyPatterns keys = new KeyPatterns();
 
-    @Option(names = "--users",
+    @Option(
+            names = "--users",
             description = "With --into: also create the backup's users, and overwrite the rules and passwords of"
                     + " existing users with the same names.")
     private boolean restoresUsers;
 
-    @Option(names = "--aclfile", paramLabel = "FILE",
+    @Option(
+            names = "--aclfile",
+            paramLabel = "FILE",
             description = "Also write the backup's users to this ACL file. An existing file is overwritten.")
     private @Nullable Path aclFile;
 
-    @Option(names = "--rdb", paramLabel = "FILE",
+    @Option(
+            names = "--rdb",
+            paramLabel = "FILE",
             description = "Write the restored data to this RDB file, which Redis can load. An existing file is"
                     + " overwritten.")
     private @Nullable Path rdb;
 
-    @Option(names = "--into", arity = "0..1", fallbackValue = DEFAULT_ADDRESS, paramLabel = "HOST:PORT",
+    @Option(
+            names = "--into",
+            arity = "0..1",
+            fallbackValue = DEFAULT_ADDRESS,
+            paramLabel = "HOST:PORT",
             description = "Restore into the running cluster at this address or URL; without a value, at the default"
                     + " address of 'balsa status'. It may have any number of groups. If it has keys, --missing-only or"
                     + " --replace is required. Function libraries with the same name are replaced.")
@@ -92,17 +109,22 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     @Option(names = "--missing-only", description = "With --into: restore only keys that do not exist in the cluster.")
     private boolean missingOnly;
 
-    @Option(names = "--replace",
+    @Option(
+            names = "--replace",
             description = "With --into: overwrite the value and TTL of existing keys that have the same name as a"
                     + " restored key. Other keys are not deleted.")
     private boolean replace;
 
-    @Option(names = {"--keep-ttl", "--keep-deadlines"},
+    @Option(
+            names = {"--keep-ttl", "--keep-deadlines"},
             description = "With --into: keys keep their absolute expiry times. By default they get the TTL that"
                     + " remained at the recovery point.")
     private boolean keepDeadlines;
 
-    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+    @Option(
+            names = "--spool",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
             description = "Directory for temporary files; needs as much space as the data set (default:"
                     + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
@@ -122,14 +144,16 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         if (restoresUsers && address == null) {
             throw new UserError("--users needs --into: use --aclfile FILE with --rdb");
         }
-        Endpoint to = address == null ? null
-                : access.endpoint(address.equals(DEFAULT_ADDRESS) ? null : address).forAnyKey();
+        Endpoint to = address == null
+                ? null
+                : access.endpoint(address.equals(DEFAULT_ADDRESS) ? null : address)
+                        .forAnyKey();
         if (to != null) {
             checkEmpty(to);
         }
         Instant until = at == null ? Instant.MAX : at;
-        try (Fetched fetched =
-                Fetched.of(place.archive(), new Restoration.RestoreTarget(id, until, before), spool, this::say);
+        try (Fetched fetched = Fetched.of(
+                        place.archive(), new Restoration.RestoreTarget(id, until, before), spool, this::say);
                 Staging all = fetched.load();
                 Staging matches = keys.isEmpty() ? null : all.matching(keys)) {
             Staging staging = matches == null ? all : matches;
@@ -180,9 +204,13 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
             try (RespClient client = RespClient.open(to.address(), to.access(), TIMEOUT_MILLIS)) {
                 // The account of this connection comes last, because its new rules may forbid ACL SETUSER.
                 String own = "user " + ((RespReply.Bulk) client.ask("ACL", "WHOAMI")).text() + " ";
-                for (String line : lines.stream().sorted(Comparator.comparing(one -> one.startsWith(own))).toList()) {
-                    String[] words = line.replaceFirst("^user ([^ ]+)", "ACL SETUSER $1 reset").split(" ", -1);
-                    client.ask(Stream.of(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+                for (String line : lines.stream()
+                        .sorted(Comparator.comparing(one -> one.startsWith(own)))
+                        .toList()) {
+                    String[] words = line.replaceFirst("^user ([^ ]+)", "ACL SETUSER $1 reset")
+                            .split(" ", -1);
+                    client.ask(Stream.of(words)
+                            .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
                             .toArray(byte[][]::new));
                 }
             }
@@ -194,7 +222,8 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
 
     private void checkEmpty(Endpoint to) throws IOException {
         try (RespClient client = RespClient.open(to.address(), to.access(), TIMEOUT_MILLIS)) {
-            boolean empty = !((RespReply.Bulk) client.ask("INFO", "keyspace")).text().contains("keys=");
+            boolean empty =
+                    !((RespReply.Bulk) client.ask("INFO", "keyspace")).text().contains("keys=");
             if (!empty && !missingOnly && !replace) {
                 throw new UserError(to.address() + " is not empty: use --missing-only to keep existing keys, or"
                         + " --replace to overwrite them");
@@ -203,8 +232,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     }
 
     private void bring(Staging staging, Endpoint to, Instant moment) throws IOException {
-        long later = keepDeadlines ? 0 : Math.max(0, Duration.between(moment, Instant.now()).toMillis());
-        try (ImportLink link = new ImportLink(to.address(), to.access(), spec.commandLine().getOut())) {
+        long later = keepDeadlines
+                ? 0
+                : Math.max(0, Duration.between(moment, Instant.now()).toMillis());
+        try (ImportLink link =
+                new ImportLink(to.address(), to.access(), spec.commandLine().getOut())) {
             ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, later), this::say);
             try {
                 run.run();

@@ -54,11 +54,14 @@ public final class Failure {
     public static int of(ParameterException e, String[] unusedArguments) {
         CommandLine line = e.getCommandLine();
         CommandSpec command = line.getCommandSpec();
-        String what = Objects.requireNonNullElse(Typos.misspelledSubcommand(command),
-                e instanceof UnmatchedArgumentException unmatched ? unmatched(command, unmatched.getUnmatched())
+        String what = Objects.requireNonNullElse(
+                Typos.misspelledSubcommand(command),
+                e instanceof UnmatchedArgumentException unmatched
+                        ? unmatched(command, unmatched.getUnmatched())
                         : String.valueOf(e.getMessage()));
         CommandLine parent = line.getParent();
-        String help = parent == null ? "balsa help"
+        String help = parent == null
+                ? "balsa help"
                 : parent.getParent() == null ? "balsa help " + command.name() : command.qualifiedName() + " --help";
         line.getErr().println("balsa: " + what + "; see '" + help + "'");
         return MISTAKE;
@@ -70,8 +73,10 @@ public final class Failure {
             return Typos.unknownOption(command, optionName(word));
         }
         // A surplus argument of any other command may be a password.
-        return !command.subcommands().isEmpty() && command.positionalParameters().isEmpty()
-                ? Typos.unknownCommand(command, word) : "too many arguments for '" + command.qualifiedName() + "'";
+        return !command.subcommands().isEmpty()
+                        && command.positionalParameters().isEmpty()
+                ? Typos.unknownCommand(command, word)
+                : "too many arguments for '" + command.qualifiedName() + "'";
     }
 
     /** Strips the option's value, which may be a password: {@code --pas=secret}, {@code -psecret}. */
@@ -99,8 +104,8 @@ public final class Failure {
         Throwable cause = e.getCause();
         return switch (e) {
             case ConfigFile.ConfigException _, UserError _, RaftStartException _ -> e.getMessage();
-            case UncheckedIOException _, ExecutionException _, CompletionException _ when cause != null ->
-                    sentence(cause);
+            case UncheckedIOException _, ExecutionException _, CompletionException _
+            when cause != null -> sentence(cause);
             case UnresolvedAddressException _ -> "a host name cannot be resolved";
             case InvalidPathException path -> "'" + path.getInput() + "' is not a valid file name: " + path.getReason();
             case IOException io -> IoErrors.reason(io);

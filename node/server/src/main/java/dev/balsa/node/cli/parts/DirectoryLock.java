@@ -39,8 +39,9 @@ public final class DirectoryLock implements AutoCloseable {
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (!lock(channel, file)) {
                 String pid = Files.readString(file, StandardCharsets.US_ASCII).strip();
-                throw new UserError(directory + " is in use by another process" + (pid.isEmpty() ? "" : " (pid " + pid
-                        + ")") + ". Stop that process, or use a different --dir.");
+                throw new UserError(
+                        directory + " is in use by another process" + (pid.isEmpty() ? "" : " (pid " + pid + ")")
+                                + ". Stop that process, or use a different --dir.");
             }
             channel.truncate(0);
             channel.write(ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
@@ -63,7 +64,9 @@ public final class DirectoryLock implements AutoCloseable {
             return false;
         } catch (IOException e) {
             LoggerFactory.getLogger(DirectoryLock.class)
-                    .warn("cannot lock {} ({}): make sure that no other process uses this directory", file,
+                    .warn(
+                            "cannot lock {} ({}): make sure that no other process uses this directory",
+                            file,
                             e.getMessage());
             return true;
         }

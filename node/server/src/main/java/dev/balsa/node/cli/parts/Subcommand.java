@@ -13,7 +13,11 @@ import picocli.CommandLine.Spec;
 public abstract class Subcommand {
     private static final int LAST = 100;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, order = LAST, description = "Show this help and exit.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            order = LAST,
+            description = "Show this help and exit.")
     private boolean unusedHelp;
 
     @Spec
@@ -22,7 +26,9 @@ public abstract class Subcommand {
 
     /** Restricts logging to errors, for tools whose output is meant for users. */
     protected static void quiet() {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR);
+        ((LoggerContext) LoggerFactory.getILoggerFactory())
+                .getLogger(Logger.ROOT_LOGGER_NAME)
+                .setLevel(Level.ERROR);
     }
 
     /** Prints a line and flushes it. */

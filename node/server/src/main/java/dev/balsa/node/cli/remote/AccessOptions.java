@@ -19,13 +19,18 @@ public final class AccessOptions {
             + " URL (default: BALSA_ADDR, the address in /etc/balsa/balsa.conf or BALSA_CONFIG_FILE, or"
             + " 127.0.0.1:6379).";
 
-    @Option(names = "--user", paramLabel = "NAME",
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
             description = "ACL user to authenticate as (default: the default user).")
     private String user = "";
 
-    @Option(names = {"-a", "--pass", "--password"}, defaultValue = "${env:REDISCLI_AUTH:-${env:BALSA_PASSWORD:-}}",
-            paramLabel = "PASSWORD", description = "Password of the user (default: the environment variable"
-                    + " REDISCLI_AUTH or BALSA_PASSWORD).")
+    @Option(
+            names = {"-a", "--pass", "--password"},
+            defaultValue = "${env:REDISCLI_AUTH:-${env:BALSA_PASSWORD:-}}",
+            paramLabel = "PASSWORD",
+            description =
+                    "Password of the user (default: the environment variable" + " REDISCLI_AUTH or BALSA_PASSWORD).")
     @SuppressWarnings("NullAway.Init")
     private String password;
 
@@ -38,11 +43,15 @@ public final class AccessOptions {
     @Option(names = "--key", paramLabel = "FILE", description = "Private key for --cert.")
     private String keyFile = "";
 
-    @Option(names = "--cacert", paramLabel = "FILE",
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
             description = "CA certificate for verifying the servers (default: Java's trust store).")
     private String caFile = "";
 
-    @Option(names = "--cacertdir", paramLabel = "DIR",
+    @Option(
+            names = "--cacertdir",
+            paramLabel = "DIR",
             description = "Directory of CA certificates for verifying the servers.")
     private String caDirectory = "";
 
@@ -66,7 +75,8 @@ public final class AccessOptions {
 
     Endpoint endpoint(Location at, boolean sharesTls) {
         String name = user.isEmpty() ? at.user() : user;
-        String secret = !at.password().isEmpty() ? at.password()
+        String secret = !at.password().isEmpty()
+                ? at.password()
                 : password.isEmpty() && name.isEmpty() ? at.directive("requirepass") : password;
         if (!tls && !at.tls()) {
             if (hasUnusedTlsOptions() && !sharesTls) {
@@ -78,11 +88,19 @@ public final class AccessOptions {
         String ca = ownTrust ? caFile : at.directive("tls-ca-cert-file");
         String directory = ownTrust ? caDirectory : at.directive("tls-ca-cert-dir");
         String prefix = at.directive("tls-client-cert-file").isEmpty() ? "tls-" : "tls-client-";
-        Identity identity = !(certFile + keyFile).isEmpty() ? new Identity(certFile, keyFile, "")
-                : new Identity(at.directive(prefix + "cert-file"), at.directive(prefix + "key-file"),
+        Identity identity = !(certFile + keyFile).isEmpty()
+                ? new Identity(certFile, keyFile, "")
+                : new Identity(
+                        at.directive(prefix + "cert-file"),
+                        at.directive(prefix + "key-file"),
                         at.directive(prefix + "key-file-pass"));
-        return new Endpoint(at.address(), new ConnectOptions(name, secret, context(identity, ca, directory, insecure),
-                (ca + directory).isEmpty() && !insecure));
+        return new Endpoint(
+                at.address(),
+                new ConnectOptions(
+                        name,
+                        secret,
+                        context(identity, ca, directory, insecure),
+                        (ca + directory).isEmpty() && !insecure));
     }
 
     /** Returns whether TLS options are given without {@code --tls}. */
@@ -92,20 +110,32 @@ public final class AccessOptions {
 
     /** Combines the TLS options with other credentials. */
     public ConnectOptions withTls(String otherUser, String otherPassword, boolean verifiesHost) {
-        return new ConnectOptions(otherUser, otherPassword, context(certFile, keyFile, caFile, caDirectory, insecure),
+        return new ConnectOptions(
+                otherUser,
+                otherPassword,
+                context(certFile, keyFile, caFile, caDirectory, insecure),
                 verifiesHost && !insecure);
     }
 
     /** @throws UserError if a file cannot be used */
-    public static SSLContext context(String certFile, String keyFile, String caFile, String caDirectory,
-            boolean insecure) {
+    public static SSLContext context(
+            String certFile, String keyFile, String caFile, String caDirectory, boolean insecure) {
         return context(new Identity(certFile, keyFile, ""), caFile, caDirectory, insecure);
     }
 
     private static SSLContext context(Identity identity, String caFile, String caDirectory, boolean insecure) {
         try {
-            return Tls.forTools(new TlsConfig(identity, Identity.NONE, caFile, caDirectory,
-                    ClientAuth.NONE, TlsConfig.PROTOCOLS, TlsConfig.HANDSHAKE_TIMEOUT_MILLIS, 0), insecure);
+            return Tls.forTools(
+                    new TlsConfig(
+                            identity,
+                            Identity.NONE,
+                            caFile,
+                            caDirectory,
+                            ClientAuth.NONE,
+                            TlsConfig.PROTOCOLS,
+                            TlsConfig.HANDSHAKE_TIMEOUT_MILLIS,
+                            0),
+                    insecure);
         } catch (IOException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }

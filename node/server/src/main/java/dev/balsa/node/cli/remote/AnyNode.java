@@ -68,8 +68,8 @@ public final class AnyNode {
         return last;
     }
 
-    private static @Nullable ClusterReport another(ClusterReport known, ConnectOptions who,
-            List<List<String>> questions) {
+    private static @Nullable ClusterReport another(
+            ClusterReport known, ConnectOptions who, List<List<String>> questions) {
         for (ClusterMap.Node node : known.map().nodes()) {
             try {
                 return ClusterReport.ask(ClusterReport.addressOf(node), who, questions);

@@ -39,7 +39,9 @@ public final class Balance {
         ClusterMap.Node leader = report.leads().getFirst().leader();
         return report.answers().stream()
                 .filter(answer -> answer.report() != null && answer.node().equals(leader))
-                .map(answer -> answer.report().text(field)).findFirst().orElse("");
+                .map(answer -> answer.report().text(field))
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns a sentence that describes the next step, or the reason why there is none. */
@@ -58,12 +60,14 @@ public final class Balance {
                     || policy.leaders().containsKey(lead.group().id())
                     || policy.drained().contains(lead.leader().id());
             if (asked && preferred != null && !preferred.equals(lead.leader())) {
-                next.add("group " + lead.group().id() + " leader moves from " + report.map().name(lead.leader().id())
-                        + " to " + report.map().name(preferred.id()) + " once up to date");
+                next.add("group " + lead.group().id() + " leader moves from "
+                        + report.map().name(lead.leader().id()) + " to "
+                        + report.map().name(preferred.id()) + " once up to date");
             }
         }
         String byLoad = ofFirstLeader(report, "balance");
-        return !next.isEmpty() ? next.getFirst()
+        return !next.isEmpty()
+                ? next.getFirst()
                 : byLoad.isEmpty() ? "nothing to do: leaders and replicas are balanced" : byLoad;
     }
 
@@ -77,9 +81,9 @@ public final class Balance {
                             + " memory after replace-dead-after-seconds");
                 }
             }
-            List<ClusterMap.Group> placed =
-                    Placement.of(map, spread, Placement.zones(map, report.zones()));
-            placed.stream().filter(group -> !map.groups().contains(group))
+            List<ClusterMap.Group> placed = Placement.of(map, spread, Placement.zones(map, report.zones()));
+            placed.stream()
+                    .filter(group -> !map.groups().contains(group))
                     .forEach(group -> next.add("replicas of group " + group.id() + " will move"));
         }
         return next;

@@ -34,14 +34,14 @@ public final class ChangeProgress {
     void update(String detail, long steps, long bytes) {
         totalSteps = Math.max(totalSteps, steps);
         totalBytes = Math.max(totalBytes, bytes);
-        double done = totalBytes > 0 ? 1 - (double) bytes / totalBytes
-                : totalSteps > 0 ? 1 - (double) steps / totalSteps : 0;
+        double done =
+                totalBytes > 0 ? 1 - (double) bytes / totalBytes : totalSteps > 0 ? 1 - (double) steps / totalSteps : 0;
         // The change is not complete while it is being reported.
         int percent = Math.min(PERCENT - 1, (int) Math.round(done * PERCENT));
         if (!printed.equals(percent + detail)) {
             printed = percent + detail;
-            out.accept(percent + "%, " + Units.size(totalBytes - bytes) + " of " + Units.size(totalBytes)
-                    + ", " + timeLeft(done) + ": " + detail);
+            out.accept(percent + "%, " + Units.size(totalBytes - bytes) + " of " + Units.size(totalBytes) + ", "
+                    + timeLeft(done) + ": " + detail);
         }
     }
 

@@ -12,16 +12,18 @@ import java.util.List;
 
 /** Refuses a change of groups, slots or replicas while another one is in progress. Stateless. */
 final class Conflicts {
-    private static final String WAIT_OR_CANCEL = ": wait until that has finished, or stop it with 'balsa cluster"
-            + " cancel'";
+    private static final String WAIT_OR_CANCEL =
+            ": wait until that has finished, or stop it with 'balsa cluster" + " cancel'";
 
     private Conflicts() {}
 
     /** @throws UserError if groups are being added or removed, because the controller then assigns the slots */
     static void requireNoResharding(ClusterSpec spec) {
         if (!spec.isDone()) {
-            throw new UserError((spec.desired() == 0 ? "the cluster is adding a group"
-                    : "the cluster is resharding to " + GroupCount.many(spec.desired())) + WAIT_OR_CANCEL);
+            throw new UserError((spec.desired() == 0
+                            ? "the cluster is adding a group"
+                            : "the cluster is resharding to " + GroupCount.many(spec.desired()))
+                    + WAIT_OR_CANCEL);
         }
     }
 
@@ -46,8 +48,8 @@ final class Conflicts {
     /** @throws UserError if the map does not reflect the desired number of replicas yet, but is about to */
     static void requireNoReplicaChange(ClusterReport report, PlacementPolicy policy) {
         PlacementPolicy.Spread spread = policy.spread();
-        boolean pending = report.map().groups().stream()
-                .anyMatch(group -> !ReplicaCount.isPlaced(report.map(), group, spread));
+        boolean pending =
+                report.map().groups().stream().anyMatch(group -> !ReplicaCount.isPlaced(report.map(), group, spread));
         if (pending && ReplicaCount.obstacle(report, policy.balance(), spread) == null) {
             String count = spread.isAll() ? "all" : Integer.toString(spread.replicas());
             throw new UserError("the cluster is changing to 'replicas " + count + "': wait until that has finished"
@@ -59,10 +61,11 @@ final class Conflicts {
     static void requireSettledMembers(ClusterReport report) {
         List<Integer> changing = report.leads().stream()
                 .filter(lead -> lead.leader() != null && !MembershipChanges.isSettled(lead))
-                .map(lead -> lead.group().id()).toList();
+                .map(lead -> lead.group().id())
+                .toList();
         if (!changing.isEmpty()) {
-            throw new UserError("members are changing in " + MembershipChanges.groups(changing)
-                    + ": wait until that has finished");
+            throw new UserError(
+                    "members are changing in " + MembershipChanges.groups(changing) + ": wait until that has finished");
         }
     }
 }

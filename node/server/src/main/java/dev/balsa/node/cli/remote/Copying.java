@@ -14,7 +14,10 @@ public final class Copying {
     private Copying() {}
 
     public static String estimate(long bytes) {
-        return String.format(Locale.ROOT, "about %s would be copied, in %.0f s or more", Units.size(bytes),
+        return String.format(
+                Locale.ROOT,
+                "about %s would be copied, in %.0f s or more",
+                Units.size(bytes),
                 Math.ceil((double) bytes / BYTES_PER_SECOND));
     }
 
@@ -24,8 +27,10 @@ public final class Copying {
 
     /** Returns the bytes in some of the {@code held} slots of a group, assuming that its keys are spread evenly. */
     static long ofSlots(ClusterReport report, int source, int slots, int held) {
-        return report.leads().stream().filter(lead -> lead.group().id() == source)
-                .mapToLong(lead -> bytes(lead) * slots / Math.max(1, held)).sum();
+        return report.leads().stream()
+                .filter(lead -> lead.group().id() == source)
+                .mapToLong(lead -> bytes(lead) * slots / Math.max(1, held))
+                .sum();
     }
 
     /** Returns the bytes in the replicas that the placement {@code rows} would add. The rows are in the map's order. */
@@ -34,7 +39,9 @@ public final class Copying {
         long bytes = 0;
         for (int i = 0; i < rows.size(); i++) {
             List<String> before = leads.get(i).group().members();
-            long more = rows.get(i).members().stream().filter(node -> !before.contains(node)).count();
+            long more = rows.get(i).members().stream()
+                    .filter(node -> !before.contains(node))
+                    .count();
             bytes += more * bytes(leads.get(i));
         }
         return bytes;

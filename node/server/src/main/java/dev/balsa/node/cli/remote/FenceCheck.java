@@ -38,7 +38,8 @@ public final class FenceCheck {
     /** Records a recovery that the node has missed, which then takes effect at its start. */
     public static void run(NodeConfig config) throws IOException, InterruptedException {
         RecoveryFile known = RecoveryFile.read(config.dir());
-        if (config.members().size() < 2 && StartMap.kept(config.dir()) == null || !RecoveryFile.hasData(config.dir())
+        if (config.members().size() < 2 && StartMap.kept(config.dir()) == null
+                || !RecoveryFile.hasData(config.dir())
                 || known.stage() == RecoveryFile.Stage.FENCED) {
             return;
         }
@@ -53,8 +54,12 @@ public final class FenceCheck {
             MemberState peer = MemberState.of(status);
             MemberState.Action action = own.upon(peer);
             if (action == MemberState.Action.FENCE || action == MemberState.Action.RECOVER) {
-                new RecoveryFile(peer.recovery(), action == MemberState.Action.FENCE ? RecoveryFile.Stage.FENCED
-                        : RecoveryFile.Stage.REQUESTED).write(config.dir());
+                new RecoveryFile(
+                                peer.recovery(),
+                                action == MemberState.Action.FENCE
+                                        ? RecoveryFile.Stage.FENCED
+                                        : RecoveryFile.Stage.REQUESTED)
+                        .write(config.dir());
                 return;
             }
         }
@@ -76,7 +81,8 @@ public final class FenceCheck {
         String self = config.nodeId();
         ConnectOptions access = ConnectOptions.link(config);
         Map<String, NodeReport> found = new ConcurrentHashMap<>();
-        List<ClusterMap.Node> others = map.nodes().stream().filter(node -> !node.id().equals(self)).toList();
+        List<ClusterMap.Node> others =
+                map.nodes().stream().filter(node -> !node.id().equals(self)).toList();
         CountDownLatch asked = new CountDownLatch(others.size());
         for (ClusterMap.Node other : others) {
             Thread.ofVirtual().name("fence-check").start(() -> {

@@ -37,6 +37,7 @@ public final class GroupCount {
     private static final int MAX = 1024;
     /** Each replica costs threads and a fraction of a core. */
     private static final int REPLICAS_OF_A_NODE_MAX = 64;
+
     private static final long MAP_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String DESIRED = "groups-wished";
 
@@ -91,13 +92,16 @@ public final class GroupCount {
         if (!(reply instanceof RespReply.Array(List<RespReply> uses)) || uses.isEmpty()) {
             return "";
         }
-        return uses.stream().map(NodeReport::of)
+        return uses.stream()
+                .map(NodeReport::of)
                 .map(use -> "  " + use.text("script") + " used '" + use.text("key") + "' "
                         + TimeUnit.MILLISECONDS.toMinutes(use.number("age-millis")) + " min ago\n")
-                .collect(Collectors.joining("", "these scripts or functions access keys that they do not declare:\n",
+                .collect(Collectors.joining(
+                        "",
+                        "these scripts or functions access keys that they do not declare:\n",
                         "With several groups they are much slower, and can fail. Give all keys of each script the same"
-                        + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a script, and"
-                        + " SCRIPT FLUSH clears this list."));
+                                + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a script, and"
+                                + " SCRIPT FLUSH clears this list."));
     }
 
     /** Describes the change that {@link #cancel} would stop; empty if there is none. */
@@ -153,7 +157,9 @@ public final class GroupCount {
         ClusterReport.Lead lead = report.leads().getFirst();
         return report.answers().stream()
                 .filter(answer -> answer.report() != null && answer.node().equals(lead.leader()))
-                .mapToInt(answer -> (int) answer.report().number(DESIRED)).findFirst().orElse(0);
+                .mapToInt(answer -> (int) answer.report().number(DESIRED))
+                .findFirst()
+                .orElse(0);
     }
 
     static String many(int groups) {
@@ -165,7 +171,8 @@ public final class GroupCount {
     /** Validates the request, and describes it in one sentence for each step. */
     public List<String> plan(int count) throws IOException, InterruptedException {
         ClusterSpec spec = spec(count);
-        return spec.desired() == count ? List.of("resharding to " + many(count) + " is already in progress")
+        return spec.desired() == count
+                ? List.of("resharding to " + many(count) + " is already in progress")
                 : plan(spec, count);
     }
 
@@ -184,7 +191,10 @@ public final class GroupCount {
         }
         long bytes = 0;
         for (SlotSpread.Move move : moves) {
-            bytes += Copying.ofSlots(report, move.source(), move.slots().cardinality(),
+            bytes += Copying.ofSlots(
+                    report,
+                    move.source(),
+                    move.slots().cardinality(),
                     Objects.requireNonNull(held.get(move.source())).cardinality());
             String target = there.contains(move.target()) ? "group " + move.target() : "a new group";
             lines.add("group " + move.source() + " would send " + move.slots().cardinality() + " slots to " + target
@@ -227,7 +237,10 @@ public final class GroupCount {
             return false;
         });
         // The node that is asked may learn of the last map a little later.
-        if (ended && !Polling.until(System.nanoTime() + MAP_NANOS, () -> isEven(reports.get().map(), count))) {
+        if (ended
+                && !Polling.until(
+                        System.nanoTime() + MAP_NANOS,
+                        () -> isEven(reports.get().map(), count))) {
             throw new UserError("resharding was canceled or abandoned before it was complete, and the cluster has "
                     + many(reports.get().map().groups().size()) + ": repeat the command to resume. The leader of"
                     + " group 0 logs the reason for abandoning it");
@@ -248,7 +261,8 @@ public final class GroupCount {
         long bytes = 0;
         int position = 0;
         for (Map.Entry<Integer, SlotReport> group : orders.states(report.map()).entrySet()) {
-            int held = group.getValue().held().cardinality() + group.getValue().leaving().cardinality();
+            int held = group.getValue().held().cardinality()
+                    + group.getValue().leaving().cardinality();
             int surplus = Math.max(0, held - (position++ < count ? Math.ceilDiv(Slots.COUNT, count) : 0));
             slots += surplus;
             bytes += Copying.ofSlots(report, group.getKey(), surplus, held);

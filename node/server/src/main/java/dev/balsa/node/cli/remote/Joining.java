@@ -55,7 +55,8 @@ public final class Joining {
     /** Determines whether the node is already a member, is standalone, bootstraps a cluster or joins one. */
     public static Joining of(NodeConfig config) throws IOException {
         if (!config.members().isEmpty()) {
-            return !isNew(config.dir()) ? new Joining(config, null, "")
+            return !isNew(config.dir())
+                    ? new Joining(config, null, "")
                     : config.value("join").isEmpty() ? orBootstrap(config) : ask(config);
         }
         ClusterMap kept = StartMap.kept(config.dir());
@@ -97,7 +98,11 @@ public final class Joining {
                 // The member is not up yet, or has a different secret, which the bootstrap reports.
                 continue;
             }
-            if (ClusterReport.ask(other.clusterAddress(), access).leads().getFirst().leader() != null) {
+            if (ClusterReport.ask(other.clusterAddress(), access)
+                            .leads()
+                            .getFirst()
+                            .leader()
+                    != null) {
                 return new Joining(config, configured(config), other.clusterAddress());
             }
         }
@@ -105,7 +110,10 @@ public final class Joining {
     }
 
     private static ClusterMap.Node configured(NodeConfig config) {
-        return config.members().stream().filter(node -> node.id().equals(config.nodeId())).findFirst().orElseThrow();
+        return config.members().stream()
+                .filter(node -> node.id().equals(config.nodeId()))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static Joining ask(NodeConfig config) throws IOException {
@@ -156,12 +164,16 @@ public final class Joining {
         int client = config.clientPort();
         int cluster = config.clusterPort() != 0 ? config.clusterPort() : client + NamedMembers.CLUSTER_DISTANCE;
         // A node that has lost its disk has lost its generated ID too, and takes that of the member at its address.
-        boolean nameless = config.nodeId().isEmpty() && !Files.exists(config.dir().resolve(NodeIdentity.FILE));
+        boolean nameless =
+                config.nodeId().isEmpty() && !Files.exists(config.dir().resolve(NodeIdentity.FILE));
         String id = map.nodes().stream()
                 .filter(node -> nameless && node.host().equals(host) && node.raftPort() == config.raftPort())
-                .filter(node -> !isRunning(node, access)).map(ClusterMap.Node::id).findAny().orElse(config.nodeId());
-        return new ClusterMap.Node(NodeIdentity.loadOrCreate(config.dir(), id), host, client, cluster,
-                config.raftPort());
+                .filter(node -> !isRunning(node, access))
+                .map(ClusterMap.Node::id)
+                .findAny()
+                .orElse(config.nodeId());
+        return new ClusterMap.Node(
+                NodeIdentity.loadOrCreate(config.dir(), id), host, client, cluster, config.raftPort());
     }
 
     private static boolean isRunning(ClusterMap.Node node, ConnectOptions access) {
@@ -189,12 +201,20 @@ public final class Joining {
         ClusterReport report = ClusterReport.ask(address, access);
         VersionFile.of(config.dir(), ClusterVersions.lowest(report));
         PlacementPolicy.Spread spread = ReplicaCount.desired(report);
-        new FirstSlots((int) report.answers().stream().filter(answer -> answer.report() != null)
-                .mapToLong(answer -> answer.report().number("first-groups")).max().orElse(0)).keep(config.dir());
+        new FirstSlots((int) report.answers().stream()
+                        .filter(answer -> answer.report() != null)
+                        .mapToLong(answer -> answer.report().number("first-groups"))
+                        .max()
+                        .orElse(0))
+                .keep(config.dir());
         ClusterMap map = new MetadataClient(() -> ClusterReport.ask(address, access), access)
                 .apply(new MapChange.AddNode(self, spread));
-        Recovery recovery = report.answers().stream().map(ClusterReport.Answer::report).filter(Objects::nonNull)
-                .map(Recovery::of).max(Comparator.comparingLong(Recovery::generation)).orElse(Recovery.NONE);
+        Recovery recovery = report.answers().stream()
+                .map(ClusterReport.Answer::report)
+                .filter(Objects::nonNull)
+                .map(Recovery::of)
+                .max(Comparator.comparingLong(Recovery::generation))
+                .orElse(Recovery.NONE);
         if (!recovery.equals(Recovery.NONE)) {
             new RecoveryFile(recovery, RecoveryFile.Stage.DONE).write(config.dir());
         }

@@ -58,7 +58,8 @@ public final class LeaderPreference {
         ClusterMap.Group group = map.group(id);
         if (group == null) {
             String all = map.groups().stream()
-                    .map(each -> Integer.toString(each.id())).collect(Collectors.joining(", "));
+                    .map(each -> Integer.toString(each.id()))
+                    .collect(Collectors.joining(", "));
             throw new UserError("there is no group " + id + ": the cluster has " + all);
         }
         return group;
@@ -71,8 +72,10 @@ public final class LeaderPreference {
 
     /** Returns the groups that a node currently leads. */
     public List<Integer> ledBy(ClusterMap.Node node) {
-        return reports.get().leads().stream().filter(lead -> node.equals(lead.leader()))
-                .map(lead -> lead.group().id()).toList();
+        return reports.get().leads().stream()
+                .filter(lead -> node.equals(lead.leader()))
+                .map(lead -> lead.group().id())
+                .toList();
     }
 
     /** Waits until a node leads a group. Returns false on timeout. */
@@ -82,7 +85,9 @@ public final class LeaderPreference {
 
     /** Waits until other nodes lead all groups. Returns false on timeout. */
     public boolean awaitDrained(ClusterMap.Node node, long untilNanos) throws InterruptedException {
-        return Polling.until(untilNanos, () -> reports.get().leads().stream()
-                .allMatch(lead -> lead.leader() != null && !node.equals(lead.leader())));
+        return Polling.until(
+                untilNanos,
+                () -> reports.get().leads().stream()
+                        .allMatch(lead -> lead.leader() != null && !node.equals(lead.leader())));
     }
 }

@@ -32,8 +32,8 @@ record Location(String address, boolean tls, String user, String password, Map<S
     private static final int PORT = 6379;
     private static final int PORT_MAX = 65_535;
     /** {@link java.net.URI} rejects host names with an underscore. */
-    private static final Pattern ADDRESS = Pattern.compile(
-            "(?i)(?:redis(?<tls>s)?://(?:(?<user>[^:]*)(?::(?<password>.*))?@)?)?"
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?i)(?:redis(?<tls>s)?://(?:(?<user>[^:]*)(?::(?<password>.*))?@)?)?"
                     + "(?<host>[\\w.-]*|\\[[0-9a-f:.]+(?:%\\w+)?]|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*?(?=:[0-9]+$))"
                     + "(?::(?<port>[0-9]{1,5}))?(?:/(?<database>[0-9]*))?");
 
@@ -52,14 +52,18 @@ record Location(String address, boolean tls, String user, String password, Map<S
             return parse(variable, ADDRESS_VARIABLE);
         }
         String file = environment.getOrDefault(FILE_VARIABLE, "");
-        return !file.isEmpty() ? read(Path.of(file)) : Files.isReadable(packagedFile) ? read(packagedFile)
-                : new Location(LOOPBACK + ":" + PORT, false, "", "", Map.of());
+        return !file.isEmpty()
+                ? read(Path.of(file))
+                : Files.isReadable(packagedFile)
+                        ? read(packagedFile)
+                        : new Location(LOOPBACK + ":" + PORT, false, "", "", Map.of());
     }
 
     /** An error never quotes the text, which may contain a password. */
     private static Location parse(String text, String source) {
         Matcher parts = ADDRESS.matcher(text);
-        int port = !parts.matches() || text.isEmpty() ? 0
+        int port = !parts.matches() || text.isEmpty()
+                ? 0
                 : parts.group("port") == null ? PORT : Integer.parseInt(parts.group("port"));
         if (port < 1 || port > PORT_MAX || text.matches("(?s).*%(?![0-9a-fA-F]{2}).*@.*")) {
             throw new UserError(source + " is not valid: use HOST:PORT, redis://[USER[:PASSWORD]@]HOST:PORT, or"
@@ -68,8 +72,12 @@ record Location(String address, boolean tls, String user, String password, Map<S
         if (parts.group("database") != null && !parts.group("database").matches("0*")) {
             throw new UserError(source + " selects a database, but the tools work on all databases: remove the number");
         }
-        return new Location((parts.group("host").isEmpty() ? LOOPBACK : parts.group("host")) + ":" + port,
-                parts.group("tls") != null, decoded(parts.group("user")), decoded(parts.group("password")), Map.of());
+        return new Location(
+                (parts.group("host").isEmpty() ? LOOPBACK : parts.group("host")) + ":" + port,
+                parts.group("tls") != null,
+                decoded(parts.group("user")),
+                decoded(parts.group("password")),
+                Map.of());
     }
 
     private static String decoded(@Nullable String part) {
@@ -96,12 +104,17 @@ record Location(String address, boolean tls, String user, String password, Map<S
         }
         // The tools contact the cluster ports too, and use either TLS or plaintext for all connections.
         boolean tlsCluster = values.getOrDefault("tls-cluster", "").equalsIgnoreCase("yes");
-        for (String name : tlsCluster ? List.of("tls-port", "cluster-port", "port")
+        for (String name : tlsCluster
+                ? List.of("tls-port", "cluster-port", "port")
                 : List.of("port", "cluster-port", "tls-port")) {
             String port = values.getOrDefault(name, name.equals("port") ? Integer.toString(PORT) : "0");
             if (port.matches("[1-9][0-9]{0,4}")) {
-                return new Location(host(values.getOrDefault("bind", "")) + ":" + port,
-                        name.equals("tls-port") || name.equals("cluster-port") && tlsCluster, "", "", values);
+                return new Location(
+                        host(values.getOrDefault("bind", "")) + ":" + port,
+                        name.equals("tls-port") || name.equals("cluster-port") && tlsCluster,
+                        "",
+                        "",
+                        values);
             }
         }
         throw new UserError(file + " opens no TCP port: give an address on the command line or in " + ADDRESS_VARIABLE);
@@ -109,7 +122,8 @@ record Location(String address, boolean tls, String user, String password, Map<S
 
     private static String host(String bind) {
         String first = bind.split(" ", -1)[0].replaceFirst("^-", "");
-        return List.of("", "*", "0.0.0.0").contains(first) ? LOOPBACK
+        return List.of("", "*", "0.0.0.0").contains(first)
+                ? LOOPBACK
                 : List.of("::", "::*").contains(first) ? "::1" : first;
     }
 

@@ -22,7 +22,9 @@ public final class MembershipChanges {
 
     /** Returns the Raft members of a group: node ids, or addresses if the leader's map lacks them. */
     private static Set<String> members(ClusterReport.Lead lead) {
-        return lead.report() == null ? Set.of() : Set.copyOf(List.of(lead.report().text("members").split(",", -1)));
+        return lead.report() == null
+                ? Set.of()
+                : Set.copyOf(List.of(lead.report().text("members").split(",", -1)));
     }
 
     /** Returns whether a group has a leader and the members that the map lists. */
@@ -32,12 +34,18 @@ public final class MembershipChanges {
 
     /** Returns the name of a removed node that is still a member of some group, or null. */
     public static @Nullable String leaving(ClusterReport report) {
-        return report.leads().stream().map(ClusterReport.Lead::report).filter(Objects::nonNull)
-                .flatMap(group -> group.list("followers").stream()).map(follower -> follower.text("id"))
-                .filter(id -> report.map().node(id) == null).findFirst()
+        return report.leads().stream()
+                .map(ClusterReport.Lead::report)
+                .filter(Objects::nonNull)
+                .flatMap(group -> group.list("followers").stream())
+                .map(follower -> follower.text("id"))
+                .filter(id -> report.map().node(id) == null)
+                .findFirst()
                 .map(id -> report.removed().stream()
                         .filter(node -> id.equals(node.id()) || id.equals(node.raftAddress()))
-                        .findFirst().map(report.map()::name).orElse(id))
+                        .findFirst()
+                        .map(report.map()::name)
+                        .orElse(id))
                 .orElse(null);
     }
 
@@ -48,26 +56,42 @@ public final class MembershipChanges {
     public static @Nullable String toleranceWarning(ClusterReport report, ClusterMap after) {
         List<Integer> fragile = after.groups().stream()
                 .filter(group -> !group.equals(report.map().group(group.id())))
-                .filter(group -> group.members().stream().filter(id -> report.statusOf(id) != null).count()
+                .filter(group -> group.members().stream()
+                                .filter(id -> report.statusOf(id) != null)
+                                .count()
                         <= group.members().size() / 2 + 1)
-                .map(ClusterMap.Group::id).toList();
-        return fragile.isEmpty() ? null : "warning: afterwards, one more failure stops " + groups(fragile)
-                + ". Keep at least three replicas running; 'balsa node --join' adds a node";
+                .map(ClusterMap.Group::id)
+                .toList();
+        return fragile.isEmpty()
+                ? null
+                : "warning: afterwards, one more failure stops " + groups(fragile)
+                        + ". Keep at least three replicas running; 'balsa node --join' adds a node";
     }
 
     /** Waits until a node has left every group, and its successors have the data. Returns false on timeout. */
-    public static boolean awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long untilNanos,
-            ChangeProgress progress) throws InterruptedException {
-        return await(reports, report -> {
-            List<Integer> counting = report.counting(node);
-            return report.leads().stream().filter(lead -> counting.contains(lead.group().id()) || !isSettled(lead))
-                    .map(lead -> lead.group().id()).toList();
-        }, untilNanos, progress);
+    public static boolean awaitGone(
+            Supplier<ClusterReport> reports, ClusterMap.Node node, long untilNanos, ChangeProgress progress)
+            throws InterruptedException {
+        return await(
+                reports,
+                report -> {
+                    List<Integer> counting = report.counting(node);
+                    return report.leads().stream()
+                            .filter(lead -> counting.contains(lead.group().id()) || !isSettled(lead))
+                            .map(lead -> lead.group().id())
+                            .toList();
+                },
+                untilNanos,
+                progress);
     }
 
     /** Waits until {@code changing} returns no groups. Returns false on timeout. */
-    static boolean await(Supplier<ClusterReport> reports, Function<ClusterReport, List<Integer>> changing,
-            long untilNanos, ChangeProgress progress) throws InterruptedException {
+    static boolean await(
+            Supplier<ClusterReport> reports,
+            Function<ClusterReport, List<Integer>> changing,
+            long untilNanos,
+            ChangeProgress progress)
+            throws InterruptedException {
         return Polling.until(untilNanos, () -> {
             ClusterReport report = reports.get();
             List<Integer> left = changing.apply(report);

@@ -47,8 +47,12 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
         }
         Recovery last = commonRecovery(map, survivors);
         List<String> lines = new ArrayList<>();
-        List<String> staying = new ArrayList<>(survivors.keySet().stream().map(ClusterMap.Node::id).toList());
-        List<String> lost = map.nodes().stream().map(ClusterMap.Node::id).filter(id -> !staying.contains(id)).toList();
+        List<String> staying = new ArrayList<>(
+                survivors.keySet().stream().map(ClusterMap.Node::id).toList());
+        List<String> lost = map.nodes().stream()
+                .map(ClusterMap.Node::id)
+                .filter(id -> !staying.contains(id))
+                .toList();
         lines.add("survivors: " + map.names(staying));
         lines.add("to be removed and fenced: " + (lost.isEmpty() ? "none" : map.names(lost)));
         TreeMap<Integer, String> seeds = new TreeMap<>();
@@ -69,7 +73,10 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
             }
         }
         lines.add(SHARED_RISKS);
-        long epoch = survivors.values().stream().mapToLong(status -> status.number("map-epoch")).max().orElse(1);
+        long epoch = survivors.values().stream()
+                .mapToLong(status -> status.number("map-epoch"))
+                .max()
+                .orElse(1);
         return new RecoveryPlan(last.next(epoch, staying, seeds), lines);
     }
 
@@ -83,10 +90,13 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
                         + ClusterReport.addressOf(node));
             }
         });
-        List<Recovery> known = survivors.values().stream().map(Recovery::of).distinct().toList();
+        List<Recovery> known =
+                survivors.values().stream().map(Recovery::of).distinct().toList();
         if (known.size() != 1) {
-            throw new UserError(known.isEmpty() ? "no node responds: start the survivors first"
-                    : "a recovery is in progress: wait, and check 'balsa status'");
+            throw new UserError(
+                    known.isEmpty()
+                            ? "no node responds: start the survivors first"
+                            : "a recovery is in progress: wait, and check 'balsa status'");
         }
         return known.getFirst();
     }
@@ -111,9 +121,12 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
     private static String loss(int group, String name, NodeReport replica, Instant now) {
         long millis = replica.number("log-millis");
         return "group " + group + " continues from " + name + " at log index " + replica.number("last-index")
-                + ": acknowledged writes " + (millis == 0 ? "after that index" : "since "
-                        + Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS) + " ("
-                        + Units.duration(Math.max(0, now.toEpochMilli() - millis)) + " ago)")
+                + ": acknowledged writes "
+                + (millis == 0
+                        ? "after that index"
+                        : "since "
+                                + Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS) + " ("
+                                + Units.duration(Math.max(0, now.toEpochMilli() - millis)) + " ago)")
                 + " may be lost";
     }
 
@@ -131,8 +144,8 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
             throw new UserError(RecoveryFile.fencedReason(directory));
         }
         String id = NodeIdentity.loadOrCreate(directory, "");
-        List<String> lines = new ArrayList<>(List.of("survivor: the node in " + directory,
-                "to be removed and fenced: all other nodes"));
+        List<String> lines = new ArrayList<>(
+                List.of("survivor: the node in " + directory, "to be removed and fenced: all other nodes"));
         TreeMap<Integer, String> seeds = new TreeMap<>();
         for (int group : StartMap.groups(directory)) {
             Path replica = directory.resolve(Replica.name(group));
@@ -146,7 +159,10 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
         }
         lines.add(SHARED_RISKS);
         ClusterMap kept = StartMap.kept(directory);
-        return new RecoveryPlan(known.stage() == RecoveryFile.Stage.REQUESTED ? known.recovery()
-                : known.recovery().next(kept == null ? 1 : kept.epoch(), List.of(id), seeds), lines);
+        return new RecoveryPlan(
+                known.stage() == RecoveryFile.Stage.REQUESTED
+                        ? known.recovery()
+                        : known.recovery().next(kept == null ? 1 : kept.epoch(), List.of(id), seeds),
+                lines);
     }
 }

@@ -51,14 +51,14 @@ public final class ReplicaCount {
     }
 
     /** @throws UserError if the change is currently impossible */
-    private ClusterReport able(ClusterSpec spec, PlacementPolicy.Spread next)
-            throws IOException, InterruptedException {
+    private ClusterReport able(ClusterSpec spec, PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = reports.ask(List.of(List.of("CONFIG", "GET", "backup-to", "feed-max-bytes")));
         if (next.replicas() % 2 == 0 && !next.isAll()) {
             throw new UserError(next.replicas() + " replicas tolerate no more failures than " + (next.replicas() - 1)
                     + ": use an odd number, or 'all'");
         }
-        GroupCount.requireCapacity(report.map().groups().size(), report.map().nodes().size(), next);
+        GroupCount.requireCapacity(
+                report.map().groups().size(), report.map().nodes().size(), next);
         for (ClusterReport.Answer answer : report.answers()) {
             String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
@@ -77,7 +77,8 @@ public final class ReplicaCount {
             }
         }
         Conflicts.requireNoResharding(spec);
-        Conflicts.requireNoMigration(new SlotRequests(this::report, access).states(report.map()).values());
+        Conflicts.requireNoMigration(
+                new SlotRequests(this::report, access).states(report.map()).values());
         if (!next.equals(spec.policy().spread())) {
             Conflicts.requireNoReplicaChange(report, spec.policy());
             Conflicts.requireSettledMembers(report);
@@ -95,8 +96,8 @@ public final class ReplicaCount {
     }
 
     /** Returns why the placement controller would never reach a spread, or null. */
-    static @Nullable String obstacle(ClusterReport report, PlacementPolicy.Balance balance,
-            PlacementPolicy.Spread spread) {
+    static @Nullable String obstacle(
+            ClusterReport report, PlacementPolicy.Balance balance, PlacementPolicy.Spread spread) {
         ClusterMap map = report.map();
         if (spread.isAll() || map.groups().stream().allMatch(group -> isPlaced(map, group, spread))) {
             return null;
@@ -109,13 +110,16 @@ public final class ReplicaCount {
         Map<String, Long> room = new TreeMap<>();
         for (ClusterMap.Node node : map.nodes()) {
             NodeReport status = report.statusOf(node.id());
-            room.put(node.id(), status == null ? 0 : status.has("room-bytes") ? status.number("room-bytes")
-                    : Long.MAX_VALUE);
+            room.put(
+                    node.id(),
+                    status == null ? 0 : status.has("room-bytes") ? status.number("room-bytes") : Long.MAX_VALUE);
         }
-        String full = Placement.full(map.groups(), Placement.of(map, spread, Placement.zones(map, report.zones())),
-                bytes, room);
-        return full.isEmpty() ? null : map.name(full) + " has too little free memory for its new replicas: give it more"
-                + " memory or a higher maxmemory, or add a node";
+        String full = Placement.full(
+                map.groups(), Placement.of(map, spread, Placement.zones(map, report.zones())), bytes, room);
+        return full.isEmpty()
+                ? null
+                : map.name(full) + " has too little free memory for its new replicas: give it more"
+                        + " memory or a higher maxmemory, or add a node";
     }
 
     /** Returns whether the map lists the desired number of members for a group, including the full replica. */
@@ -139,10 +143,10 @@ public final class ReplicaCount {
             Set<String> coming = new HashSet<>(group.members());
             coming.removeAll(before);
             if (!leaving.isEmpty() || !coming.isEmpty()) {
-                lines.add("group " + group.id() + (coming.isEmpty() ? ""
-                        : " would be added to " + names(report, coming))
-                        + (coming.isEmpty() || leaving.isEmpty() ? "" : " and")
-                        + (leaving.isEmpty() ? "" : " would be removed from " + names(report, leaving)));
+                lines.add(
+                        "group " + group.id() + (coming.isEmpty() ? "" : " would be added to " + names(report, coming))
+                                + (coming.isEmpty() || leaving.isEmpty() ? "" : " and")
+                                + (leaving.isEmpty() ? "" : " would be removed from " + names(report, leaving)));
             }
         }
         if (!lines.isEmpty()) {
@@ -187,6 +191,7 @@ public final class ReplicaCount {
     private static List<Integer> notThere(ClusterReport report, PlacementPolicy.Spread desired) {
         return report.leads().stream()
                 .filter(lead -> !isPlaced(report.map(), lead.group(), desired) || !MembershipChanges.isSettled(lead))
-                .map(lead -> lead.group().id()).toList();
+                .map(lead -> lead.group().id())
+                .toList();
     }
 }

@@ -65,8 +65,10 @@ public final class Screen {
         if (terminal) {
             // Overwrite line by line and then clear the rest, to avoid flicker.
             StringBuilder all = new StringBuilder(used ? "\033[H" : "\033[2J\033[H");
-            text.lines().limit(rows - 1L).forEach(line -> all.append(line, 0, Math.min(line.length(), columns))
-                    .append("\033[K\n"));
+            text.lines()
+                    .limit(rows - 1L)
+                    .forEach(line -> all.append(line, 0, Math.min(line.length(), columns))
+                            .append("\033[K\n"));
             out.print(all.append("\033[J"));
         } else {
             out.print((used ? "\n" : "") + text);
@@ -83,7 +85,9 @@ public final class Screen {
         columns = COLUMNS;
         rows = ROWS;
         try {
-            Process stty = new ProcessBuilder("stty", "size").redirectInput(ProcessBuilder.Redirect.INHERIT).start();
+            Process stty = new ProcessBuilder("stty", "size")
+                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                    .start();
             Scanner said = new Scanner(stty.getInputStream(), StandardCharsets.US_ASCII);
             int high = said.nextInt();
             int wide = said.nextInt();

@@ -70,8 +70,8 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
         for (ClusterReport.Answer answer : report.answers()) {
             String obstacle = answer.report() == null ? "" : obstacle(answer.node(), answer.report());
             if (!obstacle.isEmpty()) {
-                throw new UserError("slots cannot migrate with the settings of " + report.map().name(answer.node())
-                        + ": " + obstacle);
+                throw new UserError("slots cannot migrate with the settings of "
+                        + report.map().name(answer.node()) + ": " + obstacle);
             }
         }
         // A request for no slots changes nothing, but a group that replicates another server refuses it.
@@ -86,7 +86,9 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
         // An older release reports only its settings.
         try (RespClient client = RespClient.open(ClusterReport.addressOf(node), access, TIMEOUT_MILLIS)) {
             NodeReport settings = NodeReport.of(client.ask("CONFIG", "GET", "appendfsync", "feed-max-bytes"));
-            return settings.text("appendfsync").equals("always") && settings.text("feed-max-bytes").equals("0") ? ""
+            return settings.text("appendfsync").equals("always")
+                            && settings.text("feed-max-bytes").equals("0")
+                    ? ""
                     : "its release needs appendfsync 'always' and feed-max-bytes 0";
         }
     }
@@ -128,17 +130,24 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
     }
 
     private static long bytes(ClusterReport report, Map<Integer, SlotReport> states, BitSet slots) {
-        return states.entrySet().stream().mapToLong(group -> Copying.ofSlots(report, group.getKey(),
-                common(group.getValue().held(), slots).cardinality(), group.getValue().held().cardinality())).sum();
+        return states.entrySet().stream()
+                .mapToLong(group -> Copying.ofSlots(
+                        report,
+                        group.getKey(),
+                        common(group.getValue().held(), slots).cardinality(),
+                        group.getValue().held().cardinality()))
+                .sum();
     }
 
     /** Describes what {@link #cancel} would stop, in one sentence for each request. */
     public List<String> underWay() throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
         for (ClusterMap.Group group : reports.get().map().groups()) {
-            state(group).requests().forEach((target, slots) -> lines.add("group " + group.id() + " would keep "
-                    + slots.cardinality() + " slots that are scheduled to move to group " + target + ": "
-                    + Slots.text(slots)));
+            state(group)
+                    .requests()
+                    .forEach((target, slots) -> lines.add("group " + group.id() + " would keep "
+                            + slots.cardinality() + " slots that are scheduled to move to group " + target + ": "
+                            + Slots.text(slots)));
         }
         return lines;
     }
@@ -154,7 +163,8 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
             return 0;
         }
         List<ClusterMap.Group> sources = checked.report().map().groups().stream()
-                .filter(group -> group.id() != target).toList();
+                .filter(group -> group.id() != target)
+                .toList();
         try {
             for (ClusterMap.Group group : sources) {
                 var _ = order(group, target, slots);
@@ -168,7 +178,8 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
             throw new UserError(silence.getMessage() + ". Some of the slots may be moving: repeat the command");
         } catch (UserError refusal) {
             // What an earlier command has requested stays in force.
-            String added = Slots.text(without(checked.missing(), requested(checked.states().values(), target)));
+            String added = Slots.text(
+                    without(checked.missing(), requested(checked.states().values(), target)));
             for (ClusterMap.Group group : sources) {
                 var _ = ask(group, "CANCEL", Integer.toString(target), added);
             }
@@ -201,7 +212,8 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
             ClusterReport report = reports.get();
             ClusterMap.Group receiver = LeaderPreference.group(report.map(), target);
             SortedMap<Integer, SlotReport> states = states(report.map());
-            BitSet missing = without(slots, Objects.requireNonNull(states.get(target)).held());
+            BitSet missing =
+                    without(slots, Objects.requireNonNull(states.get(target)).held());
             BitSet idle = without(missing, requested(states.values(), target));
             states.values().forEach(state -> idle.andNot(state.leaving()));
             // The groups are asked in turn, so a slot that moves meanwhile appears idle once.
@@ -214,8 +226,10 @@ public record SlotRequests(Supplier<ClusterReport> reports, ConnectOptions acces
             if (missing.isEmpty() && without(slots, receiver.slotSet()).isEmpty()) {
                 return true;
             }
-            progress.update(missing.isEmpty() ? "updating the cluster map" : missing.cardinality() + " slots remaining",
-                    missing.cardinality(), bytes(report, states, missing));
+            progress.update(
+                    missing.isEmpty() ? "updating the cluster map" : missing.cardinality() + " slots remaining",
+                    missing.cardinality(),
+                    bytes(report, states, missing));
             return false;
         });
     }

@@ -17,15 +17,33 @@ public final class StatusTable {
 
     /** @param columns the maximum width; the least important columns are dropped to fit */
     public static String of(ClusterReport report, int columns) {
-        TextTable nodes = new TextTable(text("NODE", 0), text("ID", 9), text("CLIENTS", 6), text("CLUSTER", 8),
-                text("STATE", 0), text("LEADS", 0), text("KEYS", 3), text("DATA", 2), text("RSS", 5), text("UPTIME", 4),
+        TextTable nodes = new TextTable(
+                text("NODE", 0),
+                text("ID", 9),
+                text("CLIENTS", 6),
+                text("CLUSTER", 8),
+                text("STATE", 0),
+                text("LEADS", 0),
+                text("KEYS", 3),
+                text("DATA", 2),
+                text("RSS", 5),
+                text("UPTIME", 4),
                 text("VERSION", 1));
         for (int i = 0; i < report.answers().size(); i++) {
             nodes.row(node(report, i));
         }
-        TextTable groups = new TextTable(text("GROUP", 0), text("SLOTS", 1), text("LEADER", 0), text("TERM", 5),
-                text("LAST", 7), text("COMMITTED", 9), text("SNAPSHOT", 8), text("KEYS", 2), text("DATA", 3),
-                text("LOG", 4), text("FOLLOWERS", 0));
+        TextTable groups = new TextTable(
+                text("GROUP", 0),
+                text("SLOTS", 1),
+                text("LEADER", 0),
+                text("TERM", 5),
+                text("LAST", 7),
+                text("COMMITTED", 9),
+                text("SNAPSHOT", 8),
+                text("KEYS", 2),
+                text("DATA", 3),
+                text("LOG", 4),
+                text("FOLLOWERS", 0));
         for (ClusterReport.Lead lead : report.leads()) {
             groups.row(group(report, lead));
         }
@@ -44,12 +62,23 @@ public final class StatusTable {
             return new String[] {name, id, clients, cluster, "down", "", "", "", "", "", ""};
         }
         boolean drained = status.text("wishes").contains("drained=" + node.id());
-        long leads = status.groups().stream().filter(group -> group.text("role").equals("leader")).count();
-        long keys = status.groups().stream().mapToLong(group -> group.number("keys")).sum();
+        long leads = status.groups().stream()
+                .filter(group -> group.text("role").equals("leader"))
+                .count();
+        long keys = status.groups().stream()
+                .mapToLong(group -> group.number("keys"))
+                .sum();
         return new String[] {
-            name, id, clients, cluster, drained ? "drained" : "up", Long.toString(leads), Long.toString(keys),
-                    Units.size(status.number("used-bytes")),
-            Units.size(status.number("resident-bytes")), Units.duration(status.number("uptime-millis")),
+            name,
+            id,
+            clients,
+            cluster,
+            drained ? "drained" : "up",
+            Long.toString(leads),
+            Long.toString(keys),
+            Units.size(status.number("used-bytes")),
+            Units.size(status.number("resident-bytes")),
+            Units.duration(status.number("uptime-millis")),
             status.text("version")
         };
     }
@@ -72,17 +101,24 @@ public final class StatusTable {
             return new String[] {id, slots, "none", "", "", "", "", "", "", "", ""};
         }
         return new String[] {
-            id, slots, name(report, lead.leader().id()), Long.toString(group.number("term")),
-                    Long.toString(group.number("last-index")),
-            Long.toString(group.number("committed-index")), Long.toString(group.number("snapshot-index")),
-            Long.toString(group.number("keys")), Units.size(group.number("used-bytes")),
+            id,
+            slots,
+            name(report, lead.leader().id()),
+            Long.toString(group.number("term")),
+            Long.toString(group.number("last-index")),
+            Long.toString(group.number("committed-index")),
+            Long.toString(group.number("snapshot-index")),
+            Long.toString(group.number("keys")),
+            Units.size(group.number("used-bytes")),
             Units.size(group.number("log-bytes")),
-                    followers(report, group)
+            followers(report, group)
         };
     }
 
     static String slots(ClusterMap.Group group) {
-        return group.slots().stream().map(range -> range.first() + "-" + range.last()).collect(Collectors.joining(" "));
+        return group.slots().stream()
+                .map(range -> range.first() + "-" + range.last())
+                .collect(Collectors.joining(" "));
     }
 
     /** Lists the followers, with the lag in log entries of those that are not up to date. */
@@ -90,8 +126,10 @@ public final class StatusTable {
         List<String> followers = new ArrayList<>();
         for (NodeReport follower : group.list("followers")) {
             long lag = follower.number("lag");
-            followers.add(name(report, follower.text("id")) + (follower.number("alive") == 0 ? " (down)"
-                    : lag > GroupStatus.Follower.LAG_MAX ? " (" + lag + " behind)" : ""));
+            followers.add(name(report, follower.text("id"))
+                    + (follower.number("alive") == 0
+                            ? " (down)"
+                            : lag > GroupStatus.Follower.LAG_MAX ? " (" + lag + " behind)" : ""));
         }
         return String.join(", ", followers);
     }

@@ -37,7 +37,8 @@ public final class StopCheck {
     /** The reply of BALSA LEASE; all times are log time. */
     private record Lease(boolean granted, String holder, long since, long until, long now) {
         static Lease of(RespReply reply) throws IOException {
-            if (reply instanceof RespReply.Array(List<RespReply> items) && items.size() == 5
+            if (reply instanceof RespReply.Array(List<RespReply> items)
+                    && items.size() == 5
                     && items.get(0) instanceof RespReply.Int(long granted)
                     && items.get(1) instanceof RespReply.Bulk holder
                     && items.get(2) instanceof RespReply.Int(long since)
@@ -103,7 +104,8 @@ public final class StopCheck {
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.node().id().equals(lease.holder())) {
                 NodeReport status = answer.report();
-                return status != null && status.number("uptime-millis") < lease.now() - lease.since()
+                return status != null
+                        && status.number("uptime-millis") < lease.now() - lease.since()
                         && ReplicaHealth.isUpToDate(report, answer.node());
             }
         }

@@ -34,11 +34,15 @@ final class TextTable {
 
     /** Renders the table, with a line feed after each line. */
     String in(int width) {
-        List<Integer> shown = new ArrayList<>(IntStream.range(0, columns.size()).boxed().toList());
+        List<Integer> shown =
+                new ArrayList<>(IntStream.range(0, columns.size()).boxed().toList());
         while (width(shown) > width) {
             int least = -1;
             for (int i : shown) {
-                least = columns.get(i).spare() > (least < 0 ? 0 : columns.get(least).spare()) ? i : least;
+                least = columns.get(i).spare()
+                                > (least < 0 ? 0 : columns.get(least).spare())
+                        ? i
+                        : least;
             }
             if (least < 0) {
                 break;
@@ -57,7 +61,8 @@ final class TextTable {
     }
 
     private int width(int column) {
-        return rows.stream().mapToInt(row -> row[column].length())
+        return rows.stream()
+                .mapToInt(row -> row[column].length())
                 .reduce(columns.get(column).name().length(), Math::max);
     }
 
@@ -65,7 +70,8 @@ final class TextTable {
         StringBuilder line = new StringBuilder();
         for (int i : shown) {
             String blanks = " ".repeat(width(i) - cells[i].length());
-            line.append(columns.get(i).number() ? blanks + cells[i] : cells[i] + blanks).append(GAP);
+            line.append(columns.get(i).number() ? blanks + cells[i] : cells[i] + blanks)
+                    .append(GAP);
         }
         text.append(line.toString().stripTrailing()).append('\n');
     }

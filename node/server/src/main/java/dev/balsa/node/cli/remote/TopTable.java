@@ -27,9 +27,12 @@ import java.util.stream.Collectors;
 /** Formats the screen of {@code balsa top}: load, nodes, groups, memory by key prefix, slow requests and events. */
 public final class TopTable {
     /** The commands sent to each node in addition to the status query. */
-    public static final List<List<String>> QUESTIONS = List.of(List.of(InternalCommand.CONTAINER, "HISTORY", "600"),
-            List.of(InternalCommand.CONTAINER, "KEYS", "100"), List.of(InternalCommand.CONTAINER, "SLOW", "5"),
+    public static final List<List<String>> QUESTIONS = List.of(
+            List.of(InternalCommand.CONTAINER, "HISTORY", "600"),
+            List.of(InternalCommand.CONTAINER, "KEYS", "100"),
+            List.of(InternalCommand.CONTAINER, "SLOW", "5"),
             List.of(InternalCommand.CONTAINER, "EVENTS", "5"));
+
     private static final int HISTORY = 0;
     private static final int KEYS = 1;
     private static final int SLOW = 2;
@@ -59,16 +62,22 @@ public final class TopTable {
         table.memory();
         table.slow();
         table.events();
-        return table.text.toString().lines()
+        return table.text
+                .toString()
+                .lines()
                 .map(line -> line.length() > columns ? line.substring(0, columns - 1) + "…" : line)
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
     private void metrics() {
-        text.append(Health.of(report).problems().isEmpty() ? "● healthy" : "✕ unhealthy").append("  ")
-                .append(many(report.map().nodes().size(), "node")).append(", ")
-                .append(many(report.map().groups().size(), "group")).append(", ")
-                .append(CLOCK.format(Instant.now().atZone(ZoneId.systemDefault()))).append("\n\n");
+        text.append(Health.of(report).problems().isEmpty() ? "● healthy" : "✕ unhealthy")
+                .append("  ")
+                .append(many(report.map().nodes().size(), "node"))
+                .append(", ")
+                .append(many(report.map().groups().size(), "group"))
+                .append(", ")
+                .append(CLOCK.format(Instant.now().atZone(ZoneId.systemDefault())))
+                .append("\n\n");
         Map<Long, Long> requests = past("requests", Long::sum);
         Map<Long, Long> micros = past("request-micros", Long::sum);
         micros.replaceAll((time, sum) -> sum / Math.max(1, requests.getOrDefault(time, 1L)));
@@ -99,8 +108,10 @@ public final class TopTable {
         TreeMap<Long, Long> sums = new TreeMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
             NodeReport told = answer.extraReport(HISTORY);
-            List<?> points = told.fields().get("figures") instanceof Map<?, ?> all
-                    && all.get(figure) instanceof List<?> list ? list : List.of();
+            List<?> points =
+                    told.fields().get("figures") instanceof Map<?, ?> all && all.get(figure) instanceof List<?> list
+                            ? list
+                            : List.of();
             for (int i = 0; i < points.size(); i++) {
                 long time = told.number("last") - told.number("step") * (points.size() - 1 - i);
                 if (points.get(i) instanceof Long value && value >= 0) {
@@ -119,9 +130,15 @@ public final class TopTable {
     }
 
     private void nodes() {
-        TextTable table = new TextTable(text("NODE", 0), number("LEADS", 0),
-                number("REQUESTS/S", 0), number("CLIENTS", 1), number("MEMORY", 0), number("PROCESS", 2),
-                number("CPU", 3), text("", 0));
+        TextTable table = new TextTable(
+                text("NODE", 0),
+                number("LEADS", 0),
+                number("REQUESTS/S", 0),
+                number("CLIENTS", 1),
+                number("MEMORY", 0),
+                number("PROCESS", 2),
+                number("CPU", 3),
+                text("", 0));
         for (ClusterReport.Answer answer : report.answers()) {
             NodeReport status = answer.report();
             String name = report.map().name(answer.node());
@@ -129,11 +146,17 @@ public final class TopTable {
                 table.row(name, "", "", "", "", "", "", "✕ " + answer.problem());
                 continue;
             }
-            long leads = status.groups().stream().filter(group -> group.text("role").equals("leader")).count();
-            table.row(name, Long.toString(leads),
+            long leads = status.groups().stream()
+                    .filter(group -> group.text("role").equals("leader"))
+                    .count();
+            table.row(
+                    name,
+                    Long.toString(leads),
                     String.format(Locale.ROOT, "%,d", newest(answer, "requests")),
-                    Long.toString(status.number("clients")), Units.size(status.number("used-bytes")),
-                    Units.size(status.number("resident-bytes")), newest(answer, "cpu-millis") / 10 + "%",
+                    Long.toString(status.number("clients")),
+                    Units.size(status.number("used-bytes")),
+                    Units.size(status.number("resident-bytes")),
+                    newest(answer, "cpu-millis") / 10 + "%",
                     StatusTable.problems(status));
         }
         text.append('\n').append(table.in(columns));
@@ -141,13 +164,22 @@ public final class TopTable {
 
     private static long newest(ClusterReport.Answer answer, String figure) {
         return answer.extraReport(HISTORY).fields().get("figures") instanceof Map<?, ?> all
-                && all.get(figure) instanceof List<?> points && !points.isEmpty()
-                && points.getLast() instanceof Long value ? Math.max(0, value) : 0;
+                        && all.get(figure) instanceof List<?> points
+                        && !points.isEmpty()
+                        && points.getLast() instanceof Long value
+                ? Math.max(0, value)
+                : 0;
     }
 
     private void groups() {
-        TextTable table = new TextTable(text("GROUP", 0), text("SLOTS", 1), text("LEADER", 0), number("KEYS", 0),
-                number("MEMORY", 0), number("LOG", 2), text("FOLLOWERS", 0));
+        TextTable table = new TextTable(
+                text("GROUP", 0),
+                text("SLOTS", 1),
+                text("LEADER", 0),
+                number("KEYS", 0),
+                number("MEMORY", 0),
+                number("LOG", 2),
+                text("FOLLOWERS", 0));
         for (ClusterReport.Lead lead : report.leads()) {
             NodeReport group = lead.report();
             String id = Integer.toString(lead.group().id());
@@ -155,9 +187,13 @@ public final class TopTable {
             if (group == null || lead.leader() == null) {
                 table.row(id, slots, "✕ none", "", "", "", "no quorum of members is reachable");
             } else {
-                table.row(id, slots, StatusTable.name(report, lead.leader().id()),
+                table.row(
+                        id,
+                        slots,
+                        StatusTable.name(report, lead.leader().id()),
                         String.format(Locale.ROOT, "%,d", group.number("keys")),
-                        Units.size(group.number("used-bytes")), Units.size(group.number("log-bytes")),
+                        Units.size(group.number("used-bytes")),
+                        Units.size(group.number("log-bytes")),
                         StatusTable.followers(report, group));
             }
         }
@@ -169,7 +205,8 @@ public final class TopTable {
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.extraReport(KEYS).fields().get("prefixes") instanceof List<?> prefixes) {
                 for (Object prefix : prefixes) {
-                    if (prefix instanceof List<?> row && row.get(1) instanceof Long keys
+                    if (prefix instanceof List<?> row
+                            && row.get(1) instanceof Long keys
                             && row.get(2) instanceof Long bytes) {
                         long[] sum = sums.computeIfAbsent(shown(row.getFirst()), _ -> new long[2]);
                         sum[0] += keys;
@@ -179,8 +216,12 @@ public final class TopTable {
             }
         }
         TextTable table = new TextTable(text("KEYS THAT BEGIN WITH", 0), number("MEMORY", 0), number("KEYS", 0));
-        sums.entrySet().stream().sorted(Comparator.comparingLong(row -> -row.getValue()[1])).limit(LINES_MAX)
-                .forEach(row -> table.row(row.getKey(), Units.size(row.getValue()[1]),
+        sums.entrySet().stream()
+                .sorted(Comparator.comparingLong(row -> -row.getValue()[1]))
+                .limit(LINES_MAX)
+                .forEach(row -> table.row(
+                        row.getKey(),
+                        Units.size(row.getValue()[1]),
                         String.format(Locale.ROOT, "%,d", row.getValue()[0])));
         section(table, sums.isEmpty());
     }
@@ -189,12 +230,16 @@ public final class TopTable {
         TextTable table = new TextTable(text("SLOW", 0), number("TOOK", 0), text("MOST OF IT", 0), text("REQUEST", 0));
         List<List<?>> all = newest(SLOW);
         for (List<?> request : all) {
-            String most = request.get(2) instanceof Map<?, ?> steps ? steps.entrySet().stream()
-                    .max(Comparator.comparingLong(step -> step.getValue() instanceof Long value ? value : 0))
-                    .map(step -> step.getKey() + " " + micros(step.getValue() instanceof Long value ? value : 0))
-                    .orElse("") : "";
+            String most = request.get(2) instanceof Map<?, ?> steps
+                    ? steps.entrySet().stream()
+                            .max(Comparator.comparingLong(step -> step.getValue() instanceof Long value ? value : 0))
+                            .map(step ->
+                                    step.getKey() + " " + micros(step.getValue() instanceof Long value ? value : 0))
+                            .orElse("")
+                    : "";
             String words = request.get(3) instanceof List<?> list
-                    ? String.join(" ", list.stream().map(TopTable::shown).toList()) : "";
+                    ? String.join(" ", list.stream().map(TopTable::shown).toList())
+                    : "";
             table.row(clock(request), micros(request.get(1) instanceof Long value ? value : 0), most, words);
         }
         section(table, all.isEmpty());
@@ -220,8 +265,9 @@ public final class TopTable {
             String here = report.map().name(answer.node());
             for (Object item : answer.list(question)) {
                 if (item instanceof List<?> row && row.size() > 2) {
-                    all.add(row.stream().map(value ->
-                            value instanceof String said ? said.replace("this node", here) : value).toList());
+                    all.add(row.stream()
+                            .map(value -> value instanceof String said ? said.replace("this node", here) : value)
+                            .toList());
                 }
             }
         }
@@ -234,12 +280,14 @@ public final class TopTable {
 
     private static String clock(List<?> row) {
         return row.getFirst() instanceof Long millis
-                ? CLOCK.format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault())) : "";
+                ? CLOCK.format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()))
+                : "";
     }
 
     private static String micros(long micros) {
-        return micros < 1_000 ? micros + " us" : String.format(Locale.ROOT, micros < 10_000 ? "%.1f ms" : "%.0f ms",
-                micros / 1e3);
+        return micros < 1_000
+                ? micros + " us"
+                : String.format(Locale.ROOT, micros < 10_000 ? "%.1f ms" : "%.0f ms", micros / 1e3);
     }
 
     /** Replaces control characters, because clients choose the names and must not control the terminal. */

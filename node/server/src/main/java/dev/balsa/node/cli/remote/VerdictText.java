@@ -19,7 +19,10 @@ public final class VerdictText {
         StringBuilder text = new StringBuilder(problems.isEmpty() ? "OK: " + verdict.summary() + "\n" : "");
         for (int i = 0; i < problems.size(); i++) {
             Check check = problems.get(i).check();
-            text.append(check.severity()).append(": ").append(problems.get(i).message()).append('\n');
+            text.append(check.severity())
+                    .append(": ")
+                    .append(problems.get(i).message())
+                    .append('\n');
             if (i + 1 == problems.size() || problems.get(i + 1).check() != check) {
                 wrap(check.remedy(), columns, text);
             }
@@ -30,7 +33,10 @@ public final class VerdictText {
     /** A quoted command stays on one line. */
     private static void wrap(String sentence, int columns, StringBuilder text) {
         StringBuilder line = new StringBuilder(NEXT);
-        for (String word : Pattern.compile("\\(?'[^']*'\\S*|\\S+").matcher(sentence).results().map(MatchResult::group)
+        for (String word : Pattern.compile("\\(?'[^']*'\\S*|\\S+")
+                .matcher(sentence)
+                .results()
+                .map(MatchResult::group)
                 .toList()) {
             if (line.length() > NEXT.length() && line.length() + word.length() > columns) {
                 text.append(line.toString().stripTrailing()).append('\n');

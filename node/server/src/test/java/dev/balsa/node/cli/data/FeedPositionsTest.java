@@ -19,17 +19,44 @@ class FeedPositionsTest {
 
     /** Key k moves from group 0 to 1, to 2 and back to 0, while key j moves from group 0 to 2 and then to 1. */
     private static final Map<String, List<String>> FEEDS = Map.of(
-            GROUP + 0, List.of("1-1 SET k 1", "1-2 SET j 1", "2-1 DEPARTED 1 5", "3-1 SET j 2", "4-1 DEPARTED 2 6",
-                    "5-1 ARRIVED 2 8", "5-2 SET k 5"),
-            GROUP + 1, List.of("1-1 ARRIVED 0 5", "2-1 SET k 2", "3-1 SET k 3", "4-1 DEPARTED 2 3", "5-1 ARRIVED 2 9",
-                    "6-1 SET j 4"),
-            GROUP + 2, List.of("1-1 ARRIVED 0 6", "1-2 ARRIVED 1 3", "1-3 SET k 4", "2-1 DEPARTED 0 8", "3-1 SET j 3",
-                    "4-1 DEPARTED 1 9"));
+            GROUP + 0,
+                    List.of(
+                            "1-1 SET k 1",
+                            "1-2 SET j 1",
+                            "2-1 DEPARTED 1 5",
+                            "3-1 SET j 2",
+                            "4-1 DEPARTED 2 6",
+                            "5-1 ARRIVED 2 8",
+                            "5-2 SET k 5"),
+            GROUP + 1,
+                    List.of(
+                            "1-1 ARRIVED 0 5",
+                            "2-1 SET k 2",
+                            "3-1 SET k 3",
+                            "4-1 DEPARTED 2 3",
+                            "5-1 ARRIVED 2 9",
+                            "6-1 SET j 4"),
+            GROUP + 2,
+                    List.of(
+                            "1-1 ARRIVED 0 6",
+                            "1-2 ARRIVED 1 3",
+                            "1-3 SET k 4",
+                            "2-1 DEPARTED 0 8",
+                            "3-1 SET j 3",
+                            "4-1 DEPARTED 1 9"));
 
     private static FeedChange change(String line) {
-        String[] words = line.replaceAll("(ARRIVED|DEPARTED) ", "BALSA $1 " + GROUP).split(" ", -1);
-        return new FeedChange(words[0], 0, 0, "",
-                Stream.of(words).skip(1).map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList());
+        String[] words =
+                line.replaceAll("(ARRIVED|DEPARTED) ", "BALSA $1 " + GROUP).split(" ", -1);
+        return new FeedChange(
+                words[0],
+                0,
+                0,
+                "",
+                Stream.of(words)
+                        .skip(1)
+                        .map(word -> word.getBytes(StandardCharsets.US_ASCII))
+                        .toList());
     }
 
     private static NodeReport listed(int group, String alias, long lastChanged, String end) {
@@ -51,10 +78,13 @@ class FeedPositionsTest {
                 if (random.nextInt(4) == 0) {
                     positions = FeedPositions.parse(positions.lines(), "state");
                 }
-                FeedPositions.Feed feed = positions.all().get(random.nextInt(positions.all().size()));
+                FeedPositions.Feed feed =
+                        positions.all().get(random.nextInt(positions.all().size()));
                 List<FeedChange> unread = Objects.requireNonNull(FEEDS.get(feed.key())).stream()
-                        .map(FeedPositionsTest::change).filter(change -> change.id().compareTo(feed.id()) > 0)
-                        .limit(2 + random.nextInt(4)).toList();
+                        .map(FeedPositionsTest::change)
+                        .filter(change -> change.id().compareTo(feed.id()) > 0)
+                        .limit(2 + random.nextInt(4))
+                        .toList();
                 if (positions.isReadable(feed)) {
                     positions.advance(feed, unread).forEach(change -> seen.append(change.word(1) + change.word(2)));
                 }
@@ -89,7 +119,8 @@ class FeedPositionsTest {
         FeedPositions.Feed removed = positions.all().getLast();
         removed.markRemoved();
         assertThat(positions.isReadable(removed)).isFalse();
-        assertThat(positions.advance(positions.all().getFirst(), List.of(change("5-1 ARRIVED 2 8")))).isEmpty();
+        assertThat(positions.advance(positions.all().getFirst(), List.of(change("5-1 ARRIVED 2 8"))))
+                .isEmpty();
         assertThat(positions.isReadable(removed)).isTrue();
     }
 

@@ -27,9 +27,12 @@ class ChangeProgressTest {
         progress.update("copying", 1, 1L << 30);
         progress.update("finishing", 1, 0);
 
-        assertThat(lines).containsExactly("0%, 0B of 4.0GB, time left unknown: copying",
-                "25%, 1.0GB of 4.0GB, about 5 min left: copying", "75%, 3.0GB of 4.0GB, about 67 s left: copying",
-                "99%, 4.0GB of 4.0GB, about 1 s left: finishing");
+        assertThat(lines)
+                .containsExactly(
+                        "0%, 0B of 4.0GB, time left unknown: copying",
+                        "25%, 1.0GB of 4.0GB, about 5 min left: copying",
+                        "75%, 3.0GB of 4.0GB, about 67 s left: copying",
+                        "99%, 4.0GB of 4.0GB, about 1 s left: finishing");
     }
 
     @Test
@@ -44,15 +47,18 @@ class ChangeProgressTest {
     void a_snapshot_download_counts_toward_a_new_replica() {
         ClusterMap.Node one = new ClusterMap.Node("1", "db1", 1, 2, 3);
         ClusterMap.Node two = new ClusterMap.Node("2", "db2", 1, 2, 3);
-        NodeReport leader = new NodeReport(Map.of("groups",
-                List.of(Map.of("id", 0L, "role", "leader", "members", "1", "used-bytes", 1_000L))));
-        NodeReport joining = new NodeReport(Map.of("groups",
-                List.of(Map.of("id", 0L, "problem", "receiving a snapshot, 30 of 40 MiB"))));
-        ClusterMap map = new ClusterMap(2, List.of(one, two),
-                List.of(new ClusterMap.Group(0, List.of(), List.of("1", "2"))));
+        NodeReport leader = new NodeReport(
+                Map.of("groups", List.of(Map.of("id", 0L, "role", "leader", "members", "1", "used-bytes", 1_000L))));
+        NodeReport joining = new NodeReport(
+                Map.of("groups", List.of(Map.of("id", 0L, "problem", "receiving a snapshot, 30 of 40 MiB"))));
+        ClusterMap map =
+                new ClusterMap(2, List.of(one, two), List.of(new ClusterMap.Group(0, List.of(), List.of("1", "2"))));
 
-        assertThat(MembershipChanges.bytesLeft(new ClusterReport(map, List.of(
-                new ClusterReport.Answer(one, leader, ""), new ClusterReport.Answer(two, joining, "")))))
+        assertThat(MembershipChanges.bytesLeft(new ClusterReport(
+                        map,
+                        List.of(
+                                new ClusterReport.Answer(one, leader, ""),
+                                new ClusterReport.Answer(two, joining, "")))))
                 .isEqualTo(250);
     }
 }

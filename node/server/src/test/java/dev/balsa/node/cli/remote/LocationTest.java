@@ -25,7 +25,11 @@ class LocationTest {
     }
 
     private Location inFile(String text) throws IOException {
-        return of(null, Map.of("BALSA_CONFIG_FILE", Files.writeString(directory.resolve("own.conf"), text).toString()));
+        return of(
+                null,
+                Map.of(
+                        "BALSA_CONFIG_FILE",
+                        Files.writeString(directory.resolve("own.conf"), text).toString()));
     }
 
     @Test
@@ -37,25 +41,52 @@ class LocationTest {
         Map<String, String> both = Map.of("BALSA_ADDR", "redis://db3:7003", "BALSA_CONFIG_FILE", "missing.conf");
         assertThat(of(null, both).address()).isEqualTo("db3:7003");
         assertThat(of("db4:7004", both).address()).isEqualTo("db4:7004");
-        assertThatThrownBy(() -> of(null, Map.of("BALSA_CONFIG_FILE", directory.resolve("missing.conf").toString())))
-                .isInstanceOf(UserError.class).hasMessageContaining("missing.conf");
+        assertThatThrownBy(() -> of(
+                        null,
+                        Map.of(
+                                "BALSA_CONFIG_FILE",
+                                directory.resolve("missing.conf").toString())))
+                .isInstanceOf(UserError.class)
+                .hasMessageContaining("missing.conf");
     }
 
     @Test
     void an_address_has_many_forms() {
-        Map.of("db_1", "db_1:6379", ":7000", "127.0.0.1:7000", "[::1]:7000", "[::1]:7000", "::1:7000", "::1:7000",
-                "redis://db1", "db1:6379", "REDIS://db1:7000/0", "db1:7000")
-                .forEach((given, meant) -> assertThat(of(given, Map.of()).address()).isEqualTo(meant));
+        Map.of(
+                        "db_1",
+                        "db_1:6379",
+                        ":7000",
+                        "127.0.0.1:7000",
+                        "[::1]:7000",
+                        "[::1]:7000",
+                        "::1:7000",
+                        "::1:7000",
+                        "redis://db1",
+                        "db1:6379",
+                        "REDIS://db1:7000/0",
+                        "db1:7000")
+                .forEach((given, meant) ->
+                        assertThat(of(given, Map.of()).address()).isEqualTo(meant));
         assertThat(of("rediss://ops:p%40ss:w+rd@db1:7000/", Map.of()))
                 .isEqualTo(new Location("db1:7000", true, "ops", "p@ss:w+rd", Map.of()));
     }
 
     @Test
     void an_invalid_address_is_refused_without_being_quoted() {
-        for (String given : List.of("", "db1:x", "db1:70000", "db1:0", "http://db1:80", "redis://:secret@db1/3",
-                "redis://:secret%@db1", "redis://:secret@db1:x")) {
-            assertThatThrownBy(() -> of(given, Map.of())).as(given).isInstanceOf(UserError.class)
-                    .hasMessageStartingWith("the address ").hasMessageNotContaining("secret");
+        for (String given : List.of(
+                "",
+                "db1:x",
+                "db1:70000",
+                "db1:0",
+                "http://db1:80",
+                "redis://:secret@db1/3",
+                "redis://:secret%@db1",
+                "redis://:secret@db1:x")) {
+            assertThatThrownBy(() -> of(given, Map.of()))
+                    .as(given)
+                    .isInstanceOf(UserError.class)
+                    .hasMessageStartingWith("the address ")
+                    .hasMessageNotContaining("secret");
         }
     }
 
@@ -63,7 +94,8 @@ class LocationTest {
     void a_file_supplies_the_port_of_its_node_or_proxy() throws IOException {
         assertThat(inFile("bind 10.0.0.7 -::1\nport 7000").address()).isEqualTo("10.0.0.7:7000");
         assertThat(inFile("bind * -::*\nseeds db1:6479\nport 7001").address()).isEqualTo("127.0.0.1:7001");
-        assertThat(inFile("cluster-members localhost:7001 localhost:7002\nnode-name localhost:7002").address())
+        assertThat(inFile("cluster-members localhost:7001 localhost:7002\nnode-name localhost:7002")
+                        .address())
                 .isEqualTo("127.0.0.1:7002");
         Location secure = inFile("port 0\ntls-port 7003");
         assertThat(secure.address()).isEqualTo("127.0.0.1:7003");
@@ -80,6 +112,8 @@ class LocationTest {
     }
 
     private static ConnectOptions access(Location at, String... options) {
-        return CommandLine.populateCommand(new AccessOptions(), options).endpoint(at, false).access();
+        return CommandLine.populateCommand(new AccessOptions(), options)
+                .endpoint(at, false)
+                .access();
     }
 }

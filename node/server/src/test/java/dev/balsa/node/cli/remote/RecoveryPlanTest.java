@@ -15,19 +15,42 @@ import org.junit.jupiter.api.Test;
 
 class RecoveryPlanTest {
 
-    private static final List<String> IDS = Stream.of("a", "b", "c", "d", "e").map(one -> one.repeat(40)).toList();
+    private static final List<String> IDS =
+            Stream.of("a", "b", "c", "d", "e").map(one -> one.repeat(40)).toList();
 
     /** @param logs "term/index" of the last entry of each responding node */
     private static RecoveryPlan plan(String... logs) {
         List<ClusterReport.Answer> answers = new ArrayList<>();
         for (int i = 0; i < IDS.size(); i++) {
             String[] log = i < logs.length ? logs[i].split("/", -1) : null;
-            answers.add(new ClusterReport.Answer(new ClusterMap.Node(IDS.get(i), "db" + (i + 1), 1, 2, 3),
-                    log == null ? null : new NodeReport(Map.of("recovery", "", "map-epoch", 1L, "groups", List.of(
-                            Map.of("id", 0L, "role", "follower", "members", String.join(",", IDS), "log-millis", 1_000L,
-                                    "last-term", Long.valueOf(log[0]), "last-index", Long.valueOf(log[1]))))), ""));
+            answers.add(new ClusterReport.Answer(
+                    new ClusterMap.Node(IDS.get(i), "db" + (i + 1), 1, 2, 3),
+                    log == null
+                            ? null
+                            : new NodeReport(Map.of(
+                                    "recovery",
+                                    "",
+                                    "map-epoch",
+                                    1L,
+                                    "groups",
+                                    List.of(Map.of(
+                                            "id",
+                                            0L,
+                                            "role",
+                                            "follower",
+                                            "members",
+                                            String.join(",", IDS),
+                                            "log-millis",
+                                            1_000L,
+                                            "last-term",
+                                            Long.valueOf(log[0]),
+                                            "last-index",
+                                            Long.valueOf(log[1]))))),
+                    ""));
         }
-        ClusterMap map = new ClusterMap(1, answers.stream().map(ClusterReport.Answer::node).toList(),
+        ClusterMap map = new ClusterMap(
+                1,
+                answers.stream().map(ClusterReport.Answer::node).toList(),
                 List.of(new ClusterMap.Group(0, List.of(), IDS)));
         return RecoveryPlan.of(new ClusterReport(map, answers), Instant.ofEpochSecond(61));
     }

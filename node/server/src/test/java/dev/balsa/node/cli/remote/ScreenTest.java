@@ -21,32 +21,77 @@ class ScreenTest {
     private static ClusterReport report() {
         ClusterMap.Node one = new ClusterMap.Node("1".repeat(40), "127.0.0.1", 6380, 6480, 16380);
         ClusterMap.Node two = new ClusterMap.Node("2".repeat(40), "127.0.0.1", 6381, 6481, 16381);
-        NodeReport leader = new NodeReport(Map.of("version", "1.0", "clients", 12L, "used-bytes", 5L << 30,
-                "resident-bytes", 6L << 30, "uptime-millis", 90_000_000L, "groups", List.of(Map.of(
-                        "id", 0L, "role", "leader", "term", 7L, "keys", 41_203_118L, "used-bytes", 5L << 30,
-                        "followers", List.of(Map.of("id", two.id(), "lag", 81_000L, "alive", 0L))))));
+        NodeReport leader = new NodeReport(Map.of(
+                "version",
+                "1.0",
+                "clients",
+                12L,
+                "used-bytes",
+                5L << 30,
+                "resident-bytes",
+                6L << 30,
+                "uptime-millis",
+                90_000_000L,
+                "groups",
+                List.of(Map.of(
+                        "id",
+                        0L,
+                        "role",
+                        "leader",
+                        "term",
+                        7L,
+                        "keys",
+                        41_203_118L,
+                        "used-bytes",
+                        5L << 30,
+                        "followers",
+                        List.of(Map.of("id", two.id(), "lag", 81_000L, "alive", 0L))))));
         List<Object> more = List.of(
-                Map.of("step", 5L, "last", 1_000L, "figures", Map.of("requests", List.of(-1L, 10L, 18_400L),
-                        "request-micros", List.of(-1L, 100L, 1_840_000L), "used-bytes", List.of(1L, 2L, 5L << 30))),
-                Map.of("prefixes",
+                Map.of(
+                        "step",
+                        5L,
+                        "last",
+                        1_000L,
+                        "figures",
+                        Map.of(
+                                "requests",
+                                List.of(-1L, 10L, 18_400L),
+                                "request-micros",
+                                List.of(-1L, 100L, 1_840_000L),
+                                "used-bytes",
+                                List.of(1L, 2L, 5L << 30))),
+                Map.of(
+                        "prefixes",
                         List.of(List.of("session:", 900L, 5L << 20, 0L), List.of("\u001b[2J:", 1L, 70L, 0L))),
-                List.of(List.of(1_000L, 41_000L, Map.of("queue", 1_000L, "sync", 40_000L),
-                        List.of("SET", "x".repeat(200)))),
+                List.of(List.of(
+                        1_000L, 41_000L, Map.of("queue", 1_000L, "sync", 40_000L), List.of("SET", "x".repeat(200)))),
                 List.of(List.of(2_000L, "leader", "this node leads group 0 (term 7)")));
         return new ClusterReport(
-                new ClusterMap(1, List.of(one, two), List.of(new ClusterMap.Group(0, List.of(new SlotRange(0, 16_383)),
-                        List.of(one.id(), two.id())))),
-                List.of(new ClusterReport.Answer(one, leader, "", more),
+                new ClusterMap(
+                        1,
+                        List.of(one, two),
+                        List.of(new ClusterMap.Group(
+                                0, List.of(new SlotRange(0, 16_383)), List.of(one.id(), two.id())))),
+                List.of(
+                        new ClusterReport.Answer(one, leader, "", more),
                         new ClusterReport.Answer(two, null, "no route")));
     }
 
     @Test
     void top_reports_what_is_asked_what_takes_memory_what_was_slow_and_what_happened() {
         String shown = TopTable.of(report(), new Screen(new PrintWriter(out), false).columnsOrDefault());
-        assertThat(shown).contains("✕ unhealthy", "✕ no route", "127.0.0.1:6380  41,203,118   5.0GB",
-                "127.0.0.1:6381 (down)",
-                "session:", "41 ms", "sync 40 ms", "SET xxx",
-                "127.0.0.1:6380 leads group 0").doesNotContain("\u001b");
+        assertThat(shown)
+                .contains(
+                        "✕ unhealthy",
+                        "✕ no route",
+                        "127.0.0.1:6380  41,203,118   5.0GB",
+                        "127.0.0.1:6381 (down)",
+                        "session:",
+                        "41 ms",
+                        "sync 40 ms",
+                        "SET xxx",
+                        "127.0.0.1:6380 leads group 0")
+                .doesNotContain("\u001b");
         assertThat(shown.lines()).allMatch(line -> line.length() <= COLUMNS);
     }
 
@@ -54,7 +99,8 @@ class ScreenTest {
     void a_table_leaves_out_what_matters_least_where_there_is_no_space() {
         assertThat(StatusTable.of(report(), 1_000)).contains("CLUSTER", "COMMITTED", "SNAPSHOT", "41203118");
         String narrow = StatusTable.of(report(), COLUMNS);
-        assertThat(narrow).contains("STATE", "LEADS", "LEADER", "FOLLOWERS", "down")
+        assertThat(narrow)
+                .contains("STATE", "LEADS", "LEADER", "FOLLOWERS", "down")
                 .doesNotContain("COMMITTED", "CLUSTER");
         assertThat(narrow.lines()).allMatch(line -> line.length() <= COLUMNS);
     }
@@ -65,8 +111,11 @@ class ScreenTest {
         List<Object> more =
                 List.of(Map.of(), Map.of(), List.of(), List.of(List.of(1L, "cluster", "group 1 was added")));
         List<ClusterReport.Answer> answers = report.map().nodes().stream()
-                .map(node -> new ClusterReport.Answer(node, report.answers().getFirst().report(), "", more)).toList();
-        assertThat(TopTable.of(new ClusterReport(report.map(), answers), COLUMNS)).containsOnlyOnce("was added");
+                .map(node -> new ClusterReport.Answer(
+                        node, report.answers().getFirst().report(), "", more))
+                .toList();
+        assertThat(TopTable.of(new ClusterReport(report.map(), answers), COLUMNS))
+                .containsOnlyOnce("was added");
     }
 
     @Test

@@ -151,19 +151,27 @@ final class CborReader {
         boolean bfloat = tag == BFLOAT16_ARRAY;
         boolean floats = bfloat || (tag & 0x10) != 0;
         int size = bfloat ? Short.BYTES : (floats ? 2 : 1) << (tag & 3);
-        if (!bfloat && (tag < TYPED_ARRAY_FIRST || tag > TYPED_ARRAY_LAST || size > Long.BYTES
-                || size > 1 && (tag & 4) == 0)) {
+        if (!bfloat
+                && (tag < TYPED_ARRAY_FIRST
+                        || tag > TYPED_ARRAY_LAST
+                        || size > Long.BYTES
+                        || size > 1 && (tag & 4) == 0)) {
             throw invalid("unsupported tag " + Long.toUnsignedString(tag));
         }
         ByteBuffer elements = ByteBuffer.wrap(string(in.get() & 0xff, BYTES)).order(ByteOrder.LITTLE_ENDIAN);
         int mark = out.open(Tag.ARRAY);
         while (elements.hasRemaining()) {
-            long bits = size == 1 ? elements.get() : size == 2 ? elements.getShort()
-                    : size == 4 ? elements.getInt() : elements.getLong();
+            long bits = size == 1
+                    ? elements.get()
+                    : size == 2 ? elements.getShort() : size == 4 ? elements.getInt() : elements.getLong();
             if (floats) {
-                real(size == Long.BYTES ? Double.longBitsToDouble(bits) : FloatPrecision.shortest(
-                        size == Short.BYTES && !bfloat ? Float.float16ToFloat((short) bits)
-                                : Float.intBitsToFloat((int) bits << (bfloat ? Short.SIZE : 0))));
+                real(
+                        size == Long.BYTES
+                                ? Double.longBitsToDouble(bits)
+                                : FloatPrecision.shortest(
+                                        size == Short.BYTES && !bfloat
+                                                ? Float.float16ToFloat((short) bits)
+                                                : Float.intBitsToFloat((int) bits << (bfloat ? Short.SIZE : 0))));
             } else if ((tag & 8) != 0) {
                 out.integer(bits);
             } else {

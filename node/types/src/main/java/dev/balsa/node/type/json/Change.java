@@ -24,6 +24,7 @@ public final class Change {
     private boolean selected;
     /** New elements, the names and values of new members, or the suffix of a string. */
     private List<JsonValue> added = List.of();
+
     private int addedAt = Integer.MAX_VALUE;
     private int keptFrom;
     private int keptTo = Integer.MAX_VALUE;
@@ -103,7 +104,8 @@ public final class Change {
         root.addedBytes += bytes;
         TextSize.check(root.addedBytes);
         // A parser has checked the value itself, and each level takes two bytes.
-        if (containersAbove > 0 && containersAbove + bytes / 2 > JsonValue.DEPTH_MAX
+        if (containersAbove > 0
+                && containersAbove + bytes / 2 > JsonValue.DEPTH_MAX
                 && containersAbove + value.depth() > JsonValue.DEPTH_MAX) {
             throw new ModuleException("ERR " + JsonParser.TOO_DEEP);
         }
@@ -127,7 +129,8 @@ public final class Change {
         return children == null ? Collections.emptyNavigableMap() : children;
     }
 
-    @Nullable JsonValue replacement() {
+    @Nullable
+    JsonValue replacement() {
         return replacement;
     }
 

@@ -11,6 +11,7 @@ import java.util.Objects;
 final class ChangeWriter {
     /** Changes this close together are written with one splice, so that many changes cost one pass. */
     private static final int GAP_MAX = 32;
+
     private static final int RUN_MAX = 512;
 
     private final RopeWriter ropes;
@@ -47,7 +48,9 @@ final class ChangeWriter {
             to.raw(value);
         } else {
             JsonValue suffix = change.added().getFirst();
-            byte[] joined = ByteBuffer.allocate(value.size() + suffix.size()).put(value.utf8()).put(suffix.utf8())
+            byte[] joined = ByteBuffer.allocate(value.size() + suffix.size())
+                    .put(value.utf8())
+                    .put(suffix.utf8())
                     .array();
             to.string(joined, 0, joined.length);
         }
@@ -130,7 +133,8 @@ final class ChangeWriter {
             long root = ropes.splice(current.isRope() ? current.ropeRoot() : 0, from, to, entries, width);
             Packer header = new Packer(0);
             header.rope(tag, root, extra);
-            current = root != 0 ? new JsonValue(header.array(), 0, memory)
+            current = root != 0
+                    ? new JsonValue(header.array(), 0, memory)
                     : tag == Tag.ARRAY ? JsonValue.EMPTY_ARRAY : JsonValue.EMPTY_OBJECT;
         }
 
@@ -216,8 +220,8 @@ final class ChangeWriter {
             } else if (!added.isEmpty()) {
                 JsonValue suffix = added.getFirst();
                 int chunks = Rope.count(memory, current.ropeRoot());
-                grownTextBytes += JsonPrinter.escapedLength(suffix.bytes(), Tag.body(suffix.bytes(), suffix.at()),
-                        suffix.end());
+                grownTextBytes +=
+                        JsonPrinter.escapedLength(suffix.bytes(), Tag.body(suffix.bytes(), suffix.at()), suffix.end());
                 extra += suffix.size();
                 splice(chunks, chunks, RopeWriter.chunks(suffix));
             }

@@ -22,6 +22,7 @@ public final class Entries {
 
     /** The members of a large object in the order of their insertion, once {@link #next} has been called. */
     private Member @Nullable [] inserted;
+
     private int visited;
     private Rope.@Nullable Leaf leaf;
 

@@ -4,7 +4,10 @@ import dev.balsa.node.engine.module.ModuleException;
 
 /** The precisions of the FPHA option, to which the arrays of a value are rounded. */
 public enum FloatPrecision {
-    BF16, FP16, FP32, FP64;
+    BF16,
+    FP16,
+    FP32,
+    FP64;
 
     /** Returns a packed value in which each array that consists of numbers, not all of them integers, is rounded. */
     public JsonValue round(JsonValue value) {

@@ -13,9 +13,11 @@ public final class JsonDocument implements AutoCloseable {
     private @Nullable RopeWriter ropes;
     /** Null until it is needed, because replacing a document does not read it. */
     private @Nullable Node root;
+
     private long textBytes;
     /** Whether the root is derived from the key's rope, and shares its nodes. */
     private boolean sharesNodes;
+
     private boolean changed;
 
     public JsonDocument(ModuleKey key) {

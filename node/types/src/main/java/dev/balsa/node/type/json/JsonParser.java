@@ -28,6 +28,7 @@ public final class JsonParser {
     private int at;
     /** A stack with the hashes of the names in the open objects. */
     private int[] hashes = new int[32];
+
     private int names;
     private int[] table = {};
 
@@ -208,8 +209,9 @@ public final class JsonParser {
             int next = at;
             for (; next + Long.BYTES <= end; next += Long.BYTES) {
                 long word = (long) Tag.LONG.get(text, next);
-                long special = (word | (word - ' ' * ONES) | ((word ^ '"' * ONES) - ONES)
-                        | ((word ^ '\\' * ONES) - ONES)) & HIGH_BITS;
+                long special =
+                        (word | (word - ' ' * ONES) | ((word ^ '"' * ONES) - ONES) | ((word ^ '\\' * ONES) - ONES))
+                                & HIGH_BITS;
                 if (special != 0) {
                     next += Long.numberOfTrailingZeros(special) / Byte.SIZE;
                     break;
@@ -319,7 +321,8 @@ public final class JsonParser {
 
     /** An integer beyond 64 bits becomes a double. */
     private void longInteger(int from, boolean negative) {
-        BigInteger value = at - from > LONG_DIGITS + 2 ? null
+        BigInteger value = at - from > LONG_DIGITS + 2
+                ? null
                 : new BigInteger(new String(text, from, at - from, StandardCharsets.US_ASCII));
         if (value != null && value.bitLength() < Long.SIZE) {
             out.integer(value.longValue());

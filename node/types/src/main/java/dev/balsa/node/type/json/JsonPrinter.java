@@ -15,6 +15,7 @@ public final class JsonPrinter {
     private static final String ESCAPES = "\"\\bfnrt";
     /** A double is printed without an exponent if its point lies within these positions after the first digit. */
     private static final int POINT_MIN = -4;
+
     private static final int POINT_MAX = 16;
 
     private final int mostBytes;

@@ -38,7 +38,8 @@ public final class JsonType implements ModuleType {
     @Override
     public ModuleValue read(ModuleInput in, int version, ValueSpace space) throws IOException {
         ByteBuffer string = in.readString();
-        JsonValue value = version == CBOR_VERSION ? CborReader.read(string)
+        JsonValue value = version == CBOR_VERSION
+                ? CborReader.read(string)
                 : JsonParser.parse(string.array(), string.arrayOffset() + string.position(), string.remaining());
         long textBytes = TextSize.of(value);
         TextSize.check(textBytes);

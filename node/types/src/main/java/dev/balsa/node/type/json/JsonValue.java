@@ -24,7 +24,13 @@ public final class JsonValue {
 
     /** The types of values. A number is a double; an integer is another type. */
     public enum Type {
-        NULL, BOOLEAN, INTEGER, NUMBER, STRING, ARRAY, OBJECT;
+        NULL,
+        BOOLEAN,
+        INTEGER,
+        NUMBER,
+        STRING,
+        ARRAY,
+        OBJECT;
 
         /** Returns the name in the reply of JSON.TYPE. */
         public String shown() {
@@ -101,10 +107,13 @@ public final class JsonValue {
         if (tag >= Tag.STRING) {
             return Tag.base(tag) == Tag.ARRAY ? Type.ARRAY : Tag.base(tag) == Tag.OBJECT ? Type.OBJECT : Type.STRING;
         }
-        return tag <= Tag.SHORT_STRING_MAX ? Type.STRING
-                : tag < Tag.DECIMAL || tag == Tag.UNSIGNED ? Type.INTEGER
-                : tag == Tag.NULL ? Type.NULL
-                : tag == Tag.FALSE || tag == Tag.TRUE ? Type.BOOLEAN : Type.NUMBER;
+        return tag <= Tag.SHORT_STRING_MAX
+                ? Type.STRING
+                : tag < Tag.DECIMAL || tag == Tag.UNSIGNED
+                        ? Type.INTEGER
+                        : tag == Tag.NULL
+                                ? Type.NULL
+                                : tag == Tag.FALSE || tag == Tag.TRUE ? Type.BOOLEAN : Type.NUMBER;
     }
 
     public boolean isContainer() {
@@ -136,7 +145,8 @@ public final class JsonValue {
             case Tag.DOUBLE -> Double.longBitsToDouble((long) Tag.LONG.get(bytes, at + 1));
             default -> {
                 long value = Tag.integer(bytes, at);
-                yield isLong() ? (double) value
+                yield isLong()
+                        ? (double) value
                         : Packer.decimalValue(value >> Tag.SCALE_BITS, (int) value & Tag.SCALE_MAX);
             }
         };

@@ -19,6 +19,7 @@ final class LargeDocument extends ModuleValue {
     private long nodeBytes;
     /** The nodes that remain to be freed; null before {@link #free}. */
     private @Nullable ArrayDeque<Long> unfreed;
+
     private @Nullable RopeCompaction compaction;
 
     private LargeDocument(ModuleType type, ValueSpace space, byte[] root, long textBytes, long nodeBytes) {
@@ -30,8 +31,8 @@ final class LargeDocument extends ModuleValue {
 
     static LargeDocument of(ModuleType type, ValueSpace space, JsonValue root, long textBytes, long nodeBytes) {
         space.heapChanged(HEAP_BYTES);
-        return new LargeDocument(type, space, Arrays.copyOfRange(root.bytes(), root.at(), root.end()), textBytes,
-                nodeBytes);
+        return new LargeDocument(
+                type, space, Arrays.copyOfRange(root.bytes(), root.at(), root.end()), textBytes, nodeBytes);
     }
 
     JsonValue root() {

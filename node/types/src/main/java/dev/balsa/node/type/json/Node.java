@@ -35,7 +35,9 @@ public final class Node {
     /** Returns the pending change at this location. Nodes for the same location share it. */
     public Change change() {
         if (change == null) {
-            change = parent == null ? new Change(null, depth, null) : parent.change().child(position, place);
+            change = parent == null
+                    ? new Change(null, depth, null)
+                    : parent.change().child(position, place);
         }
         return change;
     }

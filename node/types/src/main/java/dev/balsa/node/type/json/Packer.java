@@ -8,7 +8,8 @@ final class Packer {
     static final long DIGITS_LIMIT = 1_000_000_000_000_000L;
 
     private static final double[] POWERS_OF_TEN = {
-        1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15};
+        1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
+    };
     private static final int NARROW_MAX = 0xff;
 
     private byte[] bytes;
@@ -102,7 +103,8 @@ final class Packer {
             scale--;
         }
         long digits = Math.round(value * POWERS_OF_TEN[scale]);
-        if (digits > -DIGITS_LIMIT && digits < DIGITS_LIMIT
+        if (digits > -DIGITS_LIMIT
+                && digits < DIGITS_LIMIT
                 && Double.compare(decimalValue(digits, scale), value) == 0) {
             decimal(digits, scale);
         } else if ((float) value == value) {

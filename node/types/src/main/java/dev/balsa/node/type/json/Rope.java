@@ -25,6 +25,7 @@ import java.util.function.LongUnaryOperator;
 final class Rope {
     /** The size above which a value becomes a rope. */
     static final int PACKED_MAX_BYTES = 8 << 10;
+
     static final int MEMBER_WIDTH = 3;
     static final int HEADER_BYTES = 8;
 
@@ -66,14 +67,14 @@ final class Rope {
     /** Returns the children of an inner node, each as a {@link #child}. */
     static long[] children(MemorySegment memory, long node) {
         long[] children = new long[-length(memory, node)];
-        MemorySegment.copy(memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + HEADER_BYTES, children, 0,
-                children.length);
+        MemorySegment.copy(
+                memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + HEADER_BYTES, children, 0, children.length);
         return children;
     }
 
     private static long childAt(MemorySegment memory, long node, int index) {
-        return memory.get(ValueLayout.JAVA_LONG_UNALIGNED,
-                ValueSpace.offset(node) + HEADER_BYTES + (long) index * Long.BYTES);
+        return memory.get(
+                ValueLayout.JAVA_LONG_UNALIGNED, ValueSpace.offset(node) + HEADER_BYTES + (long) index * Long.BYTES);
     }
 
     /** Combines a node and the number of its entries. A number that does not fit is read from the node. */
@@ -134,8 +135,14 @@ final class Rope {
         // One byte more than the name has decides the order.
         int needed = Tag.WIDE_HEADER_BYTES + name.size() + 1;
         byte[] head = entries(memory, leaf, Math.min(length(memory, leaf), needed));
-        return Arrays.compareUnsigned(head, Tag.body(head, 0), Math.min(Tag.end(head, 0), head.length),
-                name.bytes(), Tag.body(name.bytes(), name.at()), name.end()) > 0;
+        return Arrays.compareUnsigned(
+                        head,
+                        Tag.body(head, 0),
+                        Math.min(Tag.end(head, 0), head.length),
+                        name.bytes(),
+                        Tag.body(name.bytes(), name.at()),
+                        name.end())
+                > 0;
     }
 
     /** Visits the nodes directly below a node: its children, or the roots of the ropes in its entries. */

@@ -13,6 +13,7 @@ final class RopeCompaction {
     private final MemorySegment memory;
     /** For each depth, the number of nodes below the current one that are finished. */
     private final List<Integer> path = new ArrayList<>();
+
     private boolean advanced;
     private boolean paused;
 

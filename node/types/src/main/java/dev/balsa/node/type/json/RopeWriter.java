@@ -115,8 +115,7 @@ final class RopeWriter {
     long copy(long node) {
         if (!Rope.isLeaf(memory, node)) {
             long[] children = Rope.children(memory, node);
-            Arrays.setAll(children,
-                    i -> Rope.child(copy(Rope.nodeOf(children[i])), Rope.countOf(memory, children[i])));
+            Arrays.setAll(children, i -> Rope.child(copy(Rope.nodeOf(children[i])), Rope.countOf(memory, children[i])));
             return Rope.nodeOf(inner(children));
         }
         byte[] bytes = Rope.entries(memory, node);
@@ -204,8 +203,13 @@ final class RopeWriter {
             int high = low;
             do {
                 int count = Rope.countOf(memory, children[high]);
-                splice(Rope.nodeOf(children[high]), Math.max(from - first, 0), Math.min(to - first, count),
-                        high == low ? entries : new Packer(0), width, changed);
+                splice(
+                        Rope.nodeOf(children[high]),
+                        Math.max(from - first, 0),
+                        Math.min(to - first, count),
+                        high == low ? entries : new Packer(0),
+                        width,
+                        changed);
                 first += count;
             } while (++high < children.length && first < to);
             inners(replace(children, low, high, changed), result);
@@ -257,8 +261,8 @@ final class RopeWriter {
 
     private void fill(long leaf, byte[] bytes, int start, int end) {
         memory.set(ValueLayout.JAVA_INT, ValueSpace.offset(leaf), end - start);
-        MemorySegment.copy(bytes, start, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf) + Rope.HEADER_BYTES,
-                end - start);
+        MemorySegment.copy(
+                bytes, start, memory, ValueLayout.JAVA_BYTE, ValueSpace.offset(leaf) + Rope.HEADER_BYTES, end - start);
     }
 
     private long inner(long[] children) {
@@ -267,7 +271,12 @@ final class RopeWriter {
             count += Rope.countOf(memory, child);
         }
         long node = allocate(children.length * Long.BYTES, -children.length, count);
-        MemorySegment.copy(children, 0, memory, ValueLayout.JAVA_LONG, ValueSpace.offset(node) + Rope.HEADER_BYTES,
+        MemorySegment.copy(
+                children,
+                0,
+                memory,
+                ValueLayout.JAVA_LONG,
+                ValueSpace.offset(node) + Rope.HEADER_BYTES,
                 children.length);
         return Rope.child(node, count);
     }

@@ -40,6 +40,7 @@ final class Tag {
     static final int WIDE = 0x04;
     /** Added to {@link #STRING}, {@link #ARRAY} or {@link #OBJECT} for a rope. */
     static final int ROPE = 0x10;
+
     static final int SCALE_BITS = 4;
     static final int SCALE_MAX = 15;
     static final int WIDE_HEADER_BYTES = 5;
@@ -51,12 +52,17 @@ final class Tag {
     private static final int[] SIZES = new int[256];
 
     static {
-        Arrays.setAll(SIZES, tag -> tag <= SHORT_STRING_MAX ? 1 + tag
-                : tag >= INTEGER && tag < NULL ? 2 + (tag & 7)
-                : tag == UNSIGNED || tag == DOUBLE ? 1 + Long.BYTES
-                : tag == FLOAT ? 1 + Float.BYTES
-                : tag < STRING ? 1
-                : isRope(tag) ? 1 + 2 * Long.BYTES : 0);
+        Arrays.setAll(
+                SIZES,
+                tag -> tag <= SHORT_STRING_MAX
+                        ? 1 + tag
+                        : tag >= INTEGER && tag < NULL
+                                ? 2 + (tag & 7)
+                                : tag == UNSIGNED || tag == DOUBLE
+                                        ? 1 + Long.BYTES
+                                        : tag == FLOAT
+                                                ? 1 + Float.BYTES
+                                                : tag < STRING ? 1 : isRope(tag) ? 1 + 2 * Long.BYTES : 0);
     }
 
     private Tag() {}
@@ -74,8 +80,11 @@ final class Tag {
     static int end(byte[] bytes, int at) {
         int tag = bytes[at] & 0xff;
         int size = SIZES[tag];
-        return size > 0 ? at + size : (tag & WIDE) == 0 ? at + 2 + (bytes[at + 1] & 0xff)
-                : at + WIDE_HEADER_BYTES + (int) INT.get(bytes, at + 1);
+        return size > 0
+                ? at + size
+                : (tag & WIDE) == 0
+                        ? at + 2 + (bytes[at + 1] & 0xff)
+                        : at + WIDE_HEADER_BYTES + (int) INT.get(bytes, at + 1);
     }
 
     /** Returns the offset behind {@code values} consecutive values. */

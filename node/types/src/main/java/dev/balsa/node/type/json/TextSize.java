@@ -18,8 +18,8 @@ public final class TextSize {
     /** Refuses a size above the limit. */
     static void check(long bytes) {
         if (bytes > MAX_BYTES) {
-            throw new ModuleException("ERR the document would exceed " + (MAX_BYTES >> 20)
-                    + " MB: split it into several keys");
+            throw new ModuleException(
+                    "ERR the document would exceed " + (MAX_BYTES >> 20) + " MB: split it into several keys");
         }
     }
 
@@ -30,8 +30,8 @@ public final class TextSize {
         }
         long size = 3;
         for (Entries entries = value.entries(); entries.nextStored(); ) {
-            size += of(entries.value()) + (value.type() == JsonValue.Type.OBJECT ? of(entries.name())
-                    : value.isContainer() ? 0 : -3);
+            size += of(entries.value())
+                    + (value.type() == JsonValue.Type.OBJECT ? of(entries.name()) : value.isContainer() ? 0 : -3);
         }
         return size;
     }
@@ -44,8 +44,10 @@ public final class TextSize {
             if (tag <= Tag.SHORT_STRING_MAX || tag >= Tag.STRING) {
                 int body = Tag.body(bytes, at);
                 int base = tag <= Tag.SHORT_STRING_MAX ? Tag.STRING : Tag.base(tag);
-                size += 3 + (base == Tag.STRING ? next - body
-                        : base == Tag.ESCAPED_STRING ? JsonPrinter.escapedLength(bytes, body, next) : 0);
+                size += 3
+                        + (base == Tag.STRING
+                                ? next - body
+                                : base == Tag.ESCAPED_STRING ? JsonPrinter.escapedLength(bytes, body, next) : 0);
                 next = base >= Tag.ARRAY ? body : next;
             } else {
                 size += 1 + ofScalar(tag, bytes, at);
@@ -60,7 +62,8 @@ public final class TextSize {
             return tag <= Tag.TRUE ? "false".length() : DOUBLE_BYTES;
         }
         long value = Tag.integer(bytes, at);
-        return tag < Tag.DECIMAL ? Decimal.length(value)
+        return tag < Tag.DECIMAL
+                ? Decimal.length(value)
                 : 2 + Math.max(Decimal.length(value >> Tag.SCALE_BITS), 1 + ((int) value & Tag.SCALE_MAX));
     }
 }

@@ -11,6 +11,7 @@ public final class Budget {
     private static final int STEPS_MAX = 20_000_000;
     /** The steps for a node that is selected, and so stays on the heap. */
     private static final int SELECTED_STEPS = 18;
+
     private static final int SELECTED_BYTES = 120;
 
     private final LongConsumer heapCheck;

@@ -18,7 +18,8 @@ interface Expression {
     @FunctionalInterface
     interface Operand extends Expression {
         /** Returns the value, or null for "Nothing". */
-        @Nullable JsonValue value(Node current, Query.Scope scope);
+        @Nullable
+        JsonValue value(Node current, Query.Scope scope);
     }
 
     /** An expression of the nodes type. */
@@ -49,8 +50,10 @@ interface Expression {
         if (a == null || b == null) {
             return false;
         }
-        return a.isNumeric() && b.isNumeric() ? a.compareNumber(b) < 0
-                : a.type() == JsonValue.Type.STRING && b.type() == JsonValue.Type.STRING
+        return a.isNumeric() && b.isNumeric()
+                ? a.compareNumber(b) < 0
+                : a.type() == JsonValue.Type.STRING
+                        && b.type() == JsonValue.Type.STRING
                         && Arrays.compareUnsigned(utf8(a, scope), utf8(b, scope)) < 0;
     }
 

@@ -69,13 +69,15 @@ public final class JsonPath {
 
     /** Returns the path without its last segment. */
     public JsonPath parent() {
-        return new JsonPath(new Query(true, query.segments().subList(0, query.segments().size() - 1)), legacy, text);
+        return new JsonPath(
+                new Query(true, query.segments().subList(0, query.segments().size() - 1)), legacy, text);
     }
 
     /** Returns the beginning of the path for an error reply, one char per byte. */
     @Override
     public String toString() {
-        return new String(text.substring(0, Math.min(text.length(), SHOWN_MAX)).getBytes(StandardCharsets.UTF_8),
+        return new String(
+                text.substring(0, Math.min(text.length(), SHOWN_MAX)).getBytes(StandardCharsets.UTF_8),
                 StandardCharsets.ISO_8859_1);
     }
 }

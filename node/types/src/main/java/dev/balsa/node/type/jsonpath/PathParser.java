@@ -77,9 +77,12 @@ final class PathParser {
         List<Selector> selectors = new ArrayList<>();
         do {
             skipBlanks();
-            selectors.add(peek() == '"' || peek() == '\'' ? new Selector.Name(quoted())
-                    : takes("*") ? WILDCARD
-                    : takes("?") ? new Selector.Filter(test(disjunction())) : indexOrSlice());
+            selectors.add(
+                    peek() == '"' || peek() == '\''
+                            ? new Selector.Name(quoted())
+                            : takes("*")
+                                    ? WILDCARD
+                                    : takes("?") ? new Selector.Filter(test(disjunction())) : indexOrSlice());
         } while (takesToken(","));
         require("]");
         return selectors;
@@ -197,7 +200,9 @@ final class PathParser {
             case "match", "search" -> {
                 Expression.Operand subject = operand(disjunction());
                 require(",");
-                yield new RegexMatch(subject, operand(disjunction()),
+                yield new RegexMatch(
+                        subject,
+                        operand(disjunction()),
                         name.equals("match") ? RegexMatch.Form.MATCH : RegexMatch.Form.SEARCH);
             }
             default -> {
@@ -214,7 +219,8 @@ final class PathParser {
     private Expression.Test test(Expression expression) {
         return switch (expression) {
             case Expression.Test test -> test;
-            case Expression.Nodes(Query query) -> (current, scope) -> !query.select(current, scope).isEmpty();
+            case Expression.Nodes(Query query) ->
+                (current, scope) -> !query.select(current, scope).isEmpty();
             default -> throw expected("a comparison");
         };
     }
@@ -301,7 +307,7 @@ final class PathParser {
     }
 
     private ModuleException expected(String wanted) {
-        return new ModuleException("ERR invalid JSON path at position " + (at - prefixLength + 1) + ": expected "
-                + wanted);
+        return new ModuleException(
+                "ERR invalid JSON path at position " + (at - prefixLength + 1) + ": expected " + wanted);
     }
 }

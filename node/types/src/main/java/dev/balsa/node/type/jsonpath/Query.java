@@ -28,7 +28,9 @@ record Query(boolean absolute, List<Segment> segments) {
 
     boolean isSingular() {
         for (Segment segment : segments) {
-            if (segment.descends() || segment.selectors().size() > 1 || !segment.selectors().getFirst().isSingular()) {
+            if (segment.descends()
+                    || segment.selectors().size() > 1
+                    || !segment.selectors().getFirst().isSingular()) {
                 return false;
             }
         }
@@ -75,7 +77,9 @@ record Query(boolean absolute, List<Segment> segments) {
                 stack.pop();
             }
             scope.budget().spend(1);
-            node = stack.isEmpty() ? null : stack.getFirst().node().child(stack.getFirst().entries());
+            node = stack.isEmpty()
+                    ? null
+                    : stack.getFirst().node().child(stack.getFirst().entries());
         }
     }
 }

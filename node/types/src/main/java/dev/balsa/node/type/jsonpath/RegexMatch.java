@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RegexMatch implements Expression.Test {
     /** The limit for a pattern with its counted repetitions written out. It bounds the time and the stack of RE2. */
     private static final int EXPANDED_MAX = 2_500;
+
     private static final int COMPILE_STEPS = 20;
     private static final int COMPARISONS_PER_STEP = 16;
 
@@ -28,7 +29,11 @@ final class RegexMatch implements Expression.Test {
     private long expanded;
 
     /** Only {@code MATCH} requires that the pattern matches the whole string. */
-    enum Form { MATCH, SEARCH, OPERATOR }
+    enum Form {
+        MATCH,
+        SEARCH,
+        OPERATOR
+    }
 
     RegexMatch(Expression.Operand subject, Expression.Operand source, Form form) {
         this.subject = subject;
@@ -47,7 +52,10 @@ final class RegexMatch implements Expression.Test {
             compile(regex, scope.budget());
         }
         scope.budget().spend((1 + expanded) * text.length() / COMPARISONS_PER_STEP);
-        return pattern != null && (form == Form.MATCH ? pattern.matches(text) : pattern.matcher(text).find());
+        return pattern != null
+                && (form == Form.MATCH
+                        ? pattern.matches(text)
+                        : pattern.matcher(text).find());
     }
 
     private static @Nullable String text(@Nullable JsonValue value, Query.Scope scope) {

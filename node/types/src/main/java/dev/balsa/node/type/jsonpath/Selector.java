@@ -63,7 +63,8 @@ interface Selector {
         }
 
         private long bound(@Nullable Long given, int size, int otherwise) {
-            return given == null ? otherwise
+            return given == null
+                    ? otherwise
                     : Math.clamp(given < 0 ? size + given : given, step > 0 ? 0 : -1, step > 0 ? size : size - 1);
         }
     }

@@ -25,6 +25,7 @@ public final class BloomFilter {
     static final int ITEMS = 0;
     /** The options of Redis: bit arrays are not rounded to a power of two, hashes have 64 bits, there is one layer. */
     static final int NOT_ROUNDED = 1;
+
     static final int HASH_64 = 4;
     static final int NOT_SCALING = 8;
 
@@ -46,8 +47,15 @@ public final class BloomFilter {
     private final SketchBytes bytes;
 
     /** The header of a layer. */
-    public record Layer(long items, long capacity, double error, double bitsPerItem, long hashes, long bits,
-            long logBits, long bytes) {
+    public record Layer(
+            long items,
+            long capacity,
+            double error,
+            double bitsPerItem,
+            long hashes,
+            long bits,
+            long logBits,
+            long bytes) {
         static Layer of(double capacity, double error) {
             if (error == 0) {
                 throw new ModuleException("ERR could not create filter");
@@ -55,7 +63,14 @@ public final class BloomFilter {
             double bitsPerItem = -StrictMath.log(error) / LN_2_SQUARED;
             long _ = SketchBytes.checked(capacity * bitsPerItem / Byte.SIZE);
             long bits = Math.ceilDiv((long) (capacity * bitsPerItem), Long.SIZE) * Long.SIZE;
-            return new Layer(0, (long) capacity, error, bitsPerItem, (long) Math.ceil(LN_2 * bitsPerItem), bits, 0,
+            return new Layer(
+                    0,
+                    (long) capacity,
+                    error,
+                    bitsPerItem,
+                    (long) Math.ceil(LN_2 * bitsPerItem),
+                    bits,
+                    0,
                     bits / Byte.SIZE);
         }
 
@@ -144,9 +159,15 @@ public final class BloomFilter {
     public List<Layer> layers() {
         List<Layer> layers = new ArrayList<>();
         for (long at = HEADER_BYTES; at < bytes.length(); at = next(at)) {
-            layers.add(new Layer(bytes.getLong(at + ITEMS), bytes.getLong(at + CAPACITY), bytes.getDouble(at + ERROR),
-                    bytes.getDouble(at + BITS_PER_ITEM), bytes.getLong(at + HASHES), bytes.getLong(at + BITS),
-                    bytes.getLong(at + LOG_BITS), bytes.getLong(at + BYTES)));
+            layers.add(new Layer(
+                    bytes.getLong(at + ITEMS),
+                    bytes.getLong(at + CAPACITY),
+                    bytes.getDouble(at + ERROR),
+                    bytes.getDouble(at + BITS_PER_ITEM),
+                    bytes.getLong(at + HASHES),
+                    bytes.getLong(at + BITS),
+                    bytes.getLong(at + LOG_BITS),
+                    bytes.getLong(at + BYTES)));
         }
         return layers;
     }

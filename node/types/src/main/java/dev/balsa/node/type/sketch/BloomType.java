@@ -63,8 +63,12 @@ public final class BloomType implements ModuleType {
         long bits = in.readUnsigned();
         long logBits = in.readUnsigned();
         long at = filter.bytes().length();
-        filter.bytes().read(in, length -> BloomFilter.LAYER_HEADER_BYTES + filter.append(
-                checked(new BloomFilter.Layer(0, capacity, error, bitsPerItem, hashes, bits, logBits, length))));
+        filter.bytes()
+                .read(
+                        in,
+                        length -> BloomFilter.LAYER_HEADER_BYTES
+                                + filter.append(checked(new BloomFilter.Layer(
+                                        0, capacity, error, bitsPerItem, hashes, bits, logBits, length))));
         filter.bytes().setLong(at + BloomFilter.ITEMS, in.readUnsigned());
     }
 
@@ -72,19 +76,26 @@ public final class BloomType implements ModuleType {
         if ((options & BloomFilter.HASH_64) == 0) {
             throw new ModuleException("ERR the filter has the 32-bit hashes of RedisBloom 1.0: build it again");
         }
-        if (options >>> Integer.SIZE != 0 || growth >>> Integer.SIZE != 0
+        if (options >>> Integer.SIZE != 0
+                || growth >>> Integer.SIZE != 0
                 || growth == 0 && (options & BloomFilter.NOT_SCALING) == 0) {
             throw new ModuleException(BAD_DATA);
         }
     }
 
     private static BloomFilter.Layer checked(BloomFilter.Layer layer) {
-        boolean valid = layer.capacity() > 0 && layer.error() > 0 && layer.error() < 1
-                && layer.hashes() > 0 && layer.hashes() <= HASHES_MAX
-                && layer.bytes() > 0 && layer.bytes() <= SketchBytes.MAX_BYTES
-                && layer.bits() > 0 && layer.bits() <= layer.bytes() * Byte.SIZE
-                && (layer.logBits() == 0 || Long.bitCount(layer.bits()) == 1
-                        && Long.numberOfTrailingZeros(layer.bits()) == layer.logBits());
+        boolean valid = layer.capacity() > 0
+                && layer.error() > 0
+                && layer.error() < 1
+                && layer.hashes() > 0
+                && layer.hashes() <= HASHES_MAX
+                && layer.bytes() > 0
+                && layer.bytes() <= SketchBytes.MAX_BYTES
+                && layer.bits() > 0
+                && layer.bits() <= layer.bytes() * Byte.SIZE
+                && (layer.logBits() == 0
+                        || Long.bitCount(layer.bits()) == 1
+                                && Long.numberOfTrailingZeros(layer.bits()) == layer.logBits());
         if (!valid) {
             throw new ModuleException(BAD_DATA);
         }
@@ -122,11 +133,18 @@ public final class BloomType implements ModuleType {
         List<BloomFilter.Layer> layers = filter.layers();
         ByteBuffer header = ByteBuffer.allocate(CHUNK_HEADER_BYTES + CHUNK_LAYER_BYTES * layers.size())
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(filter.items()).putInt(layers.size()).putInt((int) filter.options())
+                .putLong(filter.items())
+                .putInt(layers.size())
+                .putInt((int) filter.options())
                 .putInt((int) filter.growth());
         for (BloomFilter.Layer layer : layers) {
-            header.putLong(layer.bytes()).putLong(layer.bits()).putLong(layer.items()).putDouble(layer.error())
-                    .putDouble(layer.bitsPerItem()).putInt((int) layer.hashes()).putLong(layer.capacity())
+            header.putLong(layer.bytes())
+                    .putLong(layer.bits())
+                    .putLong(layer.items())
+                    .putDouble(layer.error())
+                    .putDouble(layer.bitsPerItem())
+                    .putInt((int) layer.hashes())
+                    .putLong(layer.capacity())
                     .put((byte) layer.logBits());
         }
         return new Chunk(Chunk.HEADER, header.array());
@@ -140,7 +158,8 @@ public final class BloomType implements ModuleType {
             throw new ModuleException(BAD_DATA);
         }
         long items = header.getLong();
-        long options = Integer.toUnsignedLong(header.position(Long.BYTES + Integer.BYTES).getInt());
+        long options = Integer.toUnsignedLong(
+                header.position(Long.BYTES + Integer.BYTES).getInt());
         long growth = Integer.toUnsignedLong(header.getInt());
         check(options, growth);
         List<BloomFilter.Layer> layers = new ArrayList<>();
@@ -151,8 +170,8 @@ public final class BloomType implements ModuleType {
             double error = header.getDouble();
             double bitsPerItem = header.getDouble();
             int hashes = header.getInt();
-            layers.add(checked(new BloomFilter.Layer(added, header.getLong(), error, bitsPerItem, hashes, bits,
-                    header.get(), bytes)));
+            layers.add(checked(new BloomFilter.Layer(
+                    added, header.getLong(), error, bitsPerItem, hashes, bits, header.get(), bytes)));
         }
         BloomFilter _ = BloomFilter.create(key, items, options, growth, layers);
     }
@@ -163,8 +182,10 @@ public final class BloomType implements ModuleType {
         }
         Chunk.Span to = chunk.destination(filter.arrays());
         if (to == null || to.length() < chunk.bytes().length) {
-            throw new ModuleException(to == null ? "ERR invalid offset - no link found"
-                    : "ERR invalid chunk - Too big for current filter");
+            throw new ModuleException(
+                    to == null
+                            ? "ERR invalid offset - no link found"
+                            : "ERR invalid chunk - Too big for current filter");
         }
         filter.bytes().put(to.at(), ByteBuffer.wrap(chunk.bytes()));
     }

@@ -28,7 +28,8 @@ public record Chunk(long iterator, byte[] bytes) {
     }
 
     /** Returns the part of a layer from this chunk's beginning on, or null if it begins in none. */
-    @Nullable Span destination(List<Span> layers) {
+    @Nullable
+    Span destination(List<Span> layers) {
         return rest(iterator - 1 - bytes.length, layers);
     }
 

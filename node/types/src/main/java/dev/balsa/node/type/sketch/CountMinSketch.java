@@ -36,8 +36,8 @@ public final class CountMinSketch {
 
     /** Creates a sketch that overestimates by more than {@code error} times the total with this probability. */
     public static void create(ModuleKey key, double error, double probability) {
-        create(key, (long) Math.ceil(2 / error),
-                (long) Math.ceil(StrictMath.log10(probability) / StrictMath.log10(0.5)));
+        create(key, (long) Math.ceil(2 / error), (long)
+                Math.ceil(StrictMath.log10(probability) / StrictMath.log10(0.5)));
     }
 
     static long length(long width, long depth) {
@@ -115,8 +115,8 @@ public final class CountMinSketch {
         try {
             for (int i = 0; i < weights.length; i++) {
                 SketchBytes source = sources.get(i).bytes;
-                sum = Math.addExact(sum, Math.multiplyExact(weights[i], at == TOTAL ? source.getLong(at)
-                        : source.getInt(at)));
+                sum = Math.addExact(
+                        sum, Math.multiplyExact(weights[i], at == TOTAL ? source.getLong(at) : source.getInt(at)));
             }
         } catch (ArithmeticException overflow) {
             sum = -1;

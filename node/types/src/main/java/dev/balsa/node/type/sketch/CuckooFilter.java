@@ -63,8 +63,9 @@ public final class CuckooFilter {
 
     CuckooFilter(SketchBytes bytes) {
         this.bytes = bytes;
-        shape = new Shape(bytes.getLong(BUCKETS), (int) bytes.getLong(BUCKET_SIZE), (int) bytes.getLong(ITERATIONS),
-                (int) bytes.getLong(EXPANSION));
+        shape = new Shape(
+                bytes.getLong(BUCKETS), (int) bytes.getLong(BUCKET_SIZE), (int) bytes.getLong(ITERATIONS), (int)
+                        bytes.getLong(EXPANSION));
         for (long at = HEADER_BYTES; at < bytes.length(); at += layers.getLast().length()) {
             layers.add(new Chunk.Span(at, nextLayerBytes()));
         }
@@ -89,7 +90,9 @@ public final class CuckooFilter {
     }
 
     private long nextLayerBytes() {
-        return layers.isEmpty() ? shape.buckets() * shape.bucketSize() : layers.getLast().length() * shape.expansion();
+        return layers.isEmpty()
+                ? shape.buckets() * shape.bucketSize()
+                : layers.getLast().length() * shape.expansion();
     }
 
     SketchBytes bytes() {

@@ -41,20 +41,28 @@ public final class CuckooType implements ModuleType {
         long deletions = in.readUnsigned();
         CuckooFilter.Shape shape = shape(layers, buckets, in.readUnsigned(), in.readUnsigned(), in.readUnsigned());
         return SketchBytes.load(this, space, shape.length(layers), bytes -> {
-            for (Chunk.Span layer : CuckooFilter.initialize(bytes, shape, items, deletions).arrays()) {
-                long _ = in.readUnsigned("number of buckets", layer.length() / shape.bucketSize(),
-                        layer.length() / shape.bucketSize());
+            for (Chunk.Span layer :
+                    CuckooFilter.initialize(bytes, shape, items, deletions).arrays()) {
+                long _ = in.readUnsigned(
+                        "number of buckets", layer.length() / shape.bucketSize(), layer.length() / shape.bucketSize());
                 bytes.read(in, layer.at(), layer.length());
             }
         });
     }
 
     /** The bucket counts must be powers of two, so that the two buckets of a fingerprint lead to each other. */
-    private static CuckooFilter.Shape shape(long layers, long buckets, long bucketSize, long iterations,
-            long expansion) {
-        boolean valid = layers > 0 && layers <= CuckooFilter.LAYERS_LIMIT && buckets > 0 && Long.bitCount(buckets) == 1
-                && bucketSize > 0 && bucketSize <= 0xff && iterations > 0 && iterations <= 0xffff
-                && expansion >>> Short.SIZE == 0 && (Long.bitCount(expansion) == 1 || expansion == 0 && layers == 1);
+    private static CuckooFilter.Shape shape(
+            long layers, long buckets, long bucketSize, long iterations, long expansion) {
+        boolean valid = layers > 0
+                && layers <= CuckooFilter.LAYERS_LIMIT
+                && buckets > 0
+                && Long.bitCount(buckets) == 1
+                && bucketSize > 0
+                && bucketSize <= 0xff
+                && iterations > 0
+                && iterations <= 0xffff
+                && expansion >>> Short.SIZE == 0
+                && (Long.bitCount(expansion) == 1 || expansion == 0 && layers == 1);
         if (!valid) {
             throw new ModuleException(INVALID_HEADER);
         }
@@ -65,8 +73,15 @@ public final class CuckooType implements ModuleType {
     public void write(ModuleView value, ModuleOutput out) throws IOException {
         CuckooFilter filter = new CuckooFilter(SketchBytes.of(value));
         CuckooFilter.Shape shape = filter.shape();
-        for (long field : new long[] {filter.layers(), shape.buckets(), filter.items(), filter.deletions(),
-            shape.bucketSize(), shape.iterations(), shape.expansion()}) {
+        for (long field : new long[] {
+            filter.layers(),
+            shape.buckets(),
+            filter.items(),
+            filter.deletions(),
+            shape.bucketSize(),
+            shape.iterations(),
+            shape.expansion()
+        }) {
             out.writeUnsigned(field);
         }
         for (Chunk.Span layer : filter.arrays()) {
@@ -83,10 +98,18 @@ public final class CuckooType implements ModuleType {
             return filter.items() == 0 ? null : Chunk.after(iterator, filter.bytes(), filter.arrays());
         }
         CuckooFilter.Shape shape = filter.shape();
-        return new Chunk(Chunk.HEADER, ByteBuffer.allocate(CHUNK_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(filter.items()).putLong(shape.buckets()).putLong(filter.deletions()).putLong(filter.layers())
-                .putShort((short) shape.bucketSize()).putShort((short) shape.iterations())
-                .putShort((short) shape.expansion()).array());
+        return new Chunk(
+                Chunk.HEADER,
+                ByteBuffer.allocate(CHUNK_HEADER_BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(filter.items())
+                        .putLong(shape.buckets())
+                        .putLong(filter.deletions())
+                        .putLong(filter.layers())
+                        .putShort((short) shape.bucketSize())
+                        .putShort((short) shape.iterations())
+                        .putShort((short) shape.expansion())
+                        .array());
     }
 
     /** Creates an empty filter from the header chunk. */
@@ -100,8 +123,8 @@ public final class CuckooType implements ModuleType {
         long deletions = header.getLong();
         long layers = header.getLong();
         CuckooFilter.Shape shape = shape(layers, buckets, header.getChar(), header.getChar(), header.getChar());
-        CuckooFilter _ = CuckooFilter.initialize(SketchBytes.create(key, shape.length(layers)), shape, items,
-                deletions);
+        CuckooFilter _ =
+                CuckooFilter.initialize(SketchBytes.create(key, shape.length(layers)), shape, items, deletions);
     }
 
     public static void load(CuckooFilter filter, Chunk chunk) {

@@ -58,8 +58,14 @@ public final class Distribution {
     /** Returns the value that has {@code rank} observations below it. */
     public double valueAt(double rank) {
         int above = firstAbove(ranks, rank);
-        return above == points ? max() : rank == 0 ? min() : between(values[above - 1], values[above],
-                (rank - ranks[above - 1]) / (ranks[above] - ranks[above - 1]));
+        return above == points
+                ? max()
+                : rank == 0
+                        ? min()
+                        : between(
+                                values[above - 1],
+                                values[above],
+                                (rank - ranks[above - 1]) / (ranks[above] - ranks[above - 1]));
     }
 
     /** Returns the number of observations below a value, plus half of those that are equal. */
@@ -69,8 +75,14 @@ public final class Distribution {
         if (equal < above) {
             return (ranks[equal] + ranks[above - 1]) / 2;
         }
-        return above == 0 ? 0 : above == points ? (double) total : between(ranks[above - 1], ranks[above],
-                (value / 2 - values[above - 1] / 2) / (values[above] / 2 - values[above - 1] / 2));
+        return above == 0
+                ? 0
+                : above == points
+                        ? (double) total
+                        : between(
+                                ranks[above - 1],
+                                ranks[above],
+                                (value / 2 - values[above - 1] / 2) / (values[above] / 2 - values[above - 1] / 2));
     }
 
     private int firstAbove(double[] ascending, double bound) {

@@ -78,8 +78,8 @@ final class PagedBytes extends ModuleValue {
         if (page == 0) {
             space.memory().asSlice(ValueSpace.offset(ref), PAGE_BYTES).fill((byte) 0);
         } else {
-            MemorySegment.copy(space.memory(), ValueSpace.offset(page), space.memory(), ValueSpace.offset(ref),
-                    PAGE_BYTES);
+            MemorySegment.copy(
+                    space.memory(), ValueSpace.offset(page), space.memory(), ValueSpace.offset(ref), PAGE_BYTES);
         }
         return ref;
     }

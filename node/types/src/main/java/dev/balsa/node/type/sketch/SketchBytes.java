@@ -32,6 +32,7 @@ final class SketchBytes {
     private final MemorySegment memory;
     /** The key that has to be made writable before the first write. */
     private final @Nullable ModuleKey key;
+
     private boolean writable;
     private @Nullable PagedBytes paged;
     private long packedAt;
@@ -80,8 +81,8 @@ final class SketchBytes {
     /** Refuses a size above the limit. It is a double, so that a product of arguments cannot overflow. */
     static long checked(double bytes) {
         if (bytes > MAX_BYTES) {
-            throw new ModuleException("ERR the value would exceed " + (MAX_BYTES >> 20)
-                    + " MB: use smaller dimensions, or several keys");
+            throw new ModuleException(
+                    "ERR the value would exceed " + (MAX_BYTES >> 20) + " MB: use smaller dimensions, or several keys");
         }
         return (long) bytes;
     }
@@ -123,7 +124,8 @@ final class SketchBytes {
             paged.resize(newLength);
         } else if (newLength <= PagedBytes.PAGE_BYTES) {
             packedAt = Objects.requireNonNull(key).resize((int) newLength);
-            memory.asSlice(packedAt + packedLength, Math.max(0, newLength - packedLength)).fill((byte) 0);
+            memory.asSlice(packedAt + packedLength, Math.max(0, newLength - packedLength))
+                    .fill((byte) 0);
             packedLength = (int) newLength;
         } else {
             ByteBuffer old = ByteBuffer.wrap(get(0, packedLength));
@@ -192,7 +194,12 @@ final class SketchBytes {
         byte[] bytes = new byte[count];
         for (int done = 0; done < count; done += inPage(from + done, count - done)) {
             if (!isZeroPage(from + done)) {
-                MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset(from + done), bytes, done,
+                MemorySegment.copy(
+                        memory,
+                        ValueLayout.JAVA_BYTE,
+                        offset(from + done),
+                        bytes,
+                        done,
                         inPage(from + done, count - done));
             }
         }

@@ -179,8 +179,8 @@ public final class TDigest {
             double low = before / total;
             double high = (before + weight) / total;
             if (weight <= scale * Math.min(low * (1 - low), high * (1 - high))) {
-                open = new Centroid(Distribution.between(open.mean(), next.mean(), (double) next.weight() / weight),
-                        weight);
+                open = new Centroid(
+                        Distribution.between(open.mean(), next.mean(), (double) next.weight() / weight), weight);
             } else {
                 merged.add(open);
                 before += (double) open.weight();

@@ -59,13 +59,14 @@ public final class TDigestType implements ModuleType {
         }
         return SketchBytes.load(this, space, TDigest.HEADER_BYTES, bytes -> {
             TDigest digest = new TDigest(bytes);
-            digest.initialize(compression, empty ? Double.MAX_VALUE : min, empty ? -Double.MAX_VALUE : max,
-                    compressions);
+            digest.initialize(
+                    compression, empty ? Double.MAX_VALUE : min, empty ? -Double.MAX_VALUE : max, compressions);
             for (double mean : unmerged == 0 ? means : new double[] {min}) {
                 if (Double.isNaN(mean)) {
                     throw in.problem("a mean is not a number");
                 }
-                digest.append(new TDigest.Centroid(Math.clamp(mean, min, max),
+                digest.append(new TDigest.Centroid(
+                        Math.clamp(mean, min, max),
                         whole(in, unmerged == 0 ? in.readDouble() : unmergedWeight, TDigest.WEIGHT_MAX)));
             }
         });

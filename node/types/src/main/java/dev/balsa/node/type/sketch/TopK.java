@@ -31,6 +31,7 @@ public final class TopK {
 
     /** Each item searches the heap, as in Redis. */
     private static final int K_MAX = 1_000_000;
+
     private static final int DRAWS = 32;
     private static final int NAME_BYTES = 40;
     private static final int ENTRY_BYTES = 16;
@@ -47,8 +48,8 @@ public final class TopK {
         /** Returns the bytes without the names, and refuses too many. */
         long length() {
             if (k > K_MAX || depth > CountMinSketch.DEPTH_MAX) {
-                throw new ModuleException("ERR k can be at most " + K_MAX + ", and the depth at most "
-                        + CountMinSketch.DEPTH_MAX);
+                throw new ModuleException(
+                        "ERR k can be at most " + K_MAX + ", and the depth at most " + CountMinSketch.DEPTH_MAX);
             }
             return SketchBytes.checked(HEADER_BYTES + (double) width * depth * BUCKET_BYTES + (double) k * ENTRY_BYTES);
         }
@@ -150,7 +151,8 @@ public final class TopK {
         draws(draws() + 1);
         double uniform = ((SplitMix64.mixed(fingerprint << Integer.SIZE | draws()) >>> 11) + 1) * 0x1p-53;
         double probability = StrictMath.pow(shape.decay(), (double) count);
-        return probability == 0 ? Integer.MAX_VALUE
+        return probability == 0
+                ? Integer.MAX_VALUE
                 : 1 + (long) Math.min(Integer.MAX_VALUE, StrictMath.log(uniform) / StrictMath.log1p(-probability));
     }
 
@@ -173,8 +175,8 @@ public final class TopK {
 
     Entry get(int index) {
         long at = entry(index);
-        return new Entry(bytes.getInt(at), bytes.getInt(at + COUNT),
-                bytes.get(bytes.getInt(at + NAME_AT), (int) bytes.getInt(at + NAME_LENGTH)));
+        return new Entry(bytes.getInt(at), bytes.getInt(at + COUNT), bytes.get(bytes.getInt(at + NAME_AT), (int)
+                bytes.getInt(at + NAME_LENGTH)));
     }
 
     void set(int index, long fingerprint, long count, ByteBuffer name) {
@@ -211,7 +213,8 @@ public final class TopK {
 
     private int indexOf(Item item, long fingerprint) {
         for (int i = (int) shape.k() - 1; i >= 0; i--) {
-            if (bytes.getInt(entry(i)) == fingerprint && ByteBuffer.wrap(get(i).name()).equals(item.bytes())) {
+            if (bytes.getInt(entry(i)) == fingerprint
+                    && ByteBuffer.wrap(get(i).name()).equals(item.bytes())) {
                 return i;
             }
         }

@@ -48,8 +48,10 @@ public final class TopKType implements ModuleType {
 
     @Override
     public ModuleValue read(ModuleInput in, int version, ValueSpace space) throws IOException {
-        TopK.Shape shape = new TopK.Shape(in.readUnsigned("k", 1, Integer.MAX_VALUE),
-                in.readUnsigned("width", 1, Integer.MAX_VALUE), in.readUnsigned("depth", 1, Integer.MAX_VALUE),
+        TopK.Shape shape = new TopK.Shape(
+                in.readUnsigned("k", 1, Integer.MAX_VALUE),
+                in.readUnsigned("width", 1, Integer.MAX_VALUE),
+                in.readUnsigned("depth", 1, Integer.MAX_VALUE),
                 in.readDouble());
         if (!(shape.decay() > 0 && shape.decay() <= 1)) {
             throw in.problem("impossible decay: " + shape.decay());
@@ -61,7 +63,9 @@ public final class TopKType implements ModuleType {
             if (records.remaining() != shape.k() * RECORD_BYTES) {
                 throw in.problem("the heap does not have k records");
             }
-            ByteBuffer heap = ByteBuffer.allocate(records.remaining()).order(ByteOrder.LITTLE_ENDIAN).put(records);
+            ByteBuffer heap = ByteBuffer.allocate(records.remaining())
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .put(records);
             top.draws(heap.getInt(PADDING_AT));
             for (int i = 0; i < shape.k(); i++) {
                 ByteBuffer name = in.readString();
@@ -85,7 +89,10 @@ public final class TopKType implements ModuleType {
         List<TopK.Entry> entries = top.entries();
         ByteBuffer heap = ByteBuffer.allocate(entries.size() * RECORD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (TopK.Entry entry : entries) {
-            heap.putInt((int) entry.fingerprint()).putInt(entry.name().length).putLong(0).putInt((int) entry.count())
+            heap.putInt((int) entry.fingerprint())
+                    .putInt(entry.name().length)
+                    .putLong(0)
+                    .putInt((int) entry.count())
                     .putInt(0);
         }
         out.writeString(heap.putInt(PADDING_AT, (int) top.draws()).array(), heap.capacity());

@@ -22,10 +22,12 @@ import java.util.function.IntConsumer;
 public final class Approximations {
     /** Outside these lengths, squares may underflow or overflow, and a vector gets no bound. */
     private static final float LENGTH_MIN = 1e-10f;
+
     private static final float LENGTH_MAX = 1e15f;
     private static final int PAGE_BYTES = 16 << 10;
     /** A scan refines its candidates when it has this many. */
     private static final int CANDIDATES_MAX = 128;
+
     private static final int CANDIDATES_PER_STEP = 64;
 
     // The figures of a node.
@@ -40,6 +42,7 @@ public final class Approximations {
     private final int rowsPerPage;
     /** Exceeds the relative rounding error of a sum over all dimensions. */
     private final double rounding;
+
     private long[] pages = {};
     private float[] figures = {};
     private int size;
@@ -153,10 +156,12 @@ public final class Approximations {
         private final DoubleSupplier limit;
         /** Each stream reads this many consecutive pages. */
         private final int stride = Math.ceilDiv(pageCount(), Kernels.STREAMS);
+
         private final long[] rows = new long[Kernels.STREAMS];
         private final int[] dots = new int[Kernels.STREAMS * rowsPerPage];
         /** The complements of the matches, so that the top has the least bound. */
         private Nearest candidates = new Nearest();
+
         private int page;
         private boolean refining;
 
@@ -212,10 +217,14 @@ public final class Approximations {
         private double bound(int node, double dot) {
             double error = figures[FIGURES * node + ERROR];
             double cosine = dot * query.scale * figures[FIGURES * node + SCALE]
-                    + query.error + error + query.error * error + rounding;
+                    + query.error
+                    + error
+                    + query.error * error
+                    + rounding;
             double a = query.length;
             double b = figures[FIGURES * node + LENGTH];
-            return metric == Metric.L2 ? (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine
+            return metric == Metric.L2
+                    ? (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine
                     : metric == Metric.INNER_PRODUCT ? 1 - rounding - a * b * cosine : 1 - cosine;
         }
 

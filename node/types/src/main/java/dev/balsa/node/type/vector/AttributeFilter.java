@@ -24,14 +24,19 @@ public final class AttributeFilter {
     private static final int DEPTH_MAX = 128;
     private static final int TOKENS_MAX = 100_000;
     private static final int SHOWN_MAX = 64;
-    private static final List<List<String>> OPERATORS = List.of(List.of("or", "||"), List.of("and", "&&"),
-            List.of("==", "!=", "<=", ">=", "<", ">", "in"), List.of("+", "-"), List.of("*", "/", "%"));
+    private static final List<List<String>> OPERATORS = List.of(
+            List.of("or", "||"),
+            List.of("and", "&&"),
+            List.of("==", "!=", "<=", ">=", "<", ">", "in"),
+            List.of("+", "-"),
+            List.of("*", "/", "%"));
 
     private final Term root;
 
     /** Computes a value from the attributes. The result is null if a member is missing, which fails the filter. */
     private interface Term {
-        @Nullable Object of(JsonValue attributes);
+        @Nullable
+        Object of(JsonValue attributes);
     }
 
     private record Step(String operator, Term operand) {}
@@ -81,8 +86,9 @@ public final class AttributeFilter {
     }
 
     private static boolean isTrue(Object value) {
-        return value instanceof Double number ? number != 0 : value instanceof String text ? !text.isEmpty()
-                : value instanceof List<?>;
+        return value instanceof Double number
+                ? number != 0
+                : value instanceof String text ? !text.isEmpty() : value instanceof List<?>;
     }
 
     private static double number(Object value) {
@@ -94,7 +100,8 @@ public final class AttributeFilter {
     }
 
     private static boolean areEqual(Object a, Object b) {
-        return a == NULL || b == NULL || a instanceof String && b instanceof String ? a.equals(b)
+        return a == NULL || b == NULL || a instanceof String && b instanceof String
+                ? a.equals(b)
                 : number(a) == number(b);
     }
 
@@ -120,8 +127,10 @@ public final class AttributeFilter {
             case "<=" -> number(a) <= number(b);
             case ">" -> number(a) > number(b);
             case ">=" -> number(a) >= number(b);
-            default -> b instanceof List<?> list ? list.stream().anyMatch(element -> areEqual(a, element))
-                    : a instanceof String part && b instanceof String whole && whole.contains(part);
+            default ->
+                b instanceof List<?> list
+                        ? list.stream().anyMatch(element -> areEqual(a, element))
+                        : a instanceof String part && b instanceof String whole && whole.contains(part);
         };
     }
 
@@ -167,14 +176,16 @@ public final class AttributeFilter {
             for (String operator = operator(level); operator != null; operator = operator(level)) {
                 rest.add(new Step(operator, binary(level + 1)));
             }
-            return rest.isEmpty() ? first : attributes -> {
-                Object value = first.of(attributes);
-                for (int i = 0; value != null && i < rest.size(); i++) {
-                    Object operand = rest.get(i).operand.of(attributes);
-                    value = operand == null ? null : (Object) apply(rest.get(i).operator, value, operand);
-                }
-                return value;
-            };
+            return rest.isEmpty()
+                    ? first
+                    : attributes -> {
+                        Object value = first.of(attributes);
+                        for (int i = 0; value != null && i < rest.size(); i++) {
+                            Object operand = rest.get(i).operand.of(attributes);
+                            value = operand == null ? null : (Object) apply(rest.get(i).operator, value, operand);
+                        }
+                        return value;
+                    };
         }
 
         private @Nullable String operator(int level) {
@@ -260,8 +271,10 @@ public final class AttributeFilter {
 
         private Object numeral() {
             int end = at;
-            while (end < text.length() && (isDigit(text.charAt(end)) || ".eE".indexOf(text.charAt(end)) >= 0
-                    || text.charAt(end) == '-' && (end == at || "eE".indexOf(text.charAt(end - 1)) >= 0))) {
+            while (end < text.length()
+                    && (isDigit(text.charAt(end))
+                            || ".eE".indexOf(text.charAt(end)) >= 0
+                            || text.charAt(end) == '-' && (end == at || "eE".indexOf(text.charAt(end - 1)) >= 0))) {
                 end++;
             }
             double number = Score.parse(text.substring(at, end).getBytes(StandardCharsets.ISO_8859_1), 0, end - at);

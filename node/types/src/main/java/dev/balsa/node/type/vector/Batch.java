@@ -5,6 +5,7 @@ final class Batch {
     final int[] nodes;
     /** The offsets of the encoded vectors. */
     final long[] vectors;
+
     final float[] distances;
     /** Keeps the reads that only load the cache from being optimized away. */
     int touched;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Graph {
     /** The highest layer. */
     static final int LEVEL_MAX = 16;
+
     private static final int NONE = -1;
 
     private final Nodes nodes;
@@ -27,6 +28,7 @@ public final class Graph {
     private final IntPredicate linked;
     /** The linked nodes above layer 0, among which the next entry is found. */
     private final BitSet upper;
+
     private final NodeSet visited = new NodeSet();
 
     /** Creates a graph in which the nodes that {@code linked} accepts are linked already. */
@@ -114,10 +116,11 @@ public final class Graph {
         if (filter == null || filter.test(Nearest.node(start))) {
             found.add(start);
         }
-        while (candidates.size() > 0 && visited.size() < visitsMax
+        while (candidates.size() > 0
+                && visited.size() < visitsMax
                 && (found.size() < ef || ~candidates.top() <= found.top())) {
-            int count = visited.addAll(batch.nodes,
-                    nodes.links(Nearest.node(~candidates.removeTop()), layer, batch.nodes));
+            int count =
+                    visited.addAll(batch.nodes, nodes.links(Nearest.node(~candidates.removeTop()), layer, batch.nodes));
             nodes.measure(vector, batch, count);
             for (int i = 0; i < count; i++) {
                 long match = batch.match(i);
@@ -151,7 +154,10 @@ public final class Graph {
 
     /** Prefers candidates in different directions: those that are closer to the node than to its other neighbors. */
     private void connect(int node, int layer, long[] candidates) {
-        for (int i = 0; i < candidates.length && nodes.degree(node, layer) < nodes.shape().linksMax(layer); i++) {
+        for (int i = 0;
+                i < candidates.length
+                        && nodes.degree(node, layer) < nodes.shape().linksMax(layer);
+                i++) {
             if (!isBehindNeighbor(node, layer, candidates[i])) {
                 tryLink(node, layer, candidates[i], false);
             }

@@ -18,6 +18,7 @@ final class GraphLoader implements AutoCloseable {
     private final ValueSpace space;
     /** For each node, a block with its number of links and their IDs, layer by layer. */
     private long[] waiting = new long[16];
+
     private long[] ids = new long[16];
     private boolean complete;
 
@@ -29,7 +30,8 @@ final class GraphLoader implements AutoCloseable {
 
     void add(long id, byte[] vector, long[][] links, byte[] payload) {
         long[] flat = Arrays.stream(links)
-                .flatMapToLong(layer -> LongStream.concat(LongStream.of(layer.length), Arrays.stream(layer))).toArray();
+                .flatMapToLong(layer -> LongStream.concat(LongStream.of(layer.length), Arrays.stream(layer)))
+                .toArray();
         int node = nodes.add(vector, links.length - 1, payload);
         if (node == ids.length) {
             ids = Arrays.copyOf(ids, 2 * node);
@@ -37,8 +39,8 @@ final class GraphLoader implements AutoCloseable {
         }
         ids[node] = id;
         waiting[node] = space.allocate((long) flat.length * Long.BYTES);
-        MemorySegment.copy(flat, 0, space.memory(), ValueLayout.JAVA_LONG, ValueSpace.offset(waiting[node]),
-                flat.length);
+        MemorySegment.copy(
+                flat, 0, space.memory(), ValueLayout.JAVA_LONG, ValueSpace.offset(waiting[node]), flat.length);
     }
 
     /** Stores the links in their order. Redis lets a node exceed its maximum; such links are dropped at both ends. */

@@ -17,6 +17,7 @@ interface Kernels {
     int ROW_ALIGNMENT = 32;
     /** Uses SIMD instructions if the JVM has the Vector API and the compiler that it needs. */
     Kernels BEST = hasSimd() ? new SimdKernels() : new ScalarKernels();
+
     Kernels SCALAR = new ScalarKernels();
 
     float dot(MemorySegment memory, long a, long b, int dimensions);
@@ -37,7 +38,8 @@ interface Kernels {
     /** Without the optimizing compiler, the Vector API is far slower than a plain loop. */
     private static boolean hasSimd() {
         String info = System.getProperty("java.vm.info", "");
-        return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent() && !info.contains("interpreted")
+        return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
+                && !info.contains("interpreted")
                 && !info.contains("emulated-client");
     }
 }

@@ -42,7 +42,8 @@ public enum Metric {
         for (int i = 0; this == COSINE_OF_BYTES && i < vector.length; i++) {
             range = Math.max(range, Math.abs(vector[i] / divisor));
         }
-        ByteBuffer out = ByteBuffer.allocate(ELEMENTS_AT + elementBytes(vector.length)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer out =
+                ByteBuffer.allocate(ELEMENTS_AT + elementBytes(vector.length)).order(ByteOrder.LITTLE_ENDIAN);
         out.putFloat(length).putFloat(range);
         for (int i = 0; i < vector.length; i++) {
             float element = vector[i] / divisor;
@@ -87,7 +88,8 @@ public enum Metric {
         long x = a + ELEMENTS_AT;
         long y = b + ELEMENTS_AT;
         if (this == COSINE_OF_BYTES) {
-            return cosineOfBytes(kernels.dotOfBytes(memory, x, y, dimensions),
+            return cosineOfBytes(
+                    kernels.dotOfBytes(memory, x, y, dimensions),
                     memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, a + RANGE_AT),
                     memory.get(ValueLayout.JAVA_FLOAT_UNALIGNED, b + RANGE_AT));
         }

@@ -22,6 +22,7 @@ final class SimdKernels implements Kernels {
      * use it.
      */
     private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int STEP_BYTES = PARTIAL_SUMS * Float.BYTES;
     private static final int HALF_BYTES = STEP_BYTES / 2;
@@ -29,6 +30,7 @@ final class SimdKernels implements Kernels {
 
     /** Makes the sum of two products of bytes an unsigned 16-bit number. */
     private static final short BIAS = 2 * 127 * 128;
+
     private static final ShortVector BIASES = ShortVector.broadcast(SHORTS, BIAS);
 
     // Each loop is written out, because a vector that passes through a call which is not inlined is boxed.
@@ -94,12 +96,15 @@ final class SimdKernels implements Kernels {
                             .convertShape(VectorOperators.B2S, SHORTS, 0)
                             .mul(ByteVector.fromMemorySegment(BYTES, ALL, base + b + at + step / 2, ORDER)
                                     .convertShape(VectorOperators.B2S, SHORTS, 0)))
-                    .add(BIASES).reinterpretAsInts();
+                    .add(BIASES)
+                    .reinterpretAsInts();
             lanes = lanes.add(pairs);
             highs = highs.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
         }
-        int total = lanes.sub(highs.lanewise(VectorOperators.LSHL, Short.SIZE)).add(highs)
-                .reduceLanes(VectorOperators.ADD) - end / 2 * BIAS;
+        int total = lanes.sub(highs.lanewise(VectorOperators.LSHL, Short.SIZE))
+                        .add(highs)
+                        .reduceLanes(VectorOperators.ADD)
+                - end / 2 * BIAS;
         return end == dimensions ? total : total + ScalarKernels.dotOfBytes(memory, a, b, end, dimensions);
     }
 
@@ -124,30 +129,46 @@ final class SimdKernels implements Kernels {
             ShortVector second = ShortVector.fromArray(SHORTS, query, at + half);
 
             IntVector pairs = ByteVector.fromMemorySegment(BYTES, ALL, a + at, ORDER)
-                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0)
+                    .mul(first)
                     .add(ByteVector.fromMemorySegment(BYTES, ALL, a + at + half, ORDER)
-                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+                            .convertShape(VectorOperators.B2S, SHORTS, 0)
+                            .mul(second))
+                    .add(BIASES)
+                    .reinterpretAsInts();
             lanesA = lanesA.add(pairs);
             highsA = highsA.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
 
             pairs = ByteVector.fromMemorySegment(BYTES, ALL, b + at, ORDER)
-                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0)
+                    .mul(first)
                     .add(ByteVector.fromMemorySegment(BYTES, ALL, b + at + half, ORDER)
-                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+                            .convertShape(VectorOperators.B2S, SHORTS, 0)
+                            .mul(second))
+                    .add(BIASES)
+                    .reinterpretAsInts();
             lanesB = lanesB.add(pairs);
             highsB = highsB.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
 
             pairs = ByteVector.fromMemorySegment(BYTES, ALL, c + at, ORDER)
-                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0)
+                    .mul(first)
                     .add(ByteVector.fromMemorySegment(BYTES, ALL, c + at + half, ORDER)
-                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+                            .convertShape(VectorOperators.B2S, SHORTS, 0)
+                            .mul(second))
+                    .add(BIASES)
+                    .reinterpretAsInts();
             lanesC = lanesC.add(pairs);
             highsC = highsC.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
 
             pairs = ByteVector.fromMemorySegment(BYTES, ALL, d + at, ORDER)
-                    .convertShape(VectorOperators.B2S, SHORTS, 0).mul(first)
+                    .convertShape(VectorOperators.B2S, SHORTS, 0)
+                    .mul(first)
                     .add(ByteVector.fromMemorySegment(BYTES, ALL, d + at + half, ORDER)
-                            .convertShape(VectorOperators.B2S, SHORTS, 0).mul(second)).add(BIASES).reinterpretAsInts();
+                            .convertShape(VectorOperators.B2S, SHORTS, 0)
+                            .mul(second))
+                    .add(BIASES)
+                    .reinterpretAsInts();
             lanesD = lanesD.add(pairs);
             highsD = highsD.add(pairs.lanewise(VectorOperators.LSHR, Short.SIZE));
         }
@@ -167,7 +188,8 @@ final class SimdKernels implements Kernels {
         int sum = 0;
         for (int i = 0; i < count; i++) {
             long at = base + vectors[i];
-            sum += ALL.get(ValueLayout.JAVA_BYTE, at) + ALL.get(ValueLayout.JAVA_BYTE, at + last / 2)
+            sum += ALL.get(ValueLayout.JAVA_BYTE, at)
+                    + ALL.get(ValueLayout.JAVA_BYTE, at + last / 2)
                     + ALL.get(ValueLayout.JAVA_BYTE, at + last);
         }
         batch.touched = sum;
@@ -179,7 +201,8 @@ final class SimdKernels implements Kernels {
         float range = ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, base + vector + Metric.RANGE_AT);
         for (int i = 0; i < count; i++) {
             batch.distances[i] = Metric.cosineOfBytes(
-                    dotOfBytes(memory, vector + Metric.ELEMENTS_AT, vectors[i] + Metric.ELEMENTS_AT, dimensions), range,
+                    dotOfBytes(memory, vector + Metric.ELEMENTS_AT, vectors[i] + Metric.ELEMENTS_AT, dimensions),
+                    range,
                     ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, base + vectors[i] + Metric.RANGE_AT));
         }
     }

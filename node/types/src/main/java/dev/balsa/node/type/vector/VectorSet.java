@@ -22,16 +22,19 @@ public final class VectorSet extends ModuleValue {
 
     /** A value must fit into one payload. */
     private static final long PAYLOAD_MAX_BYTES = 500L << 20;
+
     private static final int HEAP_BYTES = 240;
 
     private final Nodes nodes;
     private final Graph graph;
     /** Shared with forks, because a snapshot does not read it. */
     private final OrderedMap names;
+
     private final Projection projection;
     private int withAttributes;
     /** An upper bound of the size of the payload, which depends only on the content. */
     private long payloadBytes;
+
     private boolean freed;
 
     /** The name and the attributes of an element. The attributes are empty if it has none. */
@@ -39,18 +42,21 @@ public final class VectorSet extends ModuleValue {
     public record Label(byte[] name, byte[] attributes) {
         static Label of(byte[] payload) {
             int end = Integer.BYTES + ByteBuffer.wrap(payload).getInt();
-            return new Label(Arrays.copyOfRange(payload, Integer.BYTES, end),
-                    Arrays.copyOfRange(payload, end, payload.length));
+            return new Label(
+                    Arrays.copyOfRange(payload, Integer.BYTES, end), Arrays.copyOfRange(payload, end, payload.length));
         }
 
         byte[] payload() {
-            return ByteBuffer.allocate(Integer.BYTES + name.length + attributes.length).putInt(name.length).put(name)
-                    .put(attributes).array();
+            return ByteBuffer.allocate(Integer.BYTES + name.length + attributes.length)
+                    .putInt(name.length)
+                    .put(name)
+                    .put(attributes)
+                    .array();
         }
     }
 
-    private VectorSet(ModuleType type, ValueSpace space, Nodes nodes, Graph graph, OrderedMap names,
-            Projection projection) {
+    private VectorSet(
+            ModuleType type, ValueSpace space, Nodes nodes, Graph graph, OrderedMap names, Projection projection) {
         super(type, space);
         this.nodes = nodes;
         this.graph = graph;
@@ -60,8 +66,8 @@ public final class VectorSet extends ModuleValue {
 
     /** Creates a set from nodes that are linked and have distinct names. */
     public static VectorSet of(ModuleType type, ValueSpace space, Nodes nodes, Projection projection) {
-        VectorSet set = new VectorSet(type, space, nodes, new Graph(nodes, _ -> true), new OrderedMap(space),
-                projection);
+        VectorSet set =
+                new VectorSet(type, space, nodes, new Graph(nodes, _ -> true), new OrderedMap(space), projection);
         space.heapChanged(set.heapBytes());
         set.payloadBytes = set.heapBytes();
         for (int node = 0; node < nodes.size(); node++) {
@@ -83,7 +89,10 @@ public final class VectorSet extends ModuleValue {
 
     /** A link takes at most six bytes, and the upper layers add less than half to those of layer 0. */
     private long payloadBytes(Label label) {
-        return 80L + nodes.shape().vectorBytes() + 18L * nodes.shape().m() + label.name.length
+        return 80L
+                + nodes.shape().vectorBytes()
+                + 18L * nodes.shape().m()
+                + label.name.length
                 + label.attributes.length;
     }
 
@@ -126,7 +135,9 @@ public final class VectorSet extends ModuleValue {
     }
 
     public void add(Label label, byte[] vector, int ef) {
-        int level = Graph.level(Murmur.hash64(label.name, 0, label.name.length, 0), nodes.shape().m());
+        int level = Graph.level(
+                Murmur.hash64(label.name, 0, label.name.length, 0),
+                nodes.shape().m());
         int node = nodes.add(vector, level, label.payload());
         graph.link(node, ef);
         names.put(label.name, node);

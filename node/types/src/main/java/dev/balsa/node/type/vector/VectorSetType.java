@@ -60,7 +60,8 @@ public final class VectorSetType implements ModuleType {
         Projection projection = set.projection();
         out.writeUnsigned(nodes.shape().dimensions());
         out.writeUnsigned(nodes.size());
-        out.writeUnsigned(QUANTIZATIONS.indexOf(nodes.shape().metric()) | nodes.shape().m() << Byte.SIZE);
+        out.writeUnsigned(
+                QUANTIZATIONS.indexOf(nodes.shape().metric()) | nodes.shape().m() << Byte.SIZE);
         out.writeUnsigned((projection.inputs() > 0 ? HAS_MATRIX : 0) | (set.withAttributes() > 0 ? HAS_ATTRIBUTES : 0));
         if (projection.inputs() > 0) {
             out.writeUnsigned(projection.inputs());
@@ -75,16 +76,20 @@ public final class VectorSetType implements ModuleType {
                 out.writeString(label.attributes(), label.attributes().length);
             }
             byte[] vector = nodes.vector(node);
-            out.writeString(Arrays.copyOfRange(vector, Metric.ELEMENTS_AT, vector.length),
-                    vector.length - Metric.ELEMENTS_AT);
+            out.writeString(
+                    Arrays.copyOfRange(vector, Metric.ELEMENTS_AT, vector.length), vector.length - Metric.ELEMENTS_AT);
             writeLinks(nodes, node, out);
-            out.writeUnsigned(ByteBuffer.wrap(vector).order(ByteOrder.LITTLE_ENDIAN).getLong());
+            out.writeUnsigned(
+                    ByteBuffer.wrap(vector).order(ByteOrder.LITTLE_ENDIAN).getLong());
         }
     }
 
     private static void writeLinks(Nodes nodes, int node, ModuleOutput out) throws IOException {
         int level = nodes.level(node);
-        out.writeUnsigned(3 + IntStream.rangeClosed(0, level).map(layer -> 3 + nodes.degree(node, layer)).sum());
+        out.writeUnsigned(3
+                + IntStream.rangeClosed(0, level)
+                        .map(layer -> 3 + nodes.degree(node, layer))
+                        .sum());
         out.writeUnsigned(node + 1L);
         out.writeUnsigned(level | NODE_VERSION);
         for (int layer = 0; layer <= level; layer++) {
@@ -111,8 +116,8 @@ public final class VectorSetType implements ModuleType {
         }
         long flags = in.readUnsigned("flags", 0, HAS_MATRIX | HAS_ATTRIBUTES);
         Projection projection = (flags & HAS_MATRIX) == 0 ? Projection.NONE : readProjection(in, dimensions);
-        Nodes nodes = new Nodes(space,
-                new Nodes.Shape(QUANTIZATIONS.get((int) settings & LOW_BYTE), dimensions, (int) m));
+        Nodes nodes =
+                new Nodes(space, new Nodes.Shape(QUANTIZATIONS.get((int) settings & LOW_BYTE), dimensions, (int) m));
         GraphLoader loader = new GraphLoader(in, nodes, space);
         try (loader) {
             for (long i = 0; i < count; i++) {
@@ -131,8 +136,8 @@ public final class VectorSetType implements ModuleType {
     }
 
     private static Projection readProjection(ModuleInput in, int outputs) throws IOException {
-        int inputs = (int) in.readUnsigned("input dimension", outputs,
-                Math.min(VectorSet.DIMENSIONS_MAX, Projection.ELEMENTS_MAX / outputs));
+        int inputs = (int) in.readUnsigned(
+                "input dimension", outputs, Math.min(VectorSet.DIMENSIONS_MAX, Projection.ELEMENTS_MAX / outputs));
         ByteBuffer bytes = in.readString();
         if (bytes.remaining() != inputs * outputs * Float.BYTES) {
             throw in.problem("a projection matrix of " + bytes.remaining() + " bytes");
@@ -165,8 +170,11 @@ public final class VectorSetType implements ModuleType {
         if (numbers != 0) {
             throw in.problem("an element has a wrong count of numbers");
         }
-        byte[] vector = ByteBuffer.allocate(shape.vectorBytes()).order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(in.readUnsigned()).put(elements).array();
+        byte[] vector = ByteBuffer.allocate(shape.vectorBytes())
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(in.readUnsigned())
+                .put(elements)
+                .array();
         loader.add(id, vector, links, label.payload());
     }
 

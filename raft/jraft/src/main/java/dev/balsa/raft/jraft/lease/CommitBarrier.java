@@ -28,6 +28,7 @@ final class CommitBarrier {
     private long term;
     /** The highest index that any follower has acknowledged in the term, and the highest that Raft knows of. */
     private long acknowledged;
+
     private long released;
     private boolean timerSet;
     private volatile List<String> holders = List.of();
@@ -38,6 +39,7 @@ final class CommitBarrier {
         long acknowledged;
         /** The index that it must have acknowledged by its next request, and the time of the last one. */
         long expected;
+
         long askedNanos;
         boolean holds;
         long holdsUntilNanos;
@@ -156,7 +158,10 @@ final class CommitBarrier {
     }
 
     private void listHolders() {
-        holders = followers.entrySet().stream().filter(entry -> entry.getValue().holds).map(Map.Entry::getKey).toList();
+        holders = followers.entrySet().stream()
+                .filter(entry -> entry.getValue().holds)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private void onTimer() {

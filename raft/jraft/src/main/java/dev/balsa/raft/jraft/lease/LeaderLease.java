@@ -16,6 +16,7 @@ final class LeaderLease {
     private int suspensions;
     /** Counts the losses of the lease. A renewal that has started before one has no effect. */
     private long epoch;
+
     private volatile Lease lease = Lease.NONE;
 
     private record Voters(long term, List<String> others) {}

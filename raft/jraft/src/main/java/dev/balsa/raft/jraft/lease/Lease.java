@@ -27,8 +27,13 @@ record Lease(long term, long untilNanos, long untilWallMillis) {
 
     /** Returns the time left; 0 if the lease has expired. */
     long remainingNanos(LeaseContext context) {
-        return term == 0 ? 0 : Math.max(0, Math.min(untilNanos - context.nanos(),
-                TimeUnit.MILLISECONDS.toNanos(untilWallMillis - context.wallMillis())));
+        return term == 0
+                ? 0
+                : Math.max(
+                        0,
+                        Math.min(
+                                untilNanos - context.nanos(),
+                                TimeUnit.MILLISECONDS.toNanos(untilWallMillis - context.wallMillis())));
     }
 
     /** Replies can be reordered. */

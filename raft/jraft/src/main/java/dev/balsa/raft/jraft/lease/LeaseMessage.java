@@ -32,8 +32,13 @@ public record LeaseMessage(Verb verb, String group, String member, long term, lo
     /** Encodes the verb in one byte, the three numbers, and then both names with a space between them. */
     public byte[] toBytes() {
         byte[] names = (member + " " + group).getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(1 + 3 * Long.BYTES + names.length).put((byte) verb.ordinal())
-                .putLong(term).putLong(nanos).putLong(index).put(names).array();
+        return ByteBuffer.allocate(1 + 3 * Long.BYTES + names.length)
+                .put((byte) verb.ordinal())
+                .putLong(term)
+                .putLong(nanos)
+                .putLong(index)
+                .put(names)
+                .array();
     }
 
     /** Returns null if the bytes are malformed. */

@@ -66,7 +66,8 @@ public final class Leases {
 
     /** See {@link LocalReads#expectsReplicaLease}. */
     public boolean expectsReplicaLease() {
-        return context.policy().mode() == LeasePolicy.Mode.REPLICA_LEASE && replica.use().term() != 0;
+        return context.policy().mode() == LeasePolicy.Mode.REPLICA_LEASE
+                && replica.use().term() != 0;
     }
 
     // -- replication ------------------------------------------------------------------------------------------------
@@ -89,8 +90,10 @@ public final class Leases {
     /** Answers the request of another member. */
     public LeaseMessage answer(LeaseMessage request) {
         return switch (request.verb()) {
-            case PROMISE -> promise.make(context, request.term(), request.nanos()) ? request.reply(request.nanos(), 0)
-                    : request.refusal();
+            case PROMISE ->
+                promise.make(context, request.term(), request.nanos())
+                        ? request.reply(request.nanos(), 0)
+                        : request.refusal();
             case GRANT -> grant(request);
         };
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class Renewal {
     /** Two renewals in a row can be lost or late without a gap. */
     private static final int PER_LEASE = 5;
+
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaseContext context;

@@ -45,7 +45,9 @@ final class ReplicaLease {
         Leader asked = leader;
         if (asked != null && context.policy().mode() == LeasePolicy.Mode.REPLICA_LEASE) {
             Lease.Start start = Lease.Start.now(context);
-            context.send(asked.member, new LeaseMessage(LeaseMessage.Verb.GRANT, group, self, asked.term, 0, 0),
+            context.send(
+                    asked.member,
+                    new LeaseMessage(LeaseMessage.Verb.GRANT, group, self, asked.term, 0, 0),
                     grant -> granted(asked, start, grant));
         }
     }

@@ -73,8 +73,12 @@ public final class SegmentLogStorage implements LogStorage {
      *     the exception depends on the caller, and it often ignores it
      */
     public SegmentLogStorage(
-            Path directory, SegmentLogConfig config, BooleanSupplier sync, @Nullable Journal journal,
-            LongConsumer synced, Consumer<Exception> unreadable) {
+            Path directory,
+            SegmentLogConfig config,
+            BooleanSupplier sync,
+            @Nullable Journal journal,
+            LongConsumer synced,
+            Consumer<Exception> unreadable) {
         this.directory = directory;
         this.config = config;
         this.sync = sync;
@@ -105,7 +109,8 @@ public final class SegmentLogStorage implements LogStorage {
 
     private SegmentLog open(LogListener listener) throws IOException {
         Journal shared = journal;
-        String name = String.valueOf(Objects.requireNonNull(directory.getParent()).getFileName());
+        String name =
+                String.valueOf(Objects.requireNonNull(directory.getParent()).getFileName());
         if (shared != null) {
             shared.opens(name);
         }
@@ -139,7 +144,10 @@ public final class SegmentLogStorage implements LogStorage {
 
         @Override
         public void tornTail(String file, long offset, long nextIndex) {
-            LOG.warn("{}: truncated a torn write at offset {}: the node stopped while writing entry {}", file, offset,
+            LOG.warn(
+                    "{}: truncated a torn write at offset {}: the node stopped while writing entry {}",
+                    file,
+                    offset,
                     nextIndex);
         }
     }

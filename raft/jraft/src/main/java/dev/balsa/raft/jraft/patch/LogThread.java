@@ -65,7 +65,10 @@ public final class LogThread implements AutoCloseable {
         private long stepsBefore;
 
         /** @param lost called with an exception that caused entries to be lost */
-        Member(RingGuard ring, SegmentLogStorage log, Function<Object, @Nullable Object> closureOf,
+        Member(
+                RingGuard ring,
+                SegmentLogStorage log,
+                Function<Object, @Nullable Object> closureOf,
                 Consumer<Throwable> lost) {
             this.ring = ring;
             this.log = log;
@@ -166,7 +169,9 @@ public final class LogThread implements AutoCloseable {
     private static int bytesOf(List<LogEntry> entries) {
         int bytes = 0;
         for (LogEntry entry : entries) {
-            bytes += entry.getData() == null ? 0 : Math.min(BYTES_MAX, entry.getData().remaining());
+            bytes += entry.getData() == null
+                    ? 0
+                    : Math.min(BYTES_MAX, entry.getData().remaining());
         }
         return bytes;
     }
@@ -241,7 +246,8 @@ public final class LogThread implements AutoCloseable {
         try {
             journal.checkpoint(due);
         } catch (IOException e) {
-            LOG.warn("journal checkpoint failed because a log could not be synced; the journal keeps its entries: {}",
+            LOG.warn(
+                    "journal checkpoint failed because a log could not be synced; the journal keeps its entries: {}",
                     e.toString());
         }
     }

@@ -36,8 +36,14 @@ public final class NodeRings {
     private final FSMCaller applied;
     private final LogManager logs;
 
-    private NodeRings(RingGuard log, LogWriter writer, LogThread.@Nullable Member shared, RingGuard entries,
-            ReadOnlyServiceImpl reads, FSMCaller applied, LogManager logs) {
+    private NodeRings(
+            RingGuard log,
+            LogWriter writer,
+            LogThread.@Nullable Member shared,
+            RingGuard entries,
+            ReadOnlyServiceImpl reads,
+            FSMCaller applied,
+            LogManager logs) {
         this.logs = logs;
         this.log = log;
         this.writer = writer;
@@ -52,8 +58,8 @@ public final class NodeRings {
      * @param lost called after an exception that caused entries, commits or reads to be lost, except on the log's
      *     thread, whose exceptions JRaft reports itself
      */
-    public static NodeRings guard(NodeImpl node, StateMachine machine, @Nullable LogThread logThread,
-            Consumer<Throwable> lost) {
+    public static NodeRings guard(
+            NodeImpl node, StateMachine machine, @Nullable LogThread logThread, Consumer<Throwable> lost) {
         try {
             LogManager logs = (LogManager) PrivateField.LOG_MANAGER.of(node);
             Function<Object, @Nullable Object> nobody = event -> null;
@@ -71,8 +77,8 @@ public final class NodeRings {
                     logThread != null && PrivateField.LOG_STORAGE.of(logs) instanceof SegmentLogStorage storage
                             ? logThread.new Member(log, storage, NodeRings::closureOf, lost)
                             : null;
-            RingSignal written = signal(PrivateField.LOG_QUEUE.of(logs),
-                    () -> writer.isHere() || shared != null && shared.isSeenTo());
+            RingSignal written = signal(
+                    PrivateField.LOG_QUEUE.of(logs), () -> writer.isHere() || shared != null && shared.isSeenTo());
             writer.signal(written);
             if (shared != null) {
                 shared.join(written);
@@ -135,8 +141,8 @@ public final class NodeRings {
         Iterable<?> consumers = (Iterable<?>) PrivateField.CONSUMERS.of(events);
         Object processor = PrivateField.EVENT_PROCESSOR.of(consumers.iterator().next());
         Field place = PrivateField.EVENT_HANDLER.field();
-        var guard = new RingGuard(
-                events.getRingBuffer(), (EventHandler<Object>) place.get(processor), closureOf, thrown);
+        var guard =
+                new RingGuard(events.getRingBuffer(), (EventHandler<Object>) place.get(processor), closureOf, thrown);
         place.set(processor, guard);
         return guard;
     }

@@ -49,14 +49,21 @@ final class RingGuard implements EventHandler<Object> {
      * @param closureOf returns the closure that waits for an event, or null
      * @param thrown called with each exception of the handler
      */
-    RingGuard(RingBuffer<?> ring, EventHandler<Object> handler, Function<Object, @Nullable Object> closureOf,
+    RingGuard(
+            RingBuffer<?> ring,
+            EventHandler<Object> handler,
+            Function<Object, @Nullable Object> closureOf,
             Consumer<Throwable> thrown) {
         this(ring, handler, closureOf, thrown, System::nanoTime);
     }
 
     /** @param nanos a clock */
-    RingGuard(RingBuffer<?> ring, EventHandler<Object> handler, Function<Object, @Nullable Object> closureOf,
-            Consumer<Throwable> thrown, LongSupplier nanos) {
+    RingGuard(
+            RingBuffer<?> ring,
+            EventHandler<Object> handler,
+            Function<Object, @Nullable Object> closureOf,
+            Consumer<Throwable> thrown,
+            LongSupplier nanos) {
         this.ring = ring;
         this.handler = handler;
         this.closureOf = closureOf;
@@ -130,7 +137,8 @@ final class RingGuard implements EventHandler<Object> {
     }
 
     /** The {@code i}-th pending event, counting from 0; null if there are fewer. Requires the turn. */
-    @Nullable Object waiting(int i) {
+    @Nullable
+    Object waiting(int i) {
         long sequence = handled + 1 + i;
         return isPublished(sequence) ? ring.get(sequence) : null;
     }

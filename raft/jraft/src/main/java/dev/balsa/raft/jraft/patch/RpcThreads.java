@@ -14,7 +14,8 @@ public final class RpcThreads {
     public static void useVirtualOnes() {
         try {
             var pool = (ThreadPoolExecutor) PrivateField.RPC_EXECUTOR.of(null);
-            pool.setRejectedExecutionHandler((task, closed) -> Thread.ofVirtual().name("raft-rpc").start(task));
+            pool.setRejectedExecutionHandler(
+                    (task, closed) -> Thread.ofVirtual().name("raft-rpc").start(task));
             pool.shutdown();
         } catch (ReflectiveOperationException e) {
             throw PrivateField.unsupported(e);

@@ -66,8 +66,10 @@ final class ClientConnection extends FrameDecoder {
         } else if (kind == Frames.WELCOME && challenged) {
             handshake.onWelcome(in, bodyBytes);
             if (!handshake.isNamed(peer.endpoint().toString())) {
-                fail(ctx, new IOException(
-                        "a different member responded: the host name still resolves to the member's previous address"));
+                fail(
+                        ctx,
+                        new IOException(
+                                "a different member responded: the host name still resolves to the member's previous address"));
                 return;
             }
             up = true;

@@ -45,8 +45,8 @@ final class Connector {
 
     private void connect(RpcPeer peer, InetSocketAddress address) {
         if (address.isUnresolved()) {
-            peer.onDown(null, new UnknownHostException(
-                    "cannot resolve host " + address.getHostString() + ", will retry"));
+            peer.onDown(
+                    null, new UnknownHostException("cannot resolve host " + address.getHostString() + ", will retry"));
             return;
         }
         RpcConfig config = rpc.config();

@@ -20,6 +20,7 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
 
     /** The first two bytes of a TLS record: its type, and 3 for the major version. */
     private static final int TLS_HANDSHAKE = 0x1603;
+
     private static final int TLS_ALERT = 0x1503;
 
     private int frameMaxBytes = Frames.HANDSHAKE_MAX_BYTES;
@@ -99,7 +100,8 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
 
     private void check(ByteBuf in, int start, int bodyBytes, int end) {
         boolean checked = start + Frames.OVERHEAD_BYTES + bodyBytes < end;
-        if (bodyBytes < 0 || checked && Frames.checksum(crc, in, start, bodyBytes) != in.getInt(end - Frames.CHECKSUM_BYTES)) {
+        if (bodyBytes < 0
+                || checked && Frames.checksum(crc, in, start, bodyBytes) != in.getInt(end - Frames.CHECKSUM_BYTES)) {
             in.readerIndex(in.writerIndex());
             throw new CorruptedFrameException("checksum mismatch in a frame of " + (end - start) + " bytes");
         }

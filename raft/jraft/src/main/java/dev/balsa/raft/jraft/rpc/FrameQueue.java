@@ -37,7 +37,8 @@ final class FrameQueue {
     }
 
     /** @return the frames in order, linked by {@code next}; their bytes still count until {@link #left} */
-    @Nullable Outgoing takeAll() {
+    @Nullable
+    Outgoing takeAll() {
         announced.set(false);
         Outgoing stack = top.getAndSet(null);
         Outgoing ordered = null;

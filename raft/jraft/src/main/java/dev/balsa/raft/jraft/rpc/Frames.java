@@ -36,9 +36,11 @@ final class Frames {
     static final byte WELCOME = 9;
     /** Asks whether the term is still the receiver's; see {@link TermSource}. */
     static final byte CONFIRM = 10;
+
     static final byte CONFIRMED = 11;
     /** A lease request and its reply. Earlier releases close the connection, so they must not receive one. */
     static final byte LEASE = 12;
+
     static final byte LEASED = 13;
 
     static final int LENGTH_BYTES = 4;

@@ -178,7 +178,8 @@ public final class NettyRpcClient implements RpcClient {
             throws RemotingException {
         MessageType type = MessageType.of(request);
         if (type == null) {
-            throw new RemotingException("no message type code for class " + request.getClass().getName());
+            throw new RemotingException(
+                    "no message type code for class " + request.getClass().getName());
         }
         if (closed) {
             throw new ConnectionFailureException("client is shut down");
@@ -199,17 +200,21 @@ public final class NettyRpcClient implements RpcClient {
             answer = (reply, error) -> {
                 spares.answered(peer, System.nanoTime() - now, gathered, acknowledgements.committed() < last);
                 if (reply instanceof AppendEntriesResponse response && response.getSuccess()) {
-                    acknowledgements.acknowledged(endpoint, append.getTerm(), last,
-                            () -> callback.complete(reply, null));
+                    acknowledgements.acknowledged(
+                            endpoint, append.getTerm(), last, () -> callback.complete(reply, null));
                 } else {
                     callback.complete(reply, error);
                 }
             };
         }
-        RpcCall call = new RpcCall(peer, type, type.repliesOnLoop(), answer,
+        RpcCall call = new RpcCall(
+                peer,
+                type,
+                type.repliesOnLoop(),
+                answer,
                 now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + backlogMillis));
-        call.overtakes = request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0
-                && !append.hasData();
+        call.overtakes =
+                request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0 && !append.hasData();
         call.carry(Frames.REQUEST, type, (Message) request);
         peer.send(call, gatherNanos);
     }

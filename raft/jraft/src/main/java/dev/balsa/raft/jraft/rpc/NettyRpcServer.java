@@ -94,7 +94,8 @@ public final class NettyRpcServer implements RpcServer {
                 });
         ChannelFuture bound = bootstrap.bind(bind.getIp(), bind.getPort()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            String why = "cannot listen for Raft on " + bind + ": " + bound.cause().getMessage();
+            String why =
+                    "cannot listen for Raft on " + bind + ": " + bound.cause().getMessage();
             throw new UncheckedIOException(new IOException(why, bound.cause()));
         }
         listening = bound.channel();
@@ -141,7 +142,8 @@ public final class NettyRpcServer implements RpcServer {
         }
     }
 
-    @Nullable RpcProcessor<Message> processor(MessageType type) {
+    @Nullable
+    RpcProcessor<Message> processor(MessageType type) {
         return processors.get(type);
     }
 

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 class Outgoing {
     private static final byte[] NOTHING = {};
 
-    @Nullable Outgoing next;
+    @Nullable
+    Outgoing next;
+
     private byte kind;
     long callId;
     private int type;

@@ -20,7 +20,8 @@ final class RaftNodeOptions extends NodeOptions {
     }
 
     Candidacy candidacy() {
-        return new Candidacy(behind, Math.max(getElectionTimeoutMs(), getRaftOptions().getMaxElectionDelayMs()));
+        return new Candidacy(
+                behind, Math.max(getElectionTimeoutMs(), getRaftOptions().getMaxElectionDelayMs()));
     }
 
     RaftRpc rpc() {

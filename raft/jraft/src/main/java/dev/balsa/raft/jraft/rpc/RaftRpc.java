@@ -182,7 +182,11 @@ public final class RaftRpc implements AutoCloseable {
             var _ = peer.ask();
             throw new ConnectionFailureException("no connection to " + endpoint);
         }
-        RpcCall call = new RpcCall(peer, kind == Frames.LEASE ? "LEASE" : "CONFIRM", true, callback,
+        RpcCall call = new RpcCall(
+                peer,
+                kind == Frames.LEASE ? "LEASE" : "CONFIRM",
+                true,
+                callback,
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         call.overtakes = true;
         call.carryBytes(kind, body);
@@ -192,7 +196,10 @@ public final class RaftRpc implements AutoCloseable {
     /** Encodes the request for {@link #confirm}. It can be sent repeatedly and to several endpoints. */
     public static byte[] question(String group, long term) {
         byte[] name = group.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(Long.BYTES + name.length).putLong(term).put(name).array();
+        return ByteBuffer.allocate(Long.BYTES + name.length)
+                .putLong(term)
+                .put(name)
+                .array();
     }
 
     /** A loop of this transport, for timers. */
@@ -252,8 +259,8 @@ public final class RaftRpc implements AutoCloseable {
 
     /** On the loop: notifies the nodes of this process that an endpoint has become reachable. */
     void connected(Endpoint endpoint) {
-        lanes.runControl(() -> memberLocator.namesAt(endpoint)
-                .forEach(named -> clients.forEach(client -> client.onConnected(named))));
+        lanes.runControl(() ->
+                memberLocator.namesAt(endpoint).forEach(named -> clients.forEach(client -> client.onConnected(named))));
     }
 
     void add(NettyRpcClient client) {

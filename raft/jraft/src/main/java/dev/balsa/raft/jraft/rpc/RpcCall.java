@@ -17,9 +17,12 @@ final class RpcCall extends Outgoing {
 
     final long deadlineNanos;
     /** The links and bucket in the {@link TimeoutWheel}; the bucket is -1 while the call is not in a wheel. */
-    @Nullable RpcCall earlier;
+    @Nullable
+    RpcCall earlier;
 
-    @Nullable RpcCall later;
+    @Nullable
+    RpcCall later;
+
     int bucket = -1;
     /** True if the call may be sent before earlier calls that wait for the socket. */
     boolean overtakes;

@@ -59,7 +59,7 @@ public record RpcConfig(
     @Override
     public String toString() {
         String known = secret.isEmpty() ? "none" : "***";
-        return "RpcConfig[clusterName=" + clusterName + ", name=" + name + ", secret=" + known
-                + ", tls=" + (tls != null) + ", loopThreads=" + loopThreads + ", " + limits + ", " + times + "]";
+        return "RpcConfig[clusterName=" + clusterName + ", name=" + name + ", secret=" + known + ", tls="
+                + (tls != null) + ", loopThreads=" + loopThreads + ", " + limits + ", " + times + "]";
     }
 }

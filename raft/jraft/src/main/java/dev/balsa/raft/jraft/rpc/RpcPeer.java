@@ -80,6 +80,7 @@ final class RpcPeer {
     private final LongObjectHashMap<RpcCall> pending = new LongObjectHashMap<>();
     /** Calls that wait for the connection, or for space in its socket. */
     private final ArrayDeque<RpcCall> held = new ArrayDeque<>();
+
     private long lastCallId;
     private int failures;
     private final long createdNanos = System.nanoTime();
@@ -161,8 +162,8 @@ final class RpcPeer {
     void send(RpcCall call, long gatherNanos) throws RemotingException {
         askedNanos = System.nanoTime();
         if (call.frameBytes() - Frames.LENGTH_BYTES > frameMaxBytes()) {
-            throw new RemotingException("request of " + call.frameBytes() + " bytes is larger than frameMaxBytes, "
-                    + frameMaxBytes());
+            throw new RemotingException(
+                    "request of " + call.frameBytes() + " bytes is larger than frameMaxBytes, " + frameMaxBytes());
         }
         if (state == State.CLOSED) {
             throw new ConnectionFailureException("closed");
@@ -329,8 +330,10 @@ final class RpcPeer {
             return;
         }
         if (large != null && wasUp) {
-            LOG.error("raft connection to {} lost after a message of more than 64 MB: a log entry is too large for"
-                    + " that node, which runs an older release or has too little memory", endpoint);
+            LOG.error(
+                    "raft connection to {} lost after a message of more than 64 MB: a log entry is too large for"
+                            + " that node, which runs an older release or has too little memory",
+                    endpoint);
             tooLargeNanos = System.nanoTime();
             tooLarge = true;
         }
@@ -339,8 +342,8 @@ final class RpcPeer {
         failures++;
         state = State.WAITING;
         // A peer that has never been up refuses connections, or is slow to answer, while it starts.
-        boolean starting = !everUp && cause instanceof ConnectException
-                && System.nanoTime() - createdNanos < STARTUP_NANOS;
+        boolean starting =
+                !everUp && cause instanceof ConnectException && System.nanoTime() - createdNanos < STARTUP_NANOS;
         if (!starting && (wasUp || !warned)) {
             warned = true;
             LOG.warn("raft connection to {} {}: {}", endpoint, wasUp ? "lost" : "failed", reason(cause));
@@ -348,8 +351,7 @@ final class RpcPeer {
         failAll();
         RpcTimes times = rpc.config().times();
         long pause = (long) times.reconnectMinMillis() << Math.min(failures - 1, 20);
-        var _ = loop.schedule(
-                this::reconnect, Math.min(pause, times.reconnectMaxMillis()), TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(this::reconnect, Math.min(pause, times.reconnectMaxMillis()), TimeUnit.MILLISECONDS);
     }
 
     private void reconnect() {

@@ -150,7 +150,8 @@ final class ServerConnection extends FrameDecoder implements Connection {
             throw new CorruptedFrameException("confirmation request without a term");
         }
         long term = in.readLong();
-        String group = in.readCharSequence(bodyBytes - Long.BYTES, StandardCharsets.UTF_8).toString();
+        String group = in.readCharSequence(bodyBytes - Long.BYTES, StandardCharsets.UTF_8)
+                .toString();
         Exchange exchange = new Exchange(this, callId);
         exchange.confirm(server.rpc().termSource().isTerm(group, term));
     }
@@ -236,7 +237,8 @@ final class ServerConnection extends FrameDecoder implements Connection {
         if (root instanceof CorruptedFrameException) {
             LOG.warn("protocol error from raft client {}, connection closed: {}", remoteAddress, root.getMessage());
         } else if (root instanceof NotSslRecordException) {
-            LOG.warn("TLS handshake with raft client {} failed: it uses plaintext, but this node requires TLS",
+            LOG.warn(
+                    "TLS handshake with raft client {} failed: it uses plaintext, but this node requires TLS",
                     remoteAddress);
         } else if (root instanceof IOException && channel.pipeline().get(SslHandler.class) == null) {
             LOG.info("raft connection from {} lost: {}", remoteAddress, root.getMessage());

@@ -22,6 +22,7 @@ final class SpareFollowers {
     static final int SPARE_ANSWERS = 1_000;
     /** The batching delay in round trips, which bounds the cost of a brief stall of the other members. */
     static final int ROUND_TRIPS = 4;
+
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int AVERAGED = 16;
 

@@ -34,8 +34,8 @@ public final class ServedSnapshot extends SnapshotReader {
     /** The id under which the files are served; 0 until a follower needs them. */
     private long readerId;
 
-    public ServedSnapshot(SnapshotReader local, Endpoint address, @Nullable SnapshotThrottle throttle,
-            RaftOptions options) {
+    public ServedSnapshot(
+            SnapshotReader local, Endpoint address, @Nullable SnapshotThrottle throttle, RaftOptions options) {
         this.local = local;
         this.address = address;
         this.throttle = throttle;
@@ -48,7 +48,8 @@ public final class ServedSnapshot extends SnapshotReader {
         if (readerId == 0) {
             var table = new LocalSnapshotMetaTable(options);
             try {
-                if (!table.loadFromFile(Path.of(getPath(), JRAFT_SNAPSHOT_META_FILE).toString())) {
+                if (!table.loadFromFile(
+                        Path.of(getPath(), JRAFT_SNAPSHOT_META_FILE).toString())) {
                     throw new IOException("its metadata is missing");
                 }
             } catch (IOException e) {

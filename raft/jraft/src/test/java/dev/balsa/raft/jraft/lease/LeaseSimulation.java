@@ -26,7 +26,12 @@ final class LeaseSimulation {
 
     /** A deviation from the protocol or its assumptions. */
     enum Bug {
-        NONE, NEW_LEADER_DOES_NOT_WAIT, COMMITS_BEFORE_HOLDERS, CHECKS_BEFORE_ARRIVAL, FORGETS_AT_RESTART, DRIFT
+        NONE,
+        NEW_LEADER_DOES_NOT_WAIT,
+        COMMITS_BEFORE_HOLDERS,
+        CHECKS_BEFORE_ARRIVAL,
+        FORGETS_AT_RESTART,
+        DRIFT
     }
 
     private record Event(long nanos, long order, Runnable action) {}
@@ -140,18 +145,21 @@ final class LeaseSimulation {
         }
 
         private boolean votesFor(Replica candidate) {
-            return !isolated && (candidate.lastTerm() > lastTerm()
-                    || candidate.lastTerm() == lastTerm() && candidate.log.size() >= log.size());
+            return !isolated
+                    && (candidate.lastTerm() > lastTerm()
+                            || candidate.lastTerm() == lastTerm() && candidate.log.size() >= log.size());
         }
 
         /** Wins with the smallest quorum, so the other replicas stay in their terms. */
         void campaign() {
-            List<Replica> voters = new ArrayList<>(others().stream().filter(other -> other.votesFor(this)).toList());
+            List<Replica> voters = new ArrayList<>(
+                    others().stream().filter(other -> other.votesFor(this)).toList());
             if (isolated || voters.size() < replicas.size() / 2) {
                 return;
             }
             Collections.shuffle(voters, random);
-            long next = 1 + replicas.stream().mapToLong(replica -> replica.term).max().orElseThrow();
+            long next = 1
+                    + replicas.stream().mapToLong(replica -> replica.term).max().orElseThrow();
             voters.subList(0, replicas.size() / 2).forEach(voter -> voter.enter(next));
             enter(next);
             run.ledTerm = next;
@@ -218,7 +226,8 @@ final class LeaseSimulation {
             leaderReads += asLeader ? 1 : 0;
             followerReads += asLeader ? 0 : 1;
             int visible = asLeader ? commitIndex : log.size();
-            boolean current = visible >= committed.size() && log.subList(0, committed.size()).equals(committed);
+            boolean current = visible >= committed.size()
+                    && log.subList(0, committed.size()).equals(committed);
             staleReads += current ? 0 : 1;
         }
     }
@@ -268,7 +277,9 @@ final class LeaseSimulation {
                 committed = index > committed.size() ? List.copyOf(replica.log.subList(0, index)) : committed;
                 if (servedTerm < ofTerm) {
                     servedTerm = ofTerm;
-                    leases.leads(ofTerm, replica.others().stream().map(other -> other.name).toList());
+                    leases.leads(
+                            ofTerm,
+                            replica.others().stream().map(other -> other.name).toList());
                 }
             }
         }

@@ -40,7 +40,8 @@ class LeasesTest {
     @ParameterizedTest
     @EnumSource(value = Bug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void a_planted_bug_causes_a_stale_read(Bug bug) {
-        assertThat(IntStream.range(0, 5_000).anyMatch(i -> run(i, bug).staleReads > 0)).isTrue();
+        assertThat(IntStream.range(0, 5_000).anyMatch(i -> run(i, bug).staleReads > 0))
+                .isTrue();
     }
 
     @Test

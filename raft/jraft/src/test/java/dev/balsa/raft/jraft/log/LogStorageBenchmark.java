@@ -33,8 +33,16 @@ public final class LogStorageBenchmark {
     private static final int ROUNDS = 5;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final int[][] SHAPES = {
-        {1, 100}, {16, 100}, {64, 100}, {1, 1_024}, {16, 1_024}, {64, 1_024},
-        {1, 16_384}, {16, 16_384}, {1, 65_536}, {16, 65_536}
+        {1, 100},
+        {16, 100},
+        {64, 100},
+        {1, 1_024},
+        {16, 1_024},
+        {64, 1_024},
+        {1, 16_384},
+        {16, 16_384},
+        {1, 65_536},
+        {16, 65_536}
     };
 
     private LogStorageBenchmark() {}
@@ -42,8 +50,7 @@ public final class LogStorageBenchmark {
     /** {@code args[0]}: directory; everything below it named {@code bench-*} is deleted. */
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[0]);
-        System.out.println(
-                "| entries × bytes | log | appends/s | p50 µs | p99 µs | CPU µs | all CPU µs | switches |");
+        System.out.println("| entries × bytes | log | appends/s | p50 µs | p99 µs | CPU µs | all CPU µs | switches |");
         System.out.println("|---|---|---|---|---|---|---|---|");
         measure(directory, new int[] {16, 100}, false);
         for (int[] shape : SHAPES) {
@@ -161,7 +168,8 @@ public final class LogStorageBenchmark {
             for (Path task : tasks.toList()) {
                 for (String line : Files.readAllLines(task.resolve("status"))) {
                     if (line.contains("ctxt_switches")) {
-                        sum += Long.parseLong(line.substring(line.indexOf(':') + 1).strip());
+                        sum += Long.parseLong(
+                                line.substring(line.indexOf(':') + 1).strip());
                     }
                 }
             }
@@ -173,7 +181,8 @@ public final class LogStorageBenchmark {
         Path at = directory.resolve("bench-scan");
         for (int bytes : new int[] {100, 4_096}) {
             delete(at);
-            LogStorage storage = new SegmentLogStorage(at, SegmentLogConfig.defaults().withSync(false));
+            LogStorage storage =
+                    new SegmentLogStorage(at, SegmentLogConfig.defaults().withSync(false));
             open(storage);
             Stats figures = new Stats("scan");
             figures.run(storage, new int[] {64, bytes}, 400_000_000 / 64 / bytes, 0);

@@ -141,7 +141,8 @@ final class SegmentLogStorageTest {
             LogEntry read = Objects.requireNonNull(storage.getEntry(12));
             assertThat(read.hasChecksum()).isTrue();
             assertThat(read.isCorrupted()).isFalse();
-            assertThat(Objects.requireNonNull(storage.getEntry(11)).hasChecksum()).isFalse();
+            assertThat(Objects.requireNonNull(storage.getEntry(11)).hasChecksum())
+                    .isFalse();
             reopen();
         }
     }
@@ -164,7 +165,8 @@ final class SegmentLogStorageTest {
     void memberships_are_found_again_when_the_log_is_opened() {
         storage.appendEntry(members(1, 1, "localhost:8081,localhost:8082"));
         LogEntry joint = members(2, 2, "localhost:8081,localhost:8082,localhost:8083:0:100");
-        joint.setOldPeers(JRaftUtils.getConfiguration("localhost:8081,localhost:8082").listPeers());
+        joint.setOldPeers(
+                JRaftUtils.getConfiguration("localhost:8081,localhost:8082").listPeers());
         joint.setLearners(JRaftUtils.getConfiguration("localhost:9001").listPeers());
         assertThat(storage.appendEntries(List.of(data(2, 2, "x")))).isEqualTo(1);
         joint.setId(new LogId(3, 2));
@@ -239,9 +241,8 @@ final class SegmentLogStorageTest {
         AtomicInteger syncs = new AtomicInteger();
         Path elsewhere = directory.resolve("elsewhere");
         SegmentLogConfig config = SegmentLogConfig.defaults().withSyncIntervalMillis(60_000);
-        SegmentLogStorage own = new SegmentLogStorage(elsewhere, config, each::get, null,
-                nanos -> syncs.incrementAndGet(),
-                e -> {});
+        SegmentLogStorage own =
+                new SegmentLogStorage(elsewhere, config, each::get, null, nanos -> syncs.incrementAndGet(), e -> {});
         LogStorageOptions options = new LogStorageOptions();
         options.setConfigurationManager(new ConfigurationManager());
         own.init(options);
@@ -337,7 +338,9 @@ final class SegmentLogStorageTest {
 
     private Path onlySegment() throws IOException {
         try (var files = Files.list(directory.resolve("log"))) {
-            return files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

@@ -92,7 +92,8 @@ class RingGuardTest {
     @Test
     void nobody_helps_before_jrafts_thread_has_come_by() {
         publish(10);
-        assertThat(guard.help(event -> true)).as("it may be at an event that it took before there was a guard")
+        assertThat(guard.help(event -> true))
+                .as("it may be at an event that it took before there was a guard")
                 .isFalse();
         assertThat(handled).isEmpty();
     }

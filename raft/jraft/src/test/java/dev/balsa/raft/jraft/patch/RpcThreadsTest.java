@@ -15,7 +15,8 @@ final class RpcThreadsTest {
         var host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Ports.free()));
         try {
             var ran = new CompletableFuture<Boolean>();
-            var _ = RpcUtils.runInThread(() -> ran.complete(Thread.currentThread().isVirtual()));
+            var _ = RpcUtils.runInThread(
+                    () -> ran.complete(Thread.currentThread().isVirtual()));
             assertThat(ran.get(30, TimeUnit.SECONDS)).isTrue();
         } finally {
             host.close();

@@ -23,7 +23,8 @@ class BackpressureTest {
             .withTimes(new RpcTimes(20_000, 10, 100, 60_000));
 
     private static boolean refused(CompletableFuture<Object> reply) {
-        return reply.isCompletedExceptionally() && String.valueOf(reply.exceptionNow().getMessage()).contains("busy");
+        return reply.isCompletedExceptionally()
+                && String.valueOf(reply.exceptionNow().getMessage()).contains("busy");
     }
 
     private static CountDownLatch hold(RpcPair pair) {
@@ -86,12 +87,14 @@ class BackpressureTest {
             for (int i = 0; i < entries; i++) {
                 replies.add(pair.send(RpcPair.append(i, FRAME), 30_000));
             }
-            replies.add(pair.send(RpcPair.append(entries, 0).toBuilder().clearData().build(), 30_000));
+            replies.add(
+                    pair.send(RpcPair.append(entries, 0).toBuilder().clearData().build(), 30_000));
             release.complete(null);
             CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).get();
             assertThat(arrived).hasSize(entries + 1);
             assertThat(arrived.getLast()).isEqualTo(entries - 1);
-            assertThat(arrived.stream().filter(index -> index < entries).toList()).isSorted();
+            assertThat(arrived.stream().filter(index -> index < entries).toList())
+                    .isSorted();
         }
     }
 
@@ -111,7 +114,8 @@ class BackpressureTest {
             for (CompletableFuture<Object> reply : accepted) {
                 reply.get(30, TimeUnit.SECONDS);
             }
-            assertThat(pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
+            assertThat(pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS))
+                    .isEqualTo(RpcPair.reply(1));
         }
     }
 

@@ -42,8 +42,10 @@ class HostilePeerTest {
     @AfterEach
     void close() throws Exception {
         // Legitimate peers keep working, whatever the hostile one did.
-        await().ignoreExceptions().untilAsserted(() -> assertThat(
-                pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1)));
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS))
+                        .isEqualTo(RpcPair.reply(1)));
         pair.close();
     }
 
@@ -252,11 +254,10 @@ class HostilePeerTest {
 
     @Test
     void a_client_with_another_secret_cluster_or_none_gets_no_connection_and_its_requests_fail() throws Exception {
-        for (RpcConfig wrong :
-                List.of(
-                        CONFIG.withSecret("other"),
-                        CONFIG.withSecret(""),
-                        RpcConfig.defaults("other").withSecret("secret"))) {
+        for (RpcConfig wrong : List.of(
+                CONFIG.withSecret("other"),
+                CONFIG.withSecret(""),
+                RpcConfig.defaults("other").withSecret("secret"))) {
             try (RaftRpc rpc = RaftRpc.open(wrong)) {
                 var client = rpc.client();
                 var reply = new NettyRpcClient.Waiting(new CompletableFuture<>());
@@ -276,7 +277,11 @@ class HostilePeerTest {
             Thread accepting = Thread.ofPlatform().daemon().start(() -> {
                 try (Socket socket = impostor.accept()) {
                     var out = socket.getOutputStream();
-                    out.write(RawPeer.frame(7, 0, 0, ByteBuffer.allocate(24).putInt(MAGIC).putInt(2).array()));
+                    out.write(RawPeer.frame(
+                            7,
+                            0,
+                            0,
+                            ByteBuffer.allocate(24).putInt(MAGIC).putInt(2).array()));
                     out.write(RawPeer.frame(9, 0, 0, new byte[32]));
                     var _ = socket.getInputStream().readAllBytes();
                 } catch (IOException e) {
@@ -317,8 +322,7 @@ class HostilePeerTest {
         }
     }
 
-    private static void relay(
-            ServerSocket relay, int target, List<Socket> sockets, AtomicBoolean swallow) {
+    private static void relay(ServerSocket relay, int target, List<Socket> sockets, AtomicBoolean swallow) {
         try {
             while (true) {
                 Socket near = relay.accept();
@@ -336,7 +340,9 @@ class HostilePeerTest {
     private static void pump(Socket from, Socket to, AtomicBoolean swallow) {
         byte[] buffer = new byte[8192];
         try {
-            for (int n = from.getInputStream().read(buffer); n >= 0; n = from.getInputStream().read(buffer)) {
+            for (int n = from.getInputStream().read(buffer);
+                    n >= 0;
+                    n = from.getInputStream().read(buffer)) {
                 if (!swallow.get()) {
                     to.getOutputStream().write(buffer, 0, n);
                 }

@@ -31,7 +31,8 @@ class MessageTypeTest {
 
     @Test
     void other_messages_own_their_bytes() throws Exception {
-        ByteBuf bytes = serialized(GetFileResponse.newBuilder().setEof(true).setData(DATA).build());
+        ByteBuf bytes = serialized(
+                GetFileResponse.newBuilder().setEof(true).setData(DATA).build());
         var piece = (GetFileResponse) MessageType.GET_FILE_RESPONSE.parse(bytes, bytes.readableBytes());
         bytes.setZero(0, bytes.writerIndex());
         assertThat(piece.getData()).isEqualTo(DATA);
@@ -45,6 +46,7 @@ class MessageTypeTest {
         assertThat(MessageType.ofCode(0)).isNull();
         assertThat(MessageType.ofCode(65_535)).isNull();
         assertThat(MessageType.of(RpcPair.reply(1))).isSameAs(MessageType.APPEND_ENTRIES_RESPONSE);
-        assertThat(MessageType.ofClassName(AppendEntriesRequest.class.getName())).isSameAs(MessageType.APPEND_ENTRIES);
+        assertThat(MessageType.ofClassName(AppendEntriesRequest.class.getName()))
+                .isSameAs(MessageType.APPEND_ENTRIES);
     }
 }

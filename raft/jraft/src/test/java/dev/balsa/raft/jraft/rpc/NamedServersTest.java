@@ -26,7 +26,8 @@ final class NamedServersTest {
                 RaftRpc other = RaftRpc.open(config.withName("other:1", true));
                 RaftRpc unnamed = RaftRpc.open(config)) {
             RpcServer server = named.server(new Endpoint("127.0.0.1", port));
-            server.registerProcessor(RpcPair.processor(AppendEntriesRequest.class,
+            server.registerProcessor(RpcPair.processor(
+                    AppendEntriesRequest.class,
                     (context, request) -> context.sendResponse(RpcPair.reply(request.getPrevLogIndex()))));
             server.init(null);
             // The server is reachable by its name, and by clients that do not check names.

@@ -47,7 +47,10 @@ class RaftTlsTest {
 
     private static void authority(String name) throws Exception {
         genkeypair(name, "-ext", "bc:c");
-        pem(directory.resolve(name + ".crt"), "CERTIFICATE", load(name).getCertificate(name).getEncoded());
+        pem(
+                directory.resolve(name + ".crt"),
+                "CERTIFICATE",
+                load(name).getCertificate(name).getEncoded());
     }
 
     private static void genkeypair(String name, String... more) throws Exception {
@@ -61,8 +64,19 @@ class RaftTlsTest {
         String request = directory.resolve(name + ".csr").toString();
         String signed = directory.resolve(name + ".signed").toString();
         keytool("-certreq", "-alias", name, "-keystore", store(name), "-file", request);
-        keytool("-gencert", "-alias", authority, "-keystore", store(authority), "-infile", request, "-outfile", signed,
-                "-rfc", "-validity", "2");
+        keytool(
+                "-gencert",
+                "-alias",
+                authority,
+                "-keystore",
+                store(authority),
+                "-infile",
+                request,
+                "-outfile",
+                signed,
+                "-rfc",
+                "-validity",
+                "2");
         Path key = directory.resolve(name + ".key");
         PrivateKey secret = (PrivateKey) load(name).getKey(name, PASSWORD);
         pem(key, "PRIVATE KEY", secret.getEncoded());
@@ -79,11 +93,13 @@ class RaftTlsTest {
 
     private static void keytool(String... arguments) throws Exception {
         Stream<String> command = Stream.concat(
-                Stream.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()),
+                Stream.of(Path.of(System.getProperty("java.home"), "bin", "keytool")
+                        .toString()),
                 Stream.concat(
                         Arrays.stream(arguments),
                         Stream.of("-J-XX:TieredStopAtLevel=1", "-storepass", new String(PASSWORD), "-noprompt")));
-        Process process = new ProcessBuilder(command.toList()).redirectErrorStream(true).start();
+        Process process =
+                new ProcessBuilder(command.toList()).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             throw new IOException(output);
@@ -91,7 +107,8 @@ class RaftTlsTest {
     }
 
     private static void pem(Path file, String what, byte[] der) throws IOException {
-        String body = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
+        String body = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII))
+                .encodeToString(der);
         Files.writeString(file, "-----BEGIN " + what + "-----\n" + body + "\n-----END " + what + "-----\n");
     }
 

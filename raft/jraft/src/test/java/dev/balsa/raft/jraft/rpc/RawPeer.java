@@ -85,13 +85,17 @@ final class RawPeer implements AutoCloseable {
 
     static byte[] hello(int magic, int version, String cluster) {
         byte[] name = cluster.getBytes(StandardCharsets.UTF_8);
-        return frame(6, 0, 0, ByteBuffer.allocate(40 + name.length)
-                .putInt(magic)
-                .putInt(version)
-                .put(new byte[16])
-                .put(CLIENT_NONCE)
-                .put(name)
-                .array());
+        return frame(
+                6,
+                0,
+                0,
+                ByteBuffer.allocate(40 + name.length)
+                        .putInt(magic)
+                        .putInt(version)
+                        .put(new byte[16])
+                        .put(CLIENT_NONCE)
+                        .put(name)
+                        .array());
     }
 
     /** Performs a valid handshake. */

@@ -116,7 +116,10 @@ public final class ReplicationBenchmark {
         ended.await();
         double seconds = (System.nanoTime() - start) / 1e9;
         double count = completed.get();
-        return String.format(Locale.ROOT, "%,.0f | %.1f | %.2f", count / seconds,
+        return String.format(
+                Locale.ROOT,
+                "%,.0f | %.1f | %.2f",
+                count / seconds,
                 (system.getProcessCpuTime() - cpu) / 1e3 / count,
                 (TransportBenchmark.switches() - switches) / count);
     }

@@ -39,8 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RpcContractTest {
     /** Long timeouts, so that a stall of several seconds closes no connection. */
-    private static final RpcConfig CONFIG =
-            RpcConfig.defaults("test").withTimes(new RpcTimes(20_000, 25, 500, 20_000));
+    private static final RpcConfig CONFIG = RpcConfig.defaults("test").withTimes(new RpcTimes(20_000, 25, 500, 20_000));
 
     private RpcPair pair = new RpcPair(CONFIG);
 
@@ -75,9 +74,11 @@ class RpcContractTest {
         awaitConnected();
         Object reply = pair.client.invokeSync(pair.endpoint, RpcPair.append(7, 100), 20_000);
         assertThat(reply).isEqualTo(RpcPair.reply(7));
-        Object pong = pair.client.invokeSync(pair.endpoint, PingRequest.newBuilder().setSendTimestamp(1).build(),
-                20_000);
-        assertThat(pong).isInstanceOfSatisfying(ErrorResponse.class, it -> assertThat(it.getErrorCode()).isZero());
+        Object pong = pair.client.invokeSync(
+                pair.endpoint, PingRequest.newBuilder().setSendTimestamp(1).build(), 20_000);
+        assertThat(pong)
+                .isInstanceOfSatisfying(
+                        ErrorResponse.class, it -> assertThat(it.getErrorCode()).isZero());
     }
 
     @Test
@@ -125,7 +126,8 @@ class RpcContractTest {
         assertThat(handled).hasSize(threads * each);
         for (int t = 0; t < threads; t++) {
             long first = t * 1_000_000L;
-            List<Long> own = handled.stream().filter(i -> i >= first && i < first + each).toList();
+            List<Long> own =
+                    handled.stream().filter(i -> i >= first && i < first + each).toList();
             assertThat(own).isSorted().doesNotHaveDuplicates().hasSize(each);
         }
     }
@@ -164,12 +166,18 @@ class RpcContractTest {
             byte[] expected = new byte[128 << 10];
             random.setSeed(i);
             random.nextBytes(expected);
-            assertThat(((GetFileResponse) replies.get(i).join()).getData().toByteArray()).isEqualTo(expected);
+            assertThat(((GetFileResponse) replies.get(i).join()).getData().toByteArray())
+                    .isEqualTo(expected);
         }
     }
 
     private static GetFileRequest getFile(long offset) {
-        return GetFileRequest.newBuilder().setReaderId(1).setFilename("f").setCount(1).setOffset(offset).build();
+        return GetFileRequest.newBuilder()
+                .setReaderId(1)
+                .setFilename("f")
+                .setCount(1)
+                .setOffset(offset)
+                .build();
     }
 
     @Test
@@ -225,7 +233,8 @@ class RpcContractTest {
         await().until(() -> !pair.client.checkConnection(pair.endpoint));
         pair.restartServer();
         await().until(() -> pair.client.checkConnection(pair.endpoint));
-        assertThat(pair.send(RpcPair.append(5, 10), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(5));
+        assertThat(pair.send(RpcPair.append(5, 10), 20_000).get(30, TimeUnit.SECONDS))
+                .isEqualTo(RpcPair.reply(5));
     }
 
     @Test
@@ -268,7 +277,8 @@ class RpcContractTest {
         var nobody = new NettyRpcClient.Waiting(new CompletableFuture<>());
         assertThatThrownBy(() -> pair.client.invokeAsync(pair.endpoint, "text", nobody, 1))
                 .isInstanceOf(RemotingException.class);
-        assertThat(pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
+        assertThat(pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS))
+                .isEqualTo(RpcPair.reply(1));
         assertThat(pair.clientRpc.stats().connectionsMade()).isEqualTo(1);
     }
 
@@ -302,8 +312,10 @@ class RpcContractTest {
             context.sendResponse(RpcPair.reply(1));
             context.sendResponse(RpcPair.reply(2));
         });
-        assertThat(pair.send(RpcPair.append(0, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
-        assertThat(pair.send(RpcPair.append(0, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
+        assertThat(pair.send(RpcPair.append(0, 1), 20_000).get(30, TimeUnit.SECONDS))
+                .isEqualTo(RpcPair.reply(1));
+        assertThat(pair.send(RpcPair.append(0, 1), 20_000).get(30, TimeUnit.SECONDS))
+                .isEqualTo(RpcPair.reply(1));
     }
 
     @Test
@@ -315,7 +327,10 @@ class RpcContractTest {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            context.sendResponse(GetFileResponse.newBuilder().setEof(true).setData(ByteString.EMPTY).build());
+            context.sendResponse(GetFileResponse.newBuilder()
+                    .setEof(true)
+                    .setData(ByteString.EMPTY)
+                    .build());
         });
         AtomicReference<String> voteThread = new AtomicReference<>();
         pair.on(RequestVoteRequest.class, (context, request) -> {
@@ -326,7 +341,8 @@ class RpcContractTest {
         for (int i = 0; i < 20; i++) {
             files.add(pair.send(getFile(i), 20_000));
         }
-        assertThat(pair.send(RpcPair.append(3, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(3));
+        assertThat(pair.send(RpcPair.append(3, 1), 20_000).get(30, TimeUnit.SECONDS))
+                .isEqualTo(RpcPair.reply(3));
         assertThat(pair.send(vote(), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
         assertThat(voteThread.get()).contains("control");
         release.countDown();
@@ -361,16 +377,19 @@ class RpcContractTest {
     void a_request_larger_than_a_frame_is_refused_before_it_is_sent() throws Exception {
         replace(CONFIG.withLimits(new RpcLimits(10_000, 1 << 20, 100, 10, 1)));
         assertThat(cause(pair.send(RpcPair.append(1, 10_000), 20_000))).hasMessageContaining("frameMaxBytes");
-        assertThat(pair.send(RpcPair.append(1, 9_000), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
+        assertThat(pair.send(RpcPair.append(1, 9_000), 20_000).get(30, TimeUnit.SECONDS))
+                .isEqualTo(RpcPair.reply(1));
     }
 
     @Test
     void a_reply_larger_than_a_frame_becomes_an_error() {
         replace(CONFIG.withLimits(new RpcLimits(10_000, 1 << 20, 100, 10, 1)));
-        pair.on(GetFileRequest.class, (context, request) -> context.sendResponse(GetFileResponse.newBuilder()
-                .setEof(false)
-                .setData(ByteString.copyFrom(new byte[10_000]))
-                .build()));
+        pair.on(
+                GetFileRequest.class,
+                (context, request) -> context.sendResponse(GetFileResponse.newBuilder()
+                        .setEof(false)
+                        .setData(ByteString.copyFrom(new byte[10_000]))
+                        .build()));
         assertThat(cause(pair.send(getFile(0), 20_000))).hasMessageContaining("frameMaxBytes");
     }
 

@@ -80,7 +80,10 @@ final class RpcPair implements AutoCloseable {
     }
 
     static AppendEntriesResponse reply(long number) {
-        return AppendEntriesResponse.newBuilder().setTerm(number).setSuccess(true).build();
+        return AppendEntriesResponse.newBuilder()
+                .setTerm(number)
+                .setSuccess(true)
+                .build();
     }
 
     CompletableFuture<Object> send(Message request, long timeoutMillis) {

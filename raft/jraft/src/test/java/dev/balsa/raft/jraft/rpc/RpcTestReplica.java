@@ -136,7 +136,8 @@ final class RpcTestReplica {
         @Override
         public void onSnapshotSave(SnapshotWriter writer, Closure done) {
             // Large enough to be transferred in several chunks.
-            ByteBuffer state = ByteBuffer.allocate(1 << 20).putLong(entries.get()).putLong(checksum.get());
+            ByteBuffer state =
+                    ByteBuffer.allocate(1 << 20).putLong(entries.get()).putLong(checksum.get());
             try {
                 Files.write(Path.of(writer.getPath(), "state"), state.array());
                 writer.addFile("state");

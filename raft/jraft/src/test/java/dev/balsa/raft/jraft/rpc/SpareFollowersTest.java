@@ -44,7 +44,8 @@ class SpareFollowersTest {
     @Test
     void nobody_is_spare_while_both_are_needed_now_and_then() {
         for (int i = 0; i < 200; i++) {
-            assertThat(i % SpareFollowers.LATE_ANSWERS == 0 ? entry(FAR, NEAR) : entry(NEAR, FAR)).isZero();
+            assertThat(i % SpareFollowers.LATE_ANSWERS == 0 ? entry(FAR, NEAR) : entry(NEAR, FAR))
+                    .isZero();
         }
     }
 

@@ -51,8 +51,9 @@ class ThreeReplicasTest {
         for (RpcTestReplica replica : replicas) {
             replica.stop();
         }
-        await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().startsWith("raft-rpc-")));
+        await().atMost(Duration.ofSeconds(15))
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .noneMatch(thread -> thread.getName().startsWith("raft-rpc-")));
     }
 
     @Test
@@ -119,8 +120,9 @@ class ThreeReplicasTest {
     }
 
     private void awaitApplied(long entries) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(replicas)
-                .allSatisfy(replica -> assertThat(replica.applied()).isEqualTo(entries)));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(replicas)
+                        .allSatisfy(replica -> assertThat(replica.applied()).isEqualTo(entries)));
         assertThat(replicas.stream().map(RpcTestReplica::checksum).distinct()).hasSize(1);
     }
 }

@@ -52,7 +52,8 @@ final class TransportBenchmark {
 
         Endpoint endpoint();
 
-        @Nullable Executor callbacks();
+        @Nullable
+        Executor callbacks();
 
         @Override
         void close();
@@ -93,7 +94,8 @@ final class TransportBenchmark {
     }
 
     private static void print(String name, int inFlight, int payload, Result result) {
-        System.out.printf("| %s | %d | %d B | %,.0f | %.1f | %.2f |%n",
+        System.out.printf(
+                "| %s | %d | %d B | %,.0f | %.1f | %.2f |%n",
                 name, inFlight, payload, result.perSecond, result.cpuMicros, result.switches);
     }
 
@@ -247,7 +249,8 @@ final class TransportBenchmark {
                 try {
                     for (String line : Files.readAllLines(thread.resolve("status"))) {
                         if (line.contains("ctxt_switches")) {
-                            sum += Long.parseLong(line.substring(line.indexOf(':') + 1).strip());
+                            sum += Long.parseLong(
+                                    line.substring(line.indexOf(':') + 1).strip());
                         }
                     }
                 } catch (NoSuchFileException e) {

@@ -25,8 +25,10 @@ class RemoteFileTest {
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
     private CompletableFuture<GetFileResponse> reply(long offset, int count) {
-        return CompletableFuture.completedFuture(GetFileResponse.newBuilder().setEof(offset + count == file.length)
-                .setData(ByteString.copyFrom(file, (int) offset, count)).build());
+        return CompletableFuture.completedFuture(GetFileResponse.newBuilder()
+                .setEof(offset + count == file.length)
+                .setData(ByteString.copyFrom(file, (int) offset, count))
+                .build());
     }
 
     private static CompletableFuture<GetFileResponse> failure(RaftError error) {
@@ -37,22 +39,31 @@ class RemoteFileTest {
     void a_whole_window_is_requested_before_the_first_chunk_is_written() throws Exception {
         List<Long> requested = new ArrayList<>();
         List<Integer> requestsAtWrite = new ArrayList<>();
-        new RemoteFile((_, offset, count) -> {
-            requested.add(offset);
-            return reply(offset, count);
-        }, LONG, () -> false).read("dump.rdb", 0, file.length, _ -> requestsAtWrite.add(requested.size()));
+        new RemoteFile(
+                        (_, offset, count) -> {
+                            requested.add(offset);
+                            return reply(offset, count);
+                        },
+                        LONG,
+                        () -> false)
+                .read("dump.rdb", 0, file.length, _ -> requestsAtWrite.add(requested.size()));
         assertThat(requestsAtWrite).startsWith(RemoteFile.WINDOW, RemoteFile.WINDOW + 1);
     }
 
     @Test
     void a_resumed_transfer_survives_short_reads_and_transient_failures() throws Exception {
         random.nextBytes(file);
-        new RemoteFile((_, offset, count) -> switch (random.nextInt(8)) {
-            case 0 -> failure(random.nextBoolean() ? RaftError.EAGAIN : RaftError.EINTERNAL);
-            case 1, 2 -> reply(offset, 1 + random.nextInt(count));
-            default -> reply(offset, count);
-        }, LONG, () -> false).read("dump.rdb", 1_000, file.length, bytes -> bytes.writeTo(received));
-        assertThat(Arrays.mismatch(received.toByteArray(), Arrays.copyOfRange(file, 1_000, file.length))).isEqualTo(-1);
+        new RemoteFile(
+                        (_, offset, count) -> switch (random.nextInt(8)) {
+                            case 0 -> failure(random.nextBoolean() ? RaftError.EAGAIN : RaftError.EINTERNAL);
+                            case 1, 2 -> reply(offset, 1 + random.nextInt(count));
+                            default -> reply(offset, count);
+                        },
+                        LONG,
+                        () -> false)
+                .read("dump.rdb", 1_000, file.length, bytes -> bytes.writeTo(received));
+        assertThat(Arrays.mismatch(received.toByteArray(), Arrays.copyOfRange(file, 1_000, file.length)))
+                .isEqualTo(-1);
     }
 
     @Test
@@ -60,8 +71,10 @@ class RemoteFileTest {
         RemoteFile.Source silent = (_, _, _) -> new CompletableFuture<>();
         assertThatThrownBy(() -> new RemoteFile(silent, Duration.ofMillis(1), () -> false).readAll("manifest"))
                 .hasMessageContaining("no progress");
-        assertThatThrownBy(() -> new RemoteFile(silent, LONG, () -> true).readAll("manifest")).hasMessage("cancelled");
-        assertThatThrownBy(() -> new RemoteFile((_, _, _) -> failure(RaftError.ENOENT), LONG, () -> false)
-                .readAll("manifest")).hasMessageContaining("planted");
+        assertThatThrownBy(() -> new RemoteFile(silent, LONG, () -> true).readAll("manifest"))
+                .hasMessage("cancelled");
+        assertThatThrownBy(() ->
+                        new RemoteFile((_, _, _) -> failure(RaftError.ENOENT), LONG, () -> false).readAll("manifest"))
+                .hasMessageContaining("planted");
     }
 }
