@@ -74,7 +74,6 @@ class Nodes(Target):
         wait_until(self.is_whole)
 
     def wipe_follower(self, spared_port: int) -> None:
-        """Looks up the leader again, because leadership returns to the preferred node after its restart."""
         leader = self.leader()
         self.restart(next(i for i in NODES if i != leader and self.port + i != spared_port), True)
 

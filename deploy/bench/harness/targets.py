@@ -124,9 +124,9 @@ class Target:
         return procfs.rss_bytes(self.names())
 
     def last_complaints(self, most=4):
-        """The newest warnings and errors in the log of each process, for a run that failed."""
+        """The newest warnings and errors in the log of each process, for a run that failed. The numbered files are Raft log segments."""
         text = ""
-        for log in sorted(path for path in self.directory.rglob("*log") if path.is_file()):
+        for log in sorted(path for path in self.directory.rglob("*log") if path.is_file() and not path.stem.isdigit()):
             complaints = [line for line in tail(log, 200).splitlines() if " WARN " in line or " ERROR " in line]
             text += "".join(f"\n    {log.relative_to(self.directory)}: {line}" for line in complaints[-most:])
         return text

@@ -36,7 +36,8 @@ final class JRaftOptions {
         property("jraft.timer.global_vote_timer_workers", "1");
         property("jraft.timer.global_step_down_timer_workers", "1");
         property("jraft.timer.global_snapshot_timer_workers", "1");
-        property("jraft.timer.global_scheduler_workers", "2");
+        // Two timers can wait for a replicator that reads old entries, and the others must still send heartbeats.
+        property("jraft.timer.global_scheduler_workers", "4");
         property("jraft.closure.threadpool.size.min", "0");
         property("jraft.internal.closure.threadpool.size.min", "0");
         property("jraft.rpc.closure.threadpool.size.min", "0");

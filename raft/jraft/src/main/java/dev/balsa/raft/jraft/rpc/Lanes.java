@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Thread pools for work that may block: elections, snapshot installations and file chunks. There are three pools, so
- * that a copy that takes minutes delays no vote. Idle threads exit. The queues are bounded, and excess tasks are
- * rejected. Thread-safe.
+ * Thread pools for work that may block: elections, snapshot installations, file chunks and {@link CatchUp}. Each has
+ * its own pool, so that a copy that takes minutes delays no vote. Idle threads exit. The queues of requests are bounded,
+ * and excess tasks are rejected. Thread-safe.
  */
 final class Lanes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
@@ -22,12 +22,17 @@ final class Lanes implements AutoCloseable {
     private final ThreadPoolExecutor control;
     private final ThreadPoolExecutor install;
     private final ThreadPoolExecutor files;
+    private final ThreadPoolExecutor catchUp;
+    private final ThreadPoolExecutor catchUpHeartbeats;
 
     Lanes(String name, int installsMax) {
         // Two threads, so that one group's vote does not wait for another group's disk flush.
         control = pool(name + "-control", 2, 4096);
         install = pool(name + "-install", installsMax, installsMax);
         files = pool(name + "-files", 2, 256);
+        // The requests in flight bound these queues. A heartbeat's reply must not queue behind the reads of the log.
+        catchUp = pool(name + "-catch-up", 1, Integer.MAX_VALUE);
+        catchUpHeartbeats = pool(name + "-catch-up-heartbeats", 2, Integer.MAX_VALUE);
     }
 
     Executor of(MessageType.Lane lane) {
@@ -50,14 +55,33 @@ final class Lanes implements AutoCloseable {
         }
     }
 
+    /** Runs the callback of a reply. After {@link #close}, the caller runs it. */
+    void runCatchUp(boolean heartbeat, Runnable callback) {
+        try {
+            (heartbeat ? catchUpHeartbeats : catchUp).execute(() -> {
+                try {
+                    callback.run();
+                } catch (RuntimeException e) {
+                    LOG.error("callback of a follower's reply failed", e);
+                }
+            });
+        } catch (RejectedExecutionException closed) {
+            callback.run();
+        }
+    }
+
     /** Rejects new tasks, interrupts running ones, and waits briefly for them. */
     @Override
     public void close() {
+        // Every callback must run.
+        catchUp.shutdown();
+        catchUpHeartbeats.shutdown();
         for (ThreadPoolExecutor pool : new ThreadPoolExecutor[] {control, install, files}) {
             pool.shutdownNow();
         }
         try {
-            for (ThreadPoolExecutor pool : new ThreadPoolExecutor[] {control, install, files}) {
+            for (ThreadPoolExecutor pool :
+                    new ThreadPoolExecutor[] {control, install, files, catchUp, catchUpHeartbeats}) {
                 if (!pool.awaitTermination(2, TimeUnit.SECONDS)) {
                     LOG.warn("raft lane still busy after close: {}", pool);
                 }

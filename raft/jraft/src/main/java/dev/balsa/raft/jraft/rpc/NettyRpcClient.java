@@ -189,7 +189,10 @@ public final class NettyRpcClient implements RpcClient {
         if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.mayCampaign(now)) {
             throw new RemotingException("election deferred: this member is still applying its log");
         }
-        InvokeCallback answer = callback;
+        InvokeCallback caller = request instanceof AppendEntriesRequest append
+                ? CatchUp.offLoop(append, callback, peer.lanes())
+                : callback;
+        InvokeCallback answer = caller;
         long gatherNanos = 0;
         long backlogMillis = 0;
         if (request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
@@ -200,10 +203,9 @@ public final class NettyRpcClient implements RpcClient {
             answer = (reply, error) -> {
                 spares.answered(peer, System.nanoTime() - now, gathered, acknowledgements.committed() < last);
                 if (reply instanceof AppendEntriesResponse response && response.getSuccess()) {
-                    acknowledgements.acknowledged(
-                            endpoint, append.getTerm(), last, () -> callback.complete(reply, null));
+                    acknowledgements.acknowledged(endpoint, append.getTerm(), last, () -> caller.complete(reply, null));
                 } else {
-                    callback.complete(reply, error);
+                    caller.complete(reply, error);
                 }
             };
         }
@@ -213,8 +215,7 @@ public final class NettyRpcClient implements RpcClient {
                 type.repliesOnLoop(),
                 answer,
                 now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + backlogMillis));
-        call.overtakes =
-                request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0 && !append.hasData();
+        call.overtakes = request instanceof AppendEntriesRequest append && CatchUp.isHeartbeat(append);
         call.carry(Frames.REQUEST, type, (Message) request);
         peer.send(call, gatherNanos);
     }
