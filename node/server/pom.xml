@@ -34,6 +34,7 @@
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-cluster</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>

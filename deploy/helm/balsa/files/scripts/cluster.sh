@@ -23,32 +23,24 @@ cluster() {
     balsa cluster "$@" --addr "$address" $TLS_OPTIONS
 }
 
-# Parses the status in $report. Sets members and down (ordinals, highest first), groups, initial_groups and healthy.
+# Reads the status in $report. Sets members and down (ordinals, highest first), groups, initial_groups and healthy;
+# after a failure, cause and message.
 parse_report() {
-    members='' down='' groups=0 initial_groups=0 healthy='' section='' hosts=' '
-    while IFS= read -r line; do
-        case $line in
-            '  "healthy": true'*) healthy=yes ;;
-            '  "'*) section=${line%%:*} ;;
-        esac
-        case $section$line in
-            '  "groups"    {') groups=$((groups + 1)) ;;
-            '  "nodes"      "host": '*)
-                host=${line#*: \"}
-                host=${host%\"*}
-                hosts="$hosts$host "
-                ;;
-            '  "nodes"      "state": "down"'*) hosts="${hosts}down:$host " ;;
-            '  "nodes"      "first-groups": '[1-9]*)
-                initial_groups=${line#*: }
-                initial_groups=${initial_groups%,}
-                ;;
+    members='' down='' groups=0 initial_groups=0 healthy='' cause='' message='' hosts=' '
+    while read -r field value rest; do
+        case $field in
+            healthy) healthy=$value ;;
+            groups) groups=$value ;;
+            initial-groups) initial_groups=$value ;;
+            node) hosts="$hosts$value:${rest%% *} " ;;
+            error) cause=$value ;;
+            *) message="${message:+$message }$field $value $rest" ;;
         esac
     done <<EOF
 $report
 EOF
     for ordinal in 8 7 6 5 4 3 2 1 0; do
-        case $hosts in *" $NAME-$ordinal.$DOMAIN "*) members="$members $ordinal" ;; esac
+        case $hosts in *":$NAME-$ordinal.$DOMAIN "*) members="$members $ordinal" ;; esac
         case $hosts in *" down:$NAME-$ordinal.$DOMAIN "*) down="$down $ordinal" ;; esac
     done
     [ -n "$members" ]
@@ -61,15 +53,16 @@ read_status() {
     while [ "$candidate" -lt "$REPLICAS" ]; do
         address=$NAME-$candidate.$DOMAIN:6479
         # The exit status of this command also covers problems that do not concern the hooks.
-        report=$(balsa status --json --addr "$address" $TLS_OPTIONS 2>&1)
+        report=$(balsa status --porcelain --addr "$address" $TLS_OPTIONS 2>&1)
         parse_report && return
-        case $report in
-            *WRONGPASS* | *NOAUTH* | *NOPERM*)
-                error="$report (the auth secret must have the current password of the default user)"
+        case $cause in
+            denied)
+                error="$message (the auth secret must have the current password of the default user)"
                 return 1
                 ;;
-            *'is unknown'* | *'Connection refused'*) ;;
-            *) error=$report ;;
+            absent) ;;
+            other) error=$message ;;
+            *) fail "The status cannot be read: $report. This chart needs an image of its own release or a later one." ;;
         esac
         candidate=$((candidate + 1))
     done
@@ -96,5 +89,5 @@ is_complete() {
     }
     reason="not all $REPLICAS nodes are up, or a group has no leader"
     set -- $members
-    [ "$healthy" ] && [ $# -ge "$REPLICAS" ]
+    [ "$healthy" = yes ] && [ $# -ge "$REPLICAS" ]
 }

@@ -47,7 +47,8 @@ export function groups(all) {
 export function replica(group, member) {
   const own = member.status?.groups.find((/** @type {any} */ at) => at.id === group.id);
   const follower = group.at.followers.find((/** @type {any} */ one) => one.id === id(member));
-  if (own?.problem?.startsWith('receiving a snapshot')) {
+  // An older release reports a download only as a problem.
+  if (own?.download || own?.problem?.startsWith('receiving a snapshot')) {
     return { state: 'behind', text: 'receiving a snapshot' };
   }
   if (own?.problem) {

@@ -2,7 +2,7 @@ package dev.balsa.chaos.nemesis;
 
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.cluster.NodeProcess;
-import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.status.ClusterReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -71,7 +71,7 @@ final class AtMoveStep implements Breakage {
         int group = 0;
         for (ClusterReport.Answer answer : report.answers()) {
             Matcher moving = MOVING.matcher(
-                    answer.report() == null ? "" : answer.report().text("moving"));
+                    answer.report() == null ? "" : answer.report().moving());
             if (whom == Whom.TARGET && held.isAt(answer.node().clusterAddress()) && moving.find()) {
                 group = Integer.parseInt(moving.group(2));
             }

@@ -2,10 +2,10 @@ package dev.balsa.chaos.nemesis;
 
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.node.cli.Balsa;
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.node.client.StatusQuery;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.proto.error.UserError;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -31,14 +31,13 @@ final class Operator {
     /** Returns whether all nodes are reachable and each group has the members in the cluster map, all up to date. */
     static boolean isWhole(NodeProcess asked) {
         ClusterReport report = report(asked);
-        return report.healthy()
-                && report.map().nodes().stream().allMatch(node -> ReplicaHealth.isUpToDate(report, node));
+        return report.healthy() && report.map().nodes().stream().allMatch(node -> report.isUpToDate(node));
     }
 
     /** @throws IllegalStateException if the node does not answer */
     static ClusterReport report(NodeProcess asked) {
         try {
-            return ClusterReport.ask(asked.ports().clusterAddress(), new ConnectOptions("", "", null));
+            return StatusQuery.ask(asked.ports().clusterAddress(), new ConnectOptions("", "", null));
         } catch (UserError e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

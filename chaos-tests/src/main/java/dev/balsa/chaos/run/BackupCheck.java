@@ -12,7 +12,7 @@ import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.migrate.SourceAddress;
 import dev.balsa.node.migrate.SourceLink;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;

@@ -2,7 +2,7 @@ package dev.balsa.chaos.simulation;
 
 import dev.balsa.node.backup.Times;
 import dev.balsa.node.files.Directories;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

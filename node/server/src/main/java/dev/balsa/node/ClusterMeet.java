@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.admin.AdminCall;
+import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.ReplicaState;

@@ -2,6 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.InitialMap;
 import dev.balsa.node.bootstrap.StartMap;
+import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.MetadataStore;

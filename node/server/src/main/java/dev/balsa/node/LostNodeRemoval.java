@@ -2,7 +2,8 @@ package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.RecoveryFile;
-import dev.balsa.node.cluster.MapChange;
+import dev.balsa.node.client.ThreadScheduler;
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.ControllerLoop;
 import dev.balsa.node.controller.MetadataStore;
@@ -51,9 +52,7 @@ final class LostNodeRemoval implements Controller {
         ClusterMap map = stored;
         for (ClusterMap.Node node : stored.nodes()) {
             if (!recovery.survivors().contains(node.id())) {
-                map = new MapChange.RemoveNode(
-                                node.id(), state.groups().policy().spread(), Map.of())
-                        .applyTo(map);
+                map = Placement.left(map, node.id(), state.groups().policy().spread(), Map.of());
             }
         }
         // A survivor may have heard of a map that the log lacks, and adopts only a higher epoch.

@@ -2,6 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.MetadataMessages;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.replica.Replica;
@@ -186,11 +187,7 @@ final class MembershipReconciler implements Controller {
     /** Writes this node's entry into the map, unless the map has changed (compare-and-set). */
     private CompletableFuture<byte[]> enter(ClusterMap map, ClusterMap.Node leader) {
         return others.ask.apply(
-                leader.clusterAddress(),
-                InternalCommand.GROUP.args(
-                        0,
-                        InternalCommand.SET_MAP.words(
-                                ClusterMapCodec.encode(map.with(self).next()))));
+                leader.clusterAddress(), InternalCommand.GROUP.args(0, MetadataMessages.setMap(map.with(self))));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.admin.AdminBackend;
 import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.admin.Administration;
 import dev.balsa.node.admin.ClusterAdminCommands;
@@ -18,7 +19,9 @@ import dev.balsa.node.bootstrap.NodeIdentity;
 import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.bootstrap.VersionFile;
+import dev.balsa.node.change.AdminRouter;
 import dev.balsa.node.changefeed.Feeds;
+import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
@@ -29,6 +32,7 @@ import dev.balsa.node.controller.ControllerLoop;
 import dev.balsa.node.controller.GroupController;
 import dev.balsa.node.controller.LeaderBalancer;
 import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.controller.NodeLinks;
 import dev.balsa.node.controller.NodeStatusClient;
 import dev.balsa.node.controller.PlacementController;
 import dev.balsa.node.controller.TransactionRecovery;
@@ -95,7 +99,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Assembles a node in phases: storage, replicas, routing, services, frontend, ports. Each phase gets the results of the
- * earlier ones as arguments. The one forward reference is {@link #frontend}.
+ * earlier ones as arguments. The forward references are {@link #frontend} and {@link #admin}.
  */
 final class NodeBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -126,6 +130,9 @@ final class NodeBuilder {
     private final Set<Integer> groupsWithLeader = ConcurrentHashMap.newKeySet();
     /** Administration commands inspect the frontend that serves them. No client exists before it is complete. */
     private final CompletableFuture<Frontend> frontend = new CompletableFuture<>();
+
+    /** The node asks itself without a connection, because it may have no cluster port. */
+    private final CompletableFuture<AdminBackend> admin = new CompletableFuture<>();
 
     private record Latency(SlowLog slowLog, LatencyEvents events, SlowRequests requests) {}
 
@@ -238,7 +245,7 @@ final class NodeBuilder {
                 latency.slowLog,
                 latency.requests,
                 latency.events,
-                routing.ask::apply,
+                linksOver(routing.ask),
                 shared,
                 clusterCommands(view, replicas, routing, services, probe));
         node.onClose(administration::close);
@@ -425,8 +432,15 @@ final class NodeBuilder {
                 clusterTls,
                 ask,
                 new MetadataStore(registry.metadataGroup(), cluster),
-                new NodeStatusClient(ask, cluster.scheduler()),
-                new NodeStatusClient((to, query) -> probes.ask(loops.next(), to, query), cluster.scheduler()));
+                new NodeStatusClient(linksOver(ask), cluster.scheduler()),
+                new NodeStatusClient(
+                        (to, query) -> probes.ask(loops.next(), to.clusterAddress(), query), cluster.scheduler()));
+    }
+
+    private NodeLinks linksOver(BiFunction<String, Args, CompletableFuture<byte[]>> ask) {
+        return (to, command) -> to.id().equals(self.id())
+                ? admin.thenCompose(own -> own.ask(loops.next(), command))
+                : ask.apply(to.clusterAddress(), command);
     }
 
     // -- services ---------------------------------------------------------------------------------------------------
@@ -476,7 +490,10 @@ final class NodeBuilder {
 
     private List<AdminRow> clusterCommands(
             NodeView view, Replicas replicas, Routing routing, NodeView.Services services, PeerProbe probe) {
-        ClusterAdminCommands changes = new ClusterAdminCommands(view, routing.metadata, routing.nodes);
+        AdminRouter changes = new AdminRouter(
+                routing.metadata,
+                linksOver(routing.ask),
+                linksOver((address, command) -> routing.routes.command(loops.next(), address, command)));
         List<AdminRow> own = List.of(
                 new AdminRow(InternalCommand.AT, call -> {
                     call.later();
@@ -485,12 +502,16 @@ final class NodeBuilder {
                             call.args().copy(),
                             frontend.resultNow().commands());
                 }),
-                new AdminRow("cluster|failover", changes::failover),
-                new AdminRow("cluster|forget", changes::forget),
                 new AdminRow("cluster|meet", new ClusterMeet(view, registry, routing.ask, node::stopToJoin)::run),
                 HeatCommand.row(registry));
-        List<AdminRow> migrations = new MigrationCommands(view, routing.metadata, routing.nodes).table();
-        return Stream.of(own, services.psync().table(), replicas.feeds.table(), migrations, probe.table())
+        List<AdminRow> migrations = new MigrationCommands(view, routing.metadata, changes).table();
+        return Stream.of(
+                        own,
+                        new ClusterAdminCommands(view, changes).table(),
+                        services.psync().table(),
+                        replicas.feeds.table(),
+                        migrations,
+                        probe.table())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -539,6 +560,7 @@ final class NodeBuilder {
         scripts.serve(made);
         OneServer.install(made, new GroupsShare(registry));
         administration.start(control);
+        admin.complete(administration.backend());
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));
         credentials.usersLoaded(made.users().links());

@@ -146,6 +146,11 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         return upstreams.ask(loop, address, question);
     }
 
+    /** Like {@link #ask}, for a command that may be slow. */
+    CompletableFuture<byte[]> command(EventLoop loop, String address, Args command) {
+        return upstreams.command(loop, address, command, 2);
+    }
+
     /** Sends a controller's command to the leader of a group. */
     void send(int group, Args command, Consumer<Response> then) {
         Backend backend = backend(group);

@@ -6,14 +6,16 @@ import dev.balsa.node.bootstrap.MemberState;
 import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.RecoveryCheck;
 import dev.balsa.node.bootstrap.RecoveryFile;
+import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.NodeStatusClient;
 import dev.balsa.node.health.Check;
 import dev.balsa.node.replica.Replica;
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proxy.twophase.CrossGroupCommand.Step;
 import dev.balsa.raft.GroupStatus;
 import java.io.IOException;
@@ -104,22 +106,20 @@ final class PeerProbe implements Controller {
     }
 
     private void probe(List<ClusterMap.Node> peers) throws IOException, InterruptedException {
-        Map<String, NodeReport> answers = nodes.status(peers);
+        Map<String, NodeStatus> answers = nodes.status(peers);
         for (ClusterMap.Node peer : peers) {
-            NodeReport status = answers.get(peer.id());
+            NodeStatus status = answers.get(peer.id());
             // The address may belong to another cluster by now.
-            if (status != null && status.text("id").equals(peer.id()) && status.has("recovery")) {
+            if (status != null && status.id().equals(peer.id()) && !status.predates(ClusterVersion.V3)) {
                 meet(peer, MemberState.of(status));
             }
         }
     }
 
     private void probeRemoved(List<ClusterMap.Node> peers) throws IOException, InterruptedException {
-        for (Map.Entry<String, NodeReport> answer : nodes.status(peers).entrySet()) {
-            NodeReport status = answer.getValue();
-            if (status.has("nodes")) {
-                removed.answered(answer.getKey(), status);
-            }
+        for (Map.Entry<String, NodeStatus> answer : nodes.status(peers).entrySet()) {
+            NodeStatus status = answer.getValue();
+            removed.answered(answer.getKey(), status);
             if (RemovedPeers.hasRemoved(status, identity.nodeId())
                     && own().upon(MemberState.of(status)) == MemberState.Action.FENCE) {
                 fence(Recovery.of(status));
@@ -185,9 +185,8 @@ final class PeerProbe implements Controller {
             Recovery recovery = Recovery.parse(text);
             if (!recovery.equals(identity.recovery())) {
                 ClusterMap map = identity.map();
-                Map<String, NodeReport> statuses = new HashMap<>(nodes.status(map.nodes()));
-                statuses.entrySet()
-                        .removeIf(status -> !status.getValue().text("id").equals(status.getKey()));
+                Map<String, NodeStatus> statuses = new HashMap<>(nodes.status(map.nodes()));
+                statuses.entrySet().removeIf(status -> !status.getValue().id().equals(status.getKey()));
                 RecoveryCheck.requireCurrent(recovery, map, statuses);
             }
             request(recovery);

@@ -1,11 +1,16 @@
 package dev.balsa.node;
 
+import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.LeaderUpdates;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.internal.PlainValues;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.HashMap;
@@ -115,17 +120,18 @@ final class RemoteGroups {
                             : CompletableFuture.completedFuture(answer))
                     .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
                     .whenComplete((_, _) -> unanswered.remove(id))
-                    .thenAccept(answer -> onStatus(node, NodeReport.of(answer)));
+                    .thenAccept(answer -> onStatus(
+                            node, RecordCodec.decode(LeaderUpdates.class, PlainValues.of(RespReply.parse(answer)))));
         }
     }
 
-    private void onStatus(ClusterMap.Node node, NodeReport news) {
-        leaders.owners().learn(news.text("moved"));
-        for (NodeReport group : news.list("groups")) {
-            int id = (int) group.number("id");
-            if (group.text("role").equals("leader") && (isRemote(id) || isSuccessor(id, node, group.number("term")))) {
+    private void onStatus(ClusterMap.Node node, LeaderUpdates news) {
+        leaders.owners().learn(news.moved());
+        for (LeaderUpdates.Role group : news.groups()) {
+            int id = group.id();
+            if (group.isLeader() && (isRemote(id) || isSuccessor(id, node, group.term()))) {
                 // A deposed leader that has not noticed yet has a lower term than its successor.
-                leaders.onLeader(id, group.number("term"), node.raftAddress());
+                leaders.onLeader(id, group.term(), node.raftAddress());
             }
         }
     }
@@ -169,44 +175,40 @@ final class RemoteGroups {
      * @throws IOException if the group's leader does not respond
      */
     synchronized boolean counts(int group) throws IOException, InterruptedException {
-        NodeReport now = leaderStatus(group);
+        ReplicaStatus now = leaderStatus(group);
         ClusterMap.Node own = leaders.map().node(self);
-        List<String> members =
-                now == null ? List.of() : List.of(now.text("members").split(",", -1));
+        List<String> members = now == null ? List.of() : now.members();
         if (now == null
                 || own == null
-                || members.size() < 2 && members.getFirst().isEmpty()
+                || members.isEmpty()
                 || members.contains(self)
                 || members.contains(own.raftAddress())) {
             without.remove(group);
             return true;
         }
         Said said = without.get(group);
-        long term = now.number("term");
+        long term = now.term();
         if (said == null || said.term != term) {
             // The log index in this report may be older than its member list.
             without.put(group, new Said(term, NOT_YET));
         } else if (said.lastIndex == NOT_YET) {
-            without.put(group, new Said(term, now.number("last-index")));
+            without.put(group, new Said(term, now.lastIndex()));
         } else {
-            return now.number("committed-index") < said.lastIndex;
+            return now.committedIndex() < said.lastIndex;
         }
         return true;
     }
 
     /** Returns the leader's report on a group, or null if no node claims to lead it. */
-    private @Nullable NodeReport leaderStatus(int group) throws IOException, InterruptedException {
+    private @Nullable ReplicaStatus leaderStatus(int group) throws IOException, InterruptedException {
         ClusterMap.Node leader = leaders.leader(group);
         if (leader == null || leader.id().equals(self)) {
             return null;
         }
-        return NodeReport.of(ThreadScheduler.VIRTUAL.await(
+        return NodeStatus.read(ThreadScheduler.VIRTUAL.await(
                         ask.apply(leader.clusterAddress(), STATUS), TimeUnit.SECONDS.toMillis(ANSWER_SECONDS)))
-                .groups()
-                .stream()
-                .filter(status ->
-                        status.number("id") == group && status.text("role").equals("leader"))
-                .findFirst()
+                .replica(group)
+                .filter(ReplicaStatus::isLeader)
                 .orElse(null);
     }
 }

@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,18 +37,18 @@ final class RemovedPeers {
     }
 
     /** Records the status of a removed node. */
-    synchronized void answered(String id, NodeReport status) {
-        if (!lists(status, "nodes", id)) {
+    synchronized void answered(String id, NodeStatus status) {
+        if (!lists(status.nodes(), id)) {
             informed.add(id);
         }
     }
 
     /** Returns whether a peer has removed this node in turn. Otherwise it may belong to another cluster by now. */
-    static boolean hasRemoved(NodeReport peer, String self) {
-        return lists(peer, "removed-nodes", self);
+    static boolean hasRemoved(NodeStatus peer, String self) {
+        return lists(peer.removedNodes(), self);
     }
 
-    private static boolean lists(NodeReport status, String field, String id) {
-        return status.list(field).stream().anyMatch(node -> node.text("id").equals(id));
+    private static boolean lists(List<NodeStatus.Member> nodes, String id) {
+        return nodes.stream().anyMatch(node -> node.id().equals(id));
     }
 }

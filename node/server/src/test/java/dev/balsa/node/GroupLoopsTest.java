@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.StatusQuery;
+import dev.balsa.node.status.ClusterReport;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.nio.file.Path;
@@ -23,10 +24,10 @@ class GroupLoopsTest {
         try (RawClient client = RawClient.connect(node.port())) {
             await().until(() -> client.call("DBSIZE").equals(":0"));
 
-            ClusterReport report = ClusterReport.ask("127.0.0.1:" + node.port(), new ConnectOptions("", "", null));
+            ClusterReport report = StatusQuery.ask("127.0.0.1:" + node.port(), new ConnectOptions("", "", null));
             assertThat(report.leads().stream()
                             .map(lead -> Objects.requireNonNull(lead.report()))
-                            .collect(Collectors.groupingBy(group -> group.text("loop"), Collectors.counting()))
+                            .collect(Collectors.groupingBy(group -> group.loop(), Collectors.counting()))
                             .values())
                     .containsExactly(2L, 2L);
         } finally {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.node.bootstrap.Joining;
 import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cli.LocalNode;
-import dev.balsa.node.cli.remote.Joining;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.files.ReleasedDirectory;
 import dev.balsa.proto.log.ClusterVersion;

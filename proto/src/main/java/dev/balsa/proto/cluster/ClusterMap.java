@@ -88,6 +88,10 @@ public final class ClusterMap {
         return groups;
     }
 
+    public List<Integer> groupIds() {
+        return groups.stream().map(Group::id).toList();
+    }
+
     /**
      * The highest node number that has never meant another node. A node's number is its position, starting at 1, so a
      * removal shifts all later numbers. A map that an older release has written has no stable numbers.

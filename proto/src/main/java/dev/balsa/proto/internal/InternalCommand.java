@@ -68,6 +68,7 @@ public enum InternalCommand {
     SESSION("SENDER"),
 
     // Cluster metadata.
+    CHANGE,
     SET_MAP("SETMAP"),
     SET_SPEC("SETGROUPS"),
     USERS,

@@ -134,4 +134,11 @@ public final class Slots {
     public static int ofCursor(long cursor) {
         return (int) (cursor >>> CURSOR_SHIFT) & (COUNT - 1);
     }
+
+    /** Returns a new set with those of the slots that are not among the others. */
+    public static BitSet without(BitSet slots, BitSet others) {
+        BitSet rest = (BitSet) slots.clone();
+        rest.andNot(others);
+        return rest;
+    }
 }

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class InternalMessagesTest {
     private static final byte[] KEY = {'k'};
     private static final Set<InternalCommand> ADDED_LATER = Set.of(
+            InternalCommand.CHANGE,
             InternalCommand.CONFIG,
             InternalCommand.PEER,
             InternalCommand.SET_CONFIG,

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param logBytes the size of the retained log on disk
  * @param followers on the leader, the progress of each other member; otherwise empty
  * @param problem a message that explains why the replica rejects entries or is closed; null if it is healthy
+ * @param download the snapshot that the replica is receiving; null if there is none
  */
 public record GroupStatus(
         String role,
@@ -26,7 +27,8 @@ public record GroupStatus(
         long snapshotIndex,
         long logBytes,
         List<Follower> followers,
-        @Nullable String problem) {
+        @Nullable String problem,
+        @Nullable Download download) {
 
     /** The start of a {@code problem} that passes by itself. */
     public static final String RECEIVING_SNAPSHOT = "receiving a snapshot";
@@ -37,6 +39,13 @@ public record GroupStatus(
 
         public boolean isUpToDate() {
             return alive && lag <= LAG_MAX;
+        }
+    }
+
+    /** The progress of a snapshot transfer from the leader. The total is 0 until it is known. */
+    public record Download(long receivedBytes, long totalBytes) {
+        public String describe() {
+            return RECEIVING_SNAPSHOT + ", " + (receivedBytes >> 20) + " of " + (totalBytes >> 20) + " MiB";
         }
     }
 }

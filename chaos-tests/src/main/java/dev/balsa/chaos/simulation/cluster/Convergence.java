@@ -6,12 +6,13 @@ import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.node.state.metadata.SharedMap;
+import dev.balsa.node.status.ReplicaDigest;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -181,20 +182,19 @@ final class Convergence {
      * @throws Violation if two replicas at the same index have different data
      */
     static String laggingReplica(Cluster cluster) {
-        Map<Long, NodeReport> first = new HashMap<>();
+        Map<Integer, ReplicaDigest> first = new HashMap<>();
         for (Server node : cluster.nodes().stream()
                 .filter(node -> !cluster.replicas(node).isEmpty())
                 .toList()) {
             try (RespClient client = new RespClient(node.machine().host(), Server.CLUSTER_PORT, 1_000)) {
                 for (RespReply item : ((RespReply.Array) client.ask("BALSA", "DIGEST")).items()) {
-                    NodeReport own = NodeReport.of(item);
-                    NodeReport other = first.computeIfAbsent(own.number("group"), _ -> own);
-                    if (own.number("index") != other.number("index")) {
-                        return "the replicas of group " + own.number("group") + " are at different indexes";
+                    ReplicaDigest own = RecordCodec.read(ReplicaDigest.class, item);
+                    ReplicaDigest other = first.computeIfAbsent(own.group(), _ -> own);
+                    if (own.index() != other.index()) {
+                        return "the replicas of group " + own.group() + " are at different indexes";
                     }
-                    if (!own.text("digest").equals(other.text("digest"))) {
-                        throw new Violation("the replicas of group " + own.number("group") + " differ at index "
-                                + own.number("index"));
+                    if (!own.digest().equals(other.digest())) {
+                        throw new Violation("the replicas of group " + own.group() + " differ at index " + own.index());
                     }
                 }
             } catch (IOException | UserError e) {

@@ -2,11 +2,15 @@ package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.node.change.Change;
+import dev.balsa.node.state.metadata.PlacementPolicy.Balance;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** What can happen to a cluster: failures, and the commands of an operator. */
@@ -45,34 +49,31 @@ enum Fault {
             t.any(List.of("quorum", "leader-lease", "replica-lease")))),
     MOVE_SLOTS(t -> {
         int first = t.random.nextInt(Slots.COUNT / 2);
-        t.operate(
-                "move",
-                first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT),
-                "--to",
-                t.random.nextInt(2));
+        t.operate(new Change.MoveSlots(
+                Slots.parse(first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT)),
+                t.random.nextInt(2)));
     }),
-    RESHARD(t -> t.operate("groups", t.random.nextInt(1, 5), "--force")),
-    CANCEL(t -> t.operate("cancel")),
+    RESHARD(t -> t.operate(new Change.SetGroups(t.random.nextInt(1, 5), true))),
+    CANCEL(t -> t.operate(new Change.Cancel())),
     JOIN(t -> {
         Server _ = t.announced(t.cluster.join());
         t.awaitControllers();
     }),
-    REMOVE(t -> t.operate("remove", t.anyHost())),
+    REMOVE(t -> t.operate(new Change.RemoveNode(t.anyHost(), false))),
     REPLACE(t -> {
         String old = t.anyHost();
         Server successor = t.announced(t.cluster.join());
         t.awaitControllers();
-        t.operate("replace", old, successor.machine().host());
+        t.operate(new Change.ReplaceNode(old, successor.machine().host()));
     }),
     REPLICAS(t -> t.operate(
             t.random.nextInt(4) > 0
-                    ? List.of("replicas", t.any(List.of(1, 1, 3, "all"))).toArray()
-                    : List.of("replicas", t.any(List.of(1, 3)), "--full-replica", t.anyHost())
-                            .toArray())),
-    DRAIN(t -> t.operate("drain", t.anyHost(), "--undo=" + (t.random.nextInt(3) == 0))),
-    LEAD(t -> t.operate("lead", t.random.nextInt(2), t.anyHost())),
-    BALANCE(t -> t.operate("balance", t.any(List.of("now", "now", "on", "off")))),
-    FINALIZE_UPGRADE(t -> t.operate("finalize-upgrade")),
+                    ? new Change.SetReplicas(t.any(List.of(1, 1, 3, 0)), Optional.empty())
+                    : new Change.SetReplicas(t.any(List.of(1, 3)), Optional.of(t.anyHost())))),
+    DRAIN(t -> t.operate(new Change.Drain(t.anyHost(), t.random.nextInt(3) != 0))),
+    LEAD(t -> t.operate(new Change.PreferLeader(List.of(t.random.nextInt(2)), t.anyHost()))),
+    BALANCE(t -> t.operate(new Change.SetBalance(t.any(List.of(Balance.NOW, Balance.NOW, Balance.ON, Balance.OFF))))),
+    FINALIZE_UPGRADE(t -> t.operate(new Change.FinalizeUpgrade(ClusterVersion.NEWEST.number()))),
     LOSE_REPLIES(Fault::loseReplies);
 
     /** The faults that a process or the network can have. */
@@ -129,7 +130,7 @@ enum Fault {
         Server joined = target.random.nextInt(4) == 0 ? target.announced(target.cluster.join()) : null;
         if (joined != null) {
             target.awaitControllers();
-            target.operate("lead", 0, joined.machine().host());
+            target.operate(new Change.PreferLeader(List.of(0), joined.machine().host()));
         }
         // A node whose configuration lists only itself would bootstrap a new cluster.
         if (victim.isNode()

@@ -1,20 +1,21 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.check.Answers;
 import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
-import dev.balsa.node.cli.cluster.ClusterCommand;
+import dev.balsa.node.change.Change;
+import dev.balsa.node.client.AdminClient;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.StatusQuery;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.RecordCodec;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 
 /** The cluster as one injection of a fault sees it: the victims that it can choose, and its duration. */
 final class Target {
@@ -131,29 +131,23 @@ final class Target {
         }
     }
 
-    /** Runs {@code balsa cluster}, which may refuse or fail, and lets the clients run while it takes effect. */
-    void operate(Object... arguments) throws InterruptedException {
-        List<String> words =
-                new ArrayList<>(Arrays.stream(arguments).map(String::valueOf).toList());
-        String line = announced(String.join(" ", words));
-        words.addAll(List.of("--addr", anyHost() + ":" + Server.CLUSTER_PORT));
-        StringWriter output = new StringWriter();
-        PrintWriter out = new PrintWriter(output);
-        int _ = new CommandLine(new ClusterCommand())
-                .setOut(out)
-                .setErr(out)
-                .setParameterExceptionHandler((failure, _) -> {
-                    throw new AssertionError("balsa cluster " + line + " is invalid", failure);
-                })
-                .setExecutionExceptionHandler((failure, _, _) -> {
-                    if (!(failure instanceof UserError || failure instanceof IOException)) {
-                        throw new AssertionError("balsa cluster " + line + " has crashed", failure);
-                    }
-                    out.println(failure.getMessage());
-                    return 1;
-                })
-                .execute(words.toArray(String[]::new));
-        cluster.log().say(line + ": " + output.toString().strip());
+    /** Calls the administration service, which may refuse, and lets the clients run while the change takes effect. */
+    void operate(Change change) throws InterruptedException {
+        String request = announced(RecordCodec.fields(change).toString());
+        String address = anyHost() + ":" + Server.CLUSTER_PORT;
+        ConnectOptions options = new ConnectOptions("", "", null);
+        try {
+            cluster.log()
+                    .say(request + ": "
+                            + new AdminClient(() -> StatusQuery.ask(address, options), options)
+                                    .submit(change, false)
+                                    .lines());
+        } catch (UserError refusal) {
+            if (Answers.isInternal(String.valueOf(refusal.getMessage()))) {
+                throw new Violation(request + " has crashed: " + refusal.getMessage());
+            }
+            cluster.log().say(request + ": " + refusal.getMessage());
+        }
         awaitControllers();
     }
 }

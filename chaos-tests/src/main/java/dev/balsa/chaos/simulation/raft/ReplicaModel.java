@@ -559,6 +559,7 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
                 log.snapshot().index(),
                 0,
                 leader != null && leads ? leader.progress() : List.of(),
+                null,
                 null);
     }
 

@@ -11,12 +11,8 @@ import org.jspecify.annotations.Nullable;
  * {@code gauge} or {@code counter} then adds the Prometheus name. Immutable.
  *
  * @param section the section title; empty for a field within a line, see {@link #each}
- * @param status the field name in BALSA STATUS; empty if there is none
  */
-public record InfoName<S>(String section, String field, String status) {
-    public InfoName(String section, String field) {
-        this(section, field, "");
-    }
+public record InfoName<S>(String section, String field) {
 
     static <S> InfoName<S> none() {
         return new InfoName<>("", "");

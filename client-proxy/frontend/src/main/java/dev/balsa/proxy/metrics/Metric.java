@@ -96,7 +96,7 @@ public final class Metric<S> {
     /** Adapts this metric to another type of source. */
     public <R> Metric<R> from(Function<R, S> source) {
         return new Metric<>(
-                new InfoName<>(name.section(), name.field(), name.status()),
+                new InfoName<>(name.section(), name.field()),
                 other -> value.apply(source.apply(other)),
                 (other, text) -> info.accept(source.apply(other), text),
                 families,

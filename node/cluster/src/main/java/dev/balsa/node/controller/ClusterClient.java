@@ -3,11 +3,10 @@ package dev.balsa.node.controller;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SlotMessages;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Response;
 import java.io.IOException;
 import java.util.BitSet;
@@ -32,9 +31,18 @@ public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler 
 
     /** Sends a command. The future fails after an error reply, a refusal, or an unknown outcome. */
     public CompletableFuture<RespReply> send(int group, List<byte[]> words) {
+        return send(group, words, false);
+    }
+
+    /** Like {@link #send}, but an error reply completes the future normally. */
+    public CompletableFuture<RespReply> exchange(int group, List<byte[]> words) {
+        return send(group, words, true);
+    }
+
+    private CompletableFuture<RespReply> send(int group, List<byte[]> words, boolean acceptsError) {
         CompletableFuture<RespReply> answer = new CompletableFuture<>();
         transport.send(group, RequestBytes.request(words), response -> {
-            boolean _ = response instanceof Response.Reply(byte[] reply) && reply[0] != '-'
+            boolean _ = response instanceof Response.Reply(byte[] reply) && (acceptsError || reply[0] != '-')
                     ? answer.complete(RespReply.parse(reply))
                     : answer.completeExceptionally(new IOException(response.failure()));
         });
@@ -58,7 +66,7 @@ public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler 
     public Map<ClusterMap.Group, SlotReport> slotReports(ClusterMap map) throws IOException, InterruptedException {
         Map<ClusterMap.Group, SlotReport> all = new LinkedHashMap<>();
         for (ClusterMap.Group group : map.groups()) {
-            all.put(group, SlotReport.of(group, call(group.id(), InternalCommand.SLOTS.words("SHOW"))));
+            all.put(group, SlotReport.of(group, call(group.id(), SlotMessages.show())));
         }
         return all;
     }
@@ -66,8 +74,6 @@ public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler 
     /** Requests the migration of those of the slots that the source owns. */
     public void requestMigration(ClusterMap.Group source, int target, BitSet slots)
             throws IOException, InterruptedException {
-        call(
-                source.id(),
-                InternalCommand.SLOTS.words("ORDER", Slots.text(source.slotSet()), target, Slots.text(slots)));
+        call(source.id(), SlotMessages.request(source.slotSet(), target, slots));
     }
 }

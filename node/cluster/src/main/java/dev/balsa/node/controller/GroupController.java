@@ -8,7 +8,7 @@ import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SlotMessages;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public final class GroupController implements Controller {
                 .toList();
         if (staying.size() < spec.desired()) {
             change(spec.bootstrap(
-                    ids(map),
+                    map.groupIds(),
                     Placement.initialMembers(
                             map,
                             spec.desired() - staying.size(),
@@ -87,24 +87,20 @@ public final class GroupController implements Controller {
                             Placement.zones(map, nodes.zones(map)))));
         } else if (spread(all, staying, map) && end(staying, map)) {
             LOG.info("resharding to {} groups is complete", spec.desired());
-            change(spec.withGroupCount(0, ids(map)));
+            change(spec.withGroupCount(0, map.groupIds()));
         }
     }
 
     /** Returns the policy without its entries for removed nodes and groups, and without completed requests. */
     private PlacementPolicy prunedPolicy(ClusterSpec spec, ClusterMap map) {
         PlacementPolicy policy = spec.policy()
-                .about(map.nodes().stream().map(ClusterMap.Node::id).toList(), ids(map));
+                .about(map.nodes().stream().map(ClusterMap.Node::id).toList(), map.groupIds());
         boolean spread = policy.balance() == PlacementPolicy.Balance.NOW
                 && map.groups().stream().allMatch(group -> {
                     ClusterMap.Node leader = cluster.leaders().leader(group.id());
                     return leader != null && leader.id().equals(PreferredLeaders.of(map, group, policy));
                 });
         return spread ? policy.with(PlacementPolicy.Balance.ON) : policy;
-    }
-
-    private static List<Integer> ids(ClusterMap map) {
-        return map.groups().stream().map(ClusterMap.Group::id).toList();
     }
 
     private void change(ClusterSpec next) throws IOException, InterruptedException {
@@ -156,7 +152,7 @@ public final class GroupController implements Controller {
             held.put(group.getKey().id(), group.getValue().held());
             if (!staying.containsAll(group.getValue().requests().keySet())) {
                 // An operator has requested a migration into a group that is being removed.
-                cluster.call(group.getKey().id(), InternalCommand.SLOTS.words("CANCEL"));
+                cluster.call(group.getKey().id(), SlotMessages.cancel());
             }
         }
         // The groups were asked one after the other: slots may have moved meanwhile.
@@ -178,10 +174,9 @@ public final class GroupController implements Controller {
         if (map.groups().size() == staying.size()) {
             return true;
         }
-        for (int group : ids(map)) {
+        for (int group : map.groupIds()) {
             // An ended group accepts no slots; otherwise some could arrive while it is being removed.
-            if (!staying.contains(group)
-                    && ClusterClient.number(cluster.call(group, InternalCommand.SLOTS.words("END", ""))) != 1) {
+            if (!staying.contains(group) && ClusterClient.number(cluster.call(group, SlotMessages.end())) != 1) {
                 return false;
             }
         }
@@ -190,7 +185,7 @@ public final class GroupController implements Controller {
         if (metadata.compareAndSetMap(map.withGroups(rows))) {
             LOG.info(
                     "groups {} were removed",
-                    ids(map).stream().filter(id -> !staying.contains(id)).toList());
+                    map.groupIds().stream().filter(id -> !staying.contains(id)).toList());
         }
         return false;
     }

@@ -1,13 +1,11 @@
 package dev.balsa.node.controller;
 
+import dev.balsa.node.cluster.MetadataMessages;
 import dev.balsa.node.replica.Replica;
-import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
-import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +31,7 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
 
     /** Reads the state linearizably. */
     public ClusterMetadata read() throws IOException, InterruptedException {
-        return cluster.await(replica.newest(ReplicaState::cluster));
+        return cluster.await(replica.newestMetadata());
     }
 
     /** Like {@link #read}, but retries while the group elects a leader or adds this node. */
@@ -60,17 +58,16 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
 
     /** Stores a changed map unless the map with its epoch has been replaced. */
     public boolean compareAndSetMap(ClusterMap changed) throws IOException, InterruptedException {
-        return write(InternalCommand.SET_MAP.words(ClusterMapCodec.encode(changed.next())));
+        return write(MetadataMessages.setMap(changed));
     }
 
     /** Stores a spec if its version is the next one. */
     public boolean compareAndSet(ClusterSpec next) throws IOException, InterruptedException {
-        return write(InternalCommand.SET_SPEC.words(next.toBytes()));
+        return write(MetadataMessages.setSpec(next));
     }
 
     private boolean write(List<byte[]> message) throws IOException, InterruptedException {
-        return cluster.call(replica.id(), message) instanceof RespReply.Array(List<RespReply> items)
-                && ClusterClient.number(items.getFirst()) == 1;
+        return MetadataMessages.Result.of(cluster.call(replica.id(), message)).stored();
     }
 
     /** Calls the watcher on the group's loop with each part of the state whose version is higher than any before. */

@@ -1,16 +1,17 @@
 package dev.balsa.node.controller;
 
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +20,12 @@ public final class NodeStatusClient {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStatusClient.class);
     private static final int TIMEOUT_MILLIS = 2_000;
 
-    private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
+    private final NodeLinks links;
     private final Scheduler scheduler;
     private final Map<String, String> zones = new ConcurrentHashMap<>();
 
-    /** @param ask sends a command to a cluster address */
-    public NodeStatusClient(BiFunction<String, Args, CompletableFuture<byte[]>> ask, Scheduler scheduler) {
-        this.ask = ask;
+    public NodeStatusClient(NodeLinks links, Scheduler scheduler) {
+        this.links = links;
         this.scheduler = scheduler;
     }
 
@@ -38,18 +38,18 @@ public final class NodeStatusClient {
     }
 
     /** Returns the status of the nodes that answer, by id. */
-    public Map<String, NodeReport> status(List<ClusterMap.Node> nodes) throws InterruptedException {
+    public Map<String, NodeStatus> status(List<ClusterMap.Node> nodes) throws InterruptedException {
         Map<String, CompletableFuture<byte[]>> asked = new HashMap<>();
-        nodes.forEach(node -> asked.put(node.id(), ask.apply(node.clusterAddress(), InternalCommand.STATUS.args())));
+        nodes.forEach(node -> asked.put(node.id(), links.ask(node, InternalCommand.STATUS.args())));
         long began = scheduler.nanos();
-        Map<String, NodeReport> answers = new HashMap<>();
+        Map<String, NodeStatus> answers = new HashMap<>();
         for (Map.Entry<String, CompletableFuture<byte[]>> each : asked.entrySet()) {
             try {
                 long left = Math.max(0, TIMEOUT_MILLIS - (scheduler.nanos() - began) / 1_000_000);
-                NodeReport status = NodeReport.of(scheduler.await(each.getValue(), left));
+                NodeStatus status = NodeStatus.read(scheduler.await(each.getValue(), left));
                 answers.put(each.getKey(), status);
-                if (status.has("zone")) {
-                    zones.put(each.getKey(), status.text("zone"));
+                if (!status.predates(ClusterVersion.V2)) {
+                    zones.put(each.getKey(), status.zone());
                 }
             } catch (IOException e) {
                 LOG.debug("status request to {} failed", each.getKey(), e);
@@ -58,8 +58,8 @@ public final class NodeStatusClient {
         return answers;
     }
 
-    /** Sends a query whose reply is a map. */
-    public NodeReport ask(ClusterMap.Node node, Args query) throws IOException, InterruptedException {
-        return NodeReport.of(scheduler.await(ask.apply(node.clusterAddress(), query), TIMEOUT_MILLIS));
+    /** Returns the reply, even if it is an error. */
+    public RespReply ask(ClusterMap.Node node, Args query) throws IOException, InterruptedException {
+        return RespReply.parse(scheduler.await(links.ask(node, query), TIMEOUT_MILLIS));
     }
 }

@@ -3,6 +3,7 @@ package dev.balsa.node.controller;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.PlacementPolicy;
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftGroup;
@@ -92,15 +93,19 @@ public final class PlacementController implements Controller {
         }
     }
 
-    private boolean fits(ClusterMap map, List<ClusterMap.Group> placed) throws InterruptedException {
+    /** Returns the first node that lacks the memory for its new replicas, or an empty string. */
+    public static String lacksMemory(ClusterMap map, List<ClusterMap.Group> placed, Map<String, NodeStatus> statuses) {
         Map<Integer, Long> bytes = new HashMap<>();
-        Map<String, Long> room = new HashMap<>();
-        nodes.status(map.nodes()).forEach((node, status) -> {
-            room.put(node, status.number("room-bytes"));
-            status.list("groups")
-                    .forEach(group -> bytes.merge((int) group.number("id"), group.number("used-bytes"), Math::max));
+        Map<String, Long> free = new HashMap<>();
+        statuses.forEach((node, status) -> {
+            free.put(node, status.freeBytes());
+            status.groups().forEach(group -> bytes.merge(group.id(), group.usedBytes(), Math::max));
         });
-        String full = Placement.full(map.groups(), placed, bytes, room);
+        return Placement.full(map.groups(), placed, bytes, free);
+    }
+
+    private boolean fits(ClusterMap map, List<ClusterMap.Group> placed) throws InterruptedException {
+        String full = lacksMemory(map, placed, nodes.status(map.nodes()));
         if (!full.equals(reportedFull) && !full.isEmpty()) {
             LOG.warn(
                     "replica placement unchanged: {} has too little free memory for its new replicas. Give it more"

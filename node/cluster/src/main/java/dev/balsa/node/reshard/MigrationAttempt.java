@@ -9,6 +9,7 @@ import dev.balsa.node.state.SlotStates.Outcome;
 import dev.balsa.node.state.SlotStates.Outgoing;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SlotMessages;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class MigrationAttempt {
         } finally {
             if (fenced == null) {
                 forget();
-                var _ = source.ask(next.target(), InternalCommand.SLOTS.words("REFUSE", id, attempt));
+                var _ = source.ask(next.target(), SlotMessages.refuse(id, attempt));
             }
         }
     }
@@ -227,8 +228,7 @@ final class MigrationAttempt {
 
     private Outgoing fence() throws IOException, InterruptedException {
         fencedNanos = source.nanos();
-        long done = ClusterClient.number(
-                ask(id, InternalCommand.SLOTS.words("FENCE", attempt, next.target(), Slots.text(next.slots()))));
+        long done = ClusterClient.number(ask(id, SlotMessages.fence(attempt, next.target(), next.slots())));
         Optional<Outgoing> departure =
                 between(now -> Optional.ofNullable(now.slots().outgoing()));
         if (done != 1 || departure.isEmpty() || departure.get().attempt() != attempt) {

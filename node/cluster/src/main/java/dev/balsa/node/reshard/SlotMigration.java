@@ -4,7 +4,7 @@ import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates.Outcome;
 import dev.balsa.node.state.SlotStates.Outgoing;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SlotMessages;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -109,8 +109,7 @@ public final class SlotMigration {
     /** Returns the time of a group's last handover from this one, or -1 if that group does not record handovers. */
     private long handoverMillis(int group) throws IOException, InterruptedException {
         try {
-            return ClusterClient.number(
-                    source.await(source.ask(group, InternalCommand.SLOTS.words("HANDOVER", source.id()))));
+            return ClusterClient.number(source.await(source.ask(group, SlotMessages.handoverTime(source.id()))));
         } catch (IOException e) {
             // An older release does not know the query.
             if (String.valueOf(e.getMessage()).contains("ERR syntax error")) {
@@ -155,8 +154,7 @@ public final class SlotMigration {
         while (outcome == null) {
             try {
                 outcome = SlotMigration.outcome(source.await(
-                        source.ask(
-                                fenced.target(), InternalCommand.SLOTS.words("REFUSE", source.id(), fenced.attempt())),
+                        source.ask(fenced.target(), SlotMessages.refuse(source.id(), fenced.attempt())),
                         ANSWER_MILLIS));
             } catch (IOException e) {
                 if (!source.leadership().isLeader()) {
@@ -169,8 +167,7 @@ public final class SlotMigration {
             source.moved(fenced);
         }
         source.await(source.ask(
-                source.id(),
-                outcome == Outcome.OWNED ? given(fenced) : InternalCommand.SLOTS.words("KEPT", fenced.attempt())));
+                source.id(), outcome == Outcome.OWNED ? given(fenced) : SlotMessages.kept(fenced.attempt())));
     }
 
     /** The change feed needs the handover time, which determines the expirations that the source reports. */
@@ -178,8 +175,8 @@ public final class SlotMigration {
         boolean timed =
                 source.policy().hasFeed() && source.await(source.between(now -> now.supports(Feature.TIMED_HANDOVER)));
         return timed
-                ? InternalCommand.SLOTS.words("GIVEN", fenced.attempt(), handoverMillis(fenced.target()))
-                : InternalCommand.SLOTS.words("GIVEN", fenced.attempt());
+                ? SlotMessages.given(fenced.attempt(), handoverMillis(fenced.target()))
+                : SlotMessages.given(fenced.attempt());
     }
 
     static Outcome outcome(RespReply reply) throws IOException {

@@ -8,7 +8,7 @@ import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SlotMessages;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -136,7 +136,7 @@ public final class SlotMigrationController implements Controller {
         watch.progress = seen.progress;
         if (watch.roundsWithoutProgress > ROUNDS_WITHOUT_PROGRESS) {
             for (Map.Entry<Integer, Long> arrival : seen.arriving.entrySet()) {
-                cluster.call(group.id(), InternalCommand.SLOTS.words("REFUSE", arrival.getKey(), arrival.getValue()));
+                cluster.call(group.id(), SlotMessages.refuse(arrival.getKey(), arrival.getValue()));
             }
         }
     }

@@ -231,6 +231,7 @@ class LeaderBalancerTest {
                     List.of(
                             new GroupStatus.Follower(preferred, 1_000 - lag, lag, alive),
                             new GroupStatus.Follower("other:1", otherMatch, 1_000 - otherMatch, true)),
+                    null,
                     null);
         }
 

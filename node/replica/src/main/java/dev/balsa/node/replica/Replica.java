@@ -274,10 +274,15 @@ public final class Replica implements AutoCloseable {
         if (waitsForSnapshot && !waited) {
             LOG.warn("group {}: writes wait for a snapshot that retains too much memory", slots.name());
         }
+        publishMetadata();
+    }
+
+    private ClusterMetadata publishMetadata() {
         if (!cluster.equals(state().cluster())) {
             cluster = state().cluster();
             metadataWatchers.forEach(watcher -> watcher.accept(cluster));
         }
+        return cluster;
     }
 
     /** Calls the watcher on the group's loop: immediately, and at most 100 ms after each change. */
@@ -287,6 +292,11 @@ public final class Replica implements AutoCloseable {
             metadataWatchers.add(watcher);
             watcher.accept(cluster);
         });
+    }
+
+    /** Reads the cluster metadata linearizably. Afterwards, {@link #cluster} and the watchers are at least as new. */
+    public CompletableFuture<ClusterMetadata> newestMetadata() {
+        return newest(_ -> publishMetadata());
     }
 
     /** Returns the cluster metadata, which only the metadata group has. The value may be 100 ms old. */

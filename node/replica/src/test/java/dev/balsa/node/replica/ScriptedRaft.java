@@ -71,7 +71,7 @@ final class ScriptedRaft implements RaftGroup {
 
     @Override
     public GroupStatus status() {
-        return new GroupStatus("leader", 1, null, 0, 0, 0, 0, 0, 0, List.of(), null);
+        return new GroupStatus("leader", 1, null, 0, 0, 0, 0, 0, 0, List.of(), null, null);
     }
 
     @Override

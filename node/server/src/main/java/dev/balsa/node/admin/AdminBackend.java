@@ -6,14 +6,19 @@ import dev.balsa.node.metrics.CommandStats;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Response;
+import io.netty.channel.EventLoop;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +55,16 @@ public final class AdminBackend implements Backend {
     /** Returns the names of all commands and subcommands served. */
     public Set<String> names() {
         return Set.copyOf(rows.keySet());
+    }
+
+    /** Runs a command of the node itself, from any thread. The reply may be an error. */
+    public CompletableFuture<byte[]> ask(EventLoop loop, Args command) {
+        CommandSpec spec = Objects.requireNonNull(Commands.TABLE.find(command)).spec();
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        loop.execute(() -> submit(
+                new InternalRequest(spec, loop, response -> reply.complete(((Response.Reply) response).bytes())),
+                command));
+        return reply;
     }
 
     /** WAIT and WAITAOF poll for the unblock flag themselves. */

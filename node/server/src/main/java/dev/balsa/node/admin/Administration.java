@@ -3,6 +3,7 @@ package dev.balsa.node.admin;
 import dev.balsa.node.cluster.ClusterCommands;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.server.CommandCommands;
+import dev.balsa.node.controller.NodeLinks;
 import dev.balsa.node.health.HealthQuery;
 import dev.balsa.node.metrics.CommandStats;
 import dev.balsa.node.metrics.LatencyEvents;
@@ -35,8 +36,7 @@ public final class Administration implements AutoCloseable {
     /**
      * @param slow observes the commands that the groups execute
      * @param events the latency events of the process
-     * @param members queried to find out how far this node lags
-     * @param more the handlers that other components provide
+     *  @param more the handlers that other components provide
      */
     public Administration(
             NodeState node,
@@ -44,23 +44,25 @@ public final class Administration implements AutoCloseable {
             SlowLog slowLog,
             SlowRequests slow,
             LatencyEvents events,
-            Readiness.Members members,
+            NodeLinks links,
             ClusterSettings cluster,
             List<AdminRow> more) {
         this.node = node;
         this.stats = slow.stats();
         this.expire = new ActiveExpire(node::expiry);
         Sampler sampler = new Sampler(node);
-        BalsaCommands balsa = new BalsaCommands(node, settings);
+        StatusSource status = new StatusSource(node, settings);
+        BalsaCommands balsa = new BalsaCommands(node, status);
+        // A scrape must not wait for this node's event loops.
         HealthQuery health = new HealthQuery(
                 node::map,
                 member -> member.id().equals(node.nodeId())
-                        ? CompletableFuture.completedFuture(balsa.status())
-                        : members.ask(member.clusterAddress(), InternalCommand.STATUS.args()));
+                        ? CompletableFuture.completedFuture(status.reply())
+                        : links.ask(member, InternalCommand.STATUS.args()));
         NodeSample.Sources sources = new NodeSample.Sources(node, settings, stats, slowLog, events, sampler, health);
         Supplier<NodeSample> readings = () -> new NodeSample(sources);
         this.historyRecorder = new HistoryRecorder(readings, sampler, slow);
-        this.metrics = new NodeMetrics(readings, new Readiness(node, members));
+        this.metrics = new NodeMetrics(readings, new Readiness(node, links));
         settings.found("node-id", node.nodeId());
         follow(settings, slowLog, slow, events);
         ConfigCommands config = new ConfigCommands(

@@ -1,44 +1,26 @@
 package dev.balsa.node.admin;
 
 import dev.balsa.node.cluster.LeaderUpdates;
-import dev.balsa.node.config.Durability;
-import dev.balsa.node.config.Scope;
-import dev.balsa.node.health.NodeFacts;
 import dev.balsa.node.metrics.GroupState;
-import dev.balsa.node.metrics.GroupTable;
-import dev.balsa.node.metrics.InfoLayout;
 import dev.balsa.node.metrics.NodeState;
-import dev.balsa.node.metrics.ProcessStats;
-import dev.balsa.node.metrics.Versions;
-import dev.balsa.node.replica.GroupLoad;
-import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.node.status.ReplicaDigest;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
-import dev.balsa.proxy.config.Directive;
-import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.metrics.Metric;
-import dev.balsa.proxy.task.BackgroundFailures;
-import dev.balsa.raft.GroupStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** The BALSA subcommands that nodes, proxies and the CLI use. The frontend handles BALSA GROUP itself. Immutable. */
-record BalsaCommands(NodeState node, Settings settings) {
-    /** The metrics reported for each group, in the order of its line in INFO. */
-    private static final List<Metric<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()
-            .filter(figure -> !figure.name().status().isEmpty())
-            .toList();
+record BalsaCommands(NodeState node, StatusSource status) {
 
     List<AdminRow> table() {
         return List.of(
                 new AdminRow(InternalCommand.MAP, this::map),
-                new AdminRow(InternalCommand.STATUS, call -> status(call.reply())),
+                new AdminRow(InternalCommand.STATUS, call -> RecordCodec.write(call.reply(), status.collect())),
                 new AdminRow(
                         InternalCommand.LEADERS,
                         call -> LeaderUpdates.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
@@ -92,120 +74,6 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
-    // BALSA STATUS: a RESP map that describes this node and its groups.
-    private void status(RespWriter reply) {
-        List<GroupState> groups = node.groups();
-        ProcessStats process = ProcessStats.now();
-        reply.map(34);
-        reply.entry("id", node.nodeId());
-        reply.entry("name", node.map().name(node.nodeId()));
-        reply.entry("version", Versions.BALSA);
-        reply.entry("level", node.level().number());
-        reply.entry("level-max", ClusterVersion.NEWEST.number());
-        reply.entry("behind", node.isBehind() ? 1 : 0);
-        reply.entry("first-groups", node.firstSlots().groups());
-        reply.entry("moving", String.join("\n", node.moves()));
-        reply.entry("migration-obstacle", new NodeMigrationPolicy(settings, node.level()).refusal());
-        reply.entry("balance", node.balance());
-        reply.entry("map-epoch", node.map().epoch());
-        reply.entry("groups-wished", node.desiredGroups());
-        reply.entry("wishes", node.policy().text());
-        reply.entry("zone", node.config().zone());
-        reply.entry("pid", ProcessHandle.current().pid());
-        reply.entry("uptime-millis", System.currentTimeMillis() - node.startMillis());
-        reply.entry("used-bytes", node.usedBytes());
-        reply.entry("room-bytes", freeBytes(process));
-        reply.entry("resident-bytes", process.residentBytes());
-        reply.entry("clients", node.frontend().clients().count());
-        reply.entry("backup-trouble", node.backups().trouble());
-        reply.entry("background-failures", BackgroundFailures.count());
-        reply.entry("background-failure", BackgroundFailures.last());
-        reply.entry("durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
-        reply.entry(
-                "settings",
-                settings.table().all().stream()
-                        .filter(row -> Scope.isClusterWide(row)
-                                && row.effect() == Directive.Effect.AT_ONCE
-                                && !settings.value(row.name()).equals(row.initial()))
-                        .map(row -> row.name() + " " + settings.value(row.name()))
-                        .collect(Collectors.joining("\n")));
-        // Standard aliases. The tools read the released names, which older nodes also report.
-        reply.entry("cluster-version", node.level().number());
-        reply.entry("groups-desired", node.desiredGroups());
-        reply.entry("placement-policy", node.policy().text());
-        reply.entry("backup-error", node.backups().trouble());
-        reply.entry("recovery", node.recovery().text());
-        reply.bulk(NodeFacts.FIELD);
-        node.facts().write(reply);
-        reply.bulk("nodes");
-        nodes(reply, node.map().nodes());
-        reply.bulk("removed-nodes");
-        nodes(reply, node.leaders().gone());
-        reply.bulk("groups");
-        reply.array(groups.size());
-        for (GroupState group : groups) {
-            group(reply, group);
-        }
-    }
-
-    /** Returns the reply to BALSA STATUS. */
-    byte[] status() {
-        RespWriter reply = new RespWriter(4096);
-        status(reply);
-        return reply.copy();
-    }
-
-    private long freeBytes(ProcessStats process) {
-        long limit = Long.parseLong(settings.value("maxmemory"));
-        return Math.max(0, (limit == 0 ? process.machineBytes() : limit) - node.usedBytes());
-    }
-
-    private void nodes(RespWriter reply, List<ClusterMap.Node> nodes) {
-        reply.array(nodes.size());
-        for (ClusterMap.Node member : nodes) {
-            reply.map(6);
-            reply.entry("id", member.id());
-            reply.entry("name", node.map().name(member));
-            reply.entry("host", member.host());
-            reply.entry("port", member.port());
-            reply.entry("cluster-port", member.clusterPort());
-            reply.entry("raft-port", member.raftPort());
-        }
-    }
-
-    private void group(RespWriter reply, GroupState group) {
-        GroupStatus raft = group.raft();
-        reply.map(9 + GROUP.size());
-        reply.entry("id", group.id());
-        for (Metric<GroupState> figure : GROUP) {
-            reply.bulk(figure.name().status());
-            if (figure.value(group) instanceof Number value) {
-                reply.integer(value.longValue());
-            } else {
-                reply.bulk(String.valueOf(figure.value(group)));
-            }
-        }
-        reply.entry("last-term", node.lastTerm(group.id()));
-        reply.entry("leader-alive", raft.leader() == null ? 0 : 1);
-        GroupLoad.Counters load = node.load(group.id());
-        reply.entry("work-nanos", load.workNanos());
-        reply.entry("loop", load.loop());
-        reply.entry("loop-nanos", load.loopNanos());
-        String problem = raft.problem();
-        reply.entry("problem", problem == null ? "" : problem);
-        reply.entry("members", String.join(",", node.members(group.id())));
-        reply.bulk("followers");
-        reply.array(raft.followers().size());
-        for (GroupStatus.Follower follower : raft.followers()) {
-            ClusterMap.Node member = node.leaders().nodeAt(follower.peer());
-            reply.map(4);
-            reply.entry("id", member == null ? follower.peer() : member.id());
-            reply.entry("match-index", follower.matchIndex());
-            reply.entry("lag", follower.lag());
-            reply.entry("alive", follower.alive() ? 1 : 0);
-        }
-    }
-
     // BALSA DIGEST [group]: the ID, applied index and state digest of each local replica.
     private void digest(AdminCall call) {
         Long only =
@@ -228,10 +96,8 @@ record BalsaCommands(NodeState node, Settings settings) {
         call.answerWith(CompletableFuture.allOf(digests.toArray(CompletableFuture[]::new)), (reply, _) -> {
             reply.array(ids.size());
             for (int i = 0; i < ids.size(); i++) {
-                reply.map(3);
-                reply.entry("group", ids.get(i));
-                reply.entry("index", digests.get(i).join().index());
-                reply.entry("digest", digests.get(i).join().hex());
+                NodeState.Digest digest = digests.get(i).join();
+                RecordCodec.write(reply, new ReplicaDigest(ids.get(i), digest.index(), digest.hex()));
             }
         });
     }

@@ -1,8 +1,9 @@
 package dev.balsa.node.admin;
 
+import dev.balsa.node.controller.balance.SlotHeat;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.slot.Slots;
+import dev.balsa.proto.internal.RecordCodec;
 
 /** BALSA HEAT, which the load balancer uses to find busy slots. */
 public final class HeatCommand {
@@ -16,13 +17,14 @@ public final class HeatCommand {
             hosted.find(id)
                     .ifPresentOrElse(
                             group -> call.answerWith(
-                                    group.between(_ -> group.load().heat(group.heldSlots(), share)), (reply, heat) -> {
-                                        reply.map(4);
-                                        reply.entry("hottest", heat.hottest());
-                                        reply.entry("percent", Math.round(heat.share() * 100));
-                                        reply.entry("key", heat.key().replaceAll("[^!-~]", "?"));
-                                        reply.entry("slots", Slots.text(heat.slots()));
-                                    }),
+                                    group.between(_ -> group.load().heat(group.heldSlots(), share)),
+                                    (reply, heat) -> RecordCodec.write(
+                                            reply,
+                                            new SlotHeat(
+                                                    heat.hottest(),
+                                                    Math.round(heat.share() * 100),
+                                                    heat.key().replaceAll("[^!-~]", "?"),
+                                                    heat.slots()))),
                             () -> call.reply().error("ERR this node has no replica of that group"));
         });
     }

@@ -2,9 +2,9 @@ package dev.balsa.node.admin;
 
 import dev.balsa.node.admin.MigrationTasks.MigrationRequest;
 import dev.balsa.node.admin.MigrationTasks.Task;
+import dev.balsa.node.change.AdminRouter;
 import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.node.controller.MetadataStore;
-import dev.balsa.node.controller.NodeStatusClient;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
@@ -31,9 +31,9 @@ public final class MigrationCommands {
         void run(List<String> words, RespWriter reply) throws IOException, InterruptedException;
     }
 
-    public MigrationCommands(TopologyView view, MetadataStore metadata, NodeStatusClient nodes) {
+    public MigrationCommands(TopologyView view, MetadataStore metadata, AdminRouter admin) {
         this.view = view;
-        this.migrations = new MigrationTasks(metadata, nodes);
+        this.migrations = new MigrationTasks(metadata, admin);
     }
 
     public List<AdminRow> table() {
@@ -104,7 +104,7 @@ public final class MigrationCommands {
 
     // CLUSTER MIGRATESLOTS SLOTSRANGE start end ... NODE id [SLOTSRANGE ...]
     private void migrateSlots(List<String> words, RespWriter reply) throws IOException, InterruptedException {
-        List<MigrationRequest> policy = new ArrayList<>();
+        List<MigrationRequest> requests = new ArrayList<>();
         for (List<String> rest = words; !rest.isEmpty(); ) {
             int node = rest.indexOf("node");
             if (!rest.getFirst().equals("slotsrange") || node < 0 || node + 1 == rest.size()) {
@@ -114,10 +114,10 @@ public final class MigrationCommands {
             if (view.map().node(id) == null) {
                 throw new IllegalArgumentException("Unknown node " + id);
             }
-            policy.add(new MigrationRequest(slots(rest.subList(1, node)), id));
+            requests.add(new MigrationRequest(slots(rest.subList(1, node)), id));
             rest = rest.subList(node + 2, rest.size());
         }
-        var _ = migrations.begin(policy);
+        var _ = migrations.begin(requests);
         reply.ok();
     }
 

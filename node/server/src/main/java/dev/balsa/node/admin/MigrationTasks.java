@@ -1,16 +1,16 @@
 package dev.balsa.node.admin;
 
-import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.change.AdminRouter;
+import dev.balsa.node.change.Change;
+import dev.balsa.node.change.Refusal;
 import dev.balsa.node.cluster.SlotReport;
-import dev.balsa.node.cluster.SpecChange;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.MetadataStore;
-import dev.balsa.node.controller.NodeStatusClient;
-import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.SlotMessages;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -38,7 +38,7 @@ final class MigrationTasks {
 
     private final MetadataStore metadata;
     private final ClusterClient cluster;
-    private final NodeStatusClient nodes;
+    private final AdminRouter admin;
     private final SecureRandom random = new SecureRandom();
     private final List<Task> tasks = new ArrayList<>();
 
@@ -69,67 +69,61 @@ final class MigrationTasks {
         }
     }
 
-    MigrationTasks(MetadataStore metadata, NodeStatusClient nodes) {
-        this.nodes = nodes;
+    MigrationTasks(MetadataStore metadata, AdminRouter admin) {
+        this.admin = admin;
         this.metadata = metadata;
         this.cluster = metadata.cluster();
     }
 
     /** Starts all of the migrations, or none. */
-    synchronized List<Task> begin(List<MigrationRequest> policy) throws IOException, InterruptedException {
-        requirePossible();
+    synchronized List<Task> begin(List<MigrationRequest> requests) throws IOException, InterruptedException {
+        requireDisjoint(requests);
+        List<Task> planned = new ArrayList<>();
+        for (MigrationRequest request : requests) {
+            planned.add(task(request));
+        }
         List<Task> begun = new ArrayList<>();
-        Map<ClusterMap.Group, SlotReport> shown = shown();
-        BitSet taken = new BitSet();
-        shown.values().forEach(one -> one.requests().values().forEach(taken::or));
-        for (MigrationRequest request : policy) {
-            if (taken.intersects(request.slots())) {
-                throw new IllegalStateException(
-                        "some of these slots are already being migrated: wait for that migration, or cancel it first");
-            }
-            taken.or(request.slots());
-        }
-        for (MigrationRequest request : policy) {
-            begun.add(task(request));
-        }
-        try {
-            for (Task task : begun) {
-                for (ClusterMap.Group source : shown.keySet()) {
-                    request(source, task.group(), task.request().slots());
+        for (Task task : planned) {
+            try {
+                apply(new Change.MoveSlots(task.request().slots(), task.group()));
+                begun.add(task);
+            } catch (IOException | UserError e) {
+                if (e instanceof IOException
+                        || e instanceof Refusal refusal && refusal.code() == Refusal.Code.UNAVAILABLE) {
+                    begun.add(task);
                 }
+                withdraw(begun);
+                throw e;
             }
-            confirm();
-        } catch (IOException | IllegalStateException refused) {
-            withdraw(begun);
-            throw refused;
         }
         tasks.addAll(begun);
         return begun;
     }
 
-    /** Lets a concurrent change notice the requests, or fails if that change came first; see {@link SpecChange}. */
-    private void confirm() throws IOException, InterruptedException {
-        ClusterSpec spec = requireNoResharding();
-        while (!metadata.compareAndSet(new SpecChange.ConfirmMigration()
-                .applyTo(spec, cluster.leaders().map()))) {
-            spec = requireNoResharding();
+    /** Each slot has at most one task, so that canceling a task stops no other. */
+    private void requireDisjoint(List<MigrationRequest> requests) throws IOException, InterruptedException {
+        BitSet taken = new BitSet();
+        // The requests of a resharding are no tasks, and the service gives the better reason.
+        if (metadata.readRetrying().groups().isDone()) {
+            shown().values().forEach(one -> one.requests().values().forEach(taken::or));
+        }
+        for (MigrationRequest request : requests) {
+            if (taken.intersects(request.slots())) {
+                throw new UserError(
+                        "some of these slots are already being migrated: wait for that migration, or cancel it first");
+            }
+            taken.or(request.slots());
         }
     }
 
-    private ClusterSpec requireNoResharding() throws IOException, InterruptedException {
-        ClusterSpec spec = metadata.readRetrying().groups();
-        if (!spec.isDone()) {
-            throw new IllegalStateException("resharding to a new number of groups is in progress: wait for it, or stop"
-                    + " it with 'balsa cluster cancel'");
-        }
-        return spec;
-    }
-
-    private void requirePossible() throws IOException, InterruptedException {
-        var _ = requireNoResharding();
-        String refusal = cluster.policy().refusal();
-        if (!refusal.isEmpty()) {
-            throw new IllegalStateException(refusal);
+    private void apply(Change change) throws IOException, InterruptedException {
+        try {
+            admin.apply(change);
+        } catch (Refusal refusal) {
+            throw refusal.code() != Refusal.Code.RESHARDING
+                    ? refusal
+                    : new UserError(
+                            "resharding to a new number of groups is in progress: wait for it, or stop it with 'balsa cluster cancel'");
         }
     }
 
@@ -140,36 +134,20 @@ final class MigrationTasks {
                 .filter(group -> leader(group).equals(node)
                         || node.equals(policy.leaders().get(group.id())))
                 .min(Comparator.comparingInt(group -> group.slotSet().cardinality()));
-        if (led.isEmpty() && policy.drained().contains(node)) {
-            String name = cluster.leaders().map().name(node);
-            throw new IllegalStateException(name + " is drained and cannot lead. Undo the drain first: balsa cluster"
-                    + " drain " + name + " --undo");
-        }
+
         return led.isPresent() ? led.get() : bootstrap(node);
     }
 
     private ClusterMap.Group bootstrap(String node) throws IOException, InterruptedException {
-        ClusterMetadata state = metadata.readRetrying();
-        ClusterMap map = metadata.map(state);
-        List<String> initialMembers = new ArrayList<>(Placement.initialMembers(
-                        map, 1, state.groups().policy().spread(), Placement.zones(map, nodes.zones(map)))
-                .getFirst());
-        if (!initialMembers.contains(node)) {
-            initialMembers.set(0, node);
-        }
-        ClusterSpec plan = state.groups()
-                .bootstrap(map.groups().stream().map(ClusterMap.Group::id).toList(), List.of(initialMembers));
-        if (!metadata.compareAndSet(plan)) {
-            throw new IllegalStateException("the cluster is being changed concurrently: try again");
-        }
-        int id = plan.bootstrapping().lastKey();
+        ClusterMap map = cluster.leaders().map();
+        apply(new Change.AddGroup(node));
+        // No other group can be added before this one is bootstrapped.
+        int id = metadata.readRetrying().groups().next() - 1;
         for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
             ClusterMap.Group founded = cluster.leaders().map().group(id);
             ClusterSpec now = metadata.readRetrying().groups();
-            if (founded != null
-                    && now.isDone()
-                    && cluster.leaders().leader(id) != null
-                    && metadata.compareAndSet(now.with(now.policy().lead(id, node)))) {
+            if (founded != null && now.isDone() && cluster.leaders().leader(id) != null) {
+                apply(new Change.PreferLeader(List.of(id), node));
                 return founded;
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -181,7 +159,7 @@ final class MigrationTasks {
     private Task task(MigrationRequest request) throws IOException, InterruptedException {
         ClusterMap.Group target = groupOf(request.node());
         ClusterMap map = cluster.leaders().map();
-        BitSet missing = without(request.slots(), target.slotSet());
+        BitSet missing = Slots.without(request.slots(), target.slotSet());
         if (missing.isEmpty()) {
             throw new IllegalStateException("this node is already the owner of the slot range");
         }
@@ -201,12 +179,6 @@ final class MigrationTasks {
     private String leader(ClusterMap.Group group) {
         ClusterMap.Node node = cluster.leaders().leader(group.id());
         return node == null ? "" : node.id();
-    }
-
-    private void request(ClusterMap.Group source, int target, BitSet slots) throws IOException, InterruptedException {
-        if (source.id() != target && !slots.isEmpty()) {
-            cluster.requestMigration(source, target, slots);
-        }
     }
 
     /** Returns the tasks, newest first. */
@@ -236,7 +208,7 @@ final class MigrationTasks {
         // A client that sees the task as done reads the map next, so the map must show the result.
         ClusterMap.Group target = cluster.leaders().map().group(task.group());
         boolean mapped = target != null
-                && without(task.request().slots(), target.slotSet()).isEmpty();
+                && Slots.without(task.request().slots(), target.slotSet()).isEmpty();
         return mapped ? task.ended(State.DONE) : task;
     }
 
@@ -256,10 +228,7 @@ final class MigrationTasks {
                 if (source.getValue().requests().containsKey(task.group())) {
                     cluster.call(
                             source.getKey().id(),
-                            InternalCommand.SLOTS.words(
-                                    "CANCEL",
-                                    task.group(),
-                                    Slots.text(task.request().slots())));
+                            SlotMessages.cancel(task.group(), task.request().slots()));
                 }
             }
         }
@@ -267,11 +236,5 @@ final class MigrationTasks {
 
     private Map<ClusterMap.Group, SlotReport> shown() throws IOException, InterruptedException {
         return cluster.slotReports(cluster.leaders().map());
-    }
-
-    private static BitSet without(BitSet slots, BitSet others) {
-        BitSet rest = (BitSet) slots.clone();
-        rest.andNot(others);
-        return rest;
     }
 }

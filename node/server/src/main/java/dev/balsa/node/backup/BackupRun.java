@@ -1,9 +1,9 @@
 package dev.balsa.node.backup;
 
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;

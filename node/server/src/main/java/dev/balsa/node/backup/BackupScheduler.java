@@ -1,7 +1,7 @@
 package dev.balsa.node.backup;
 
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.balsa.node.backup;
 
 import dev.balsa.node.client.IoErrors;
 import dev.balsa.node.migrate.Spool;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.balsa.node.backup;
 
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -2,7 +2,7 @@ package dev.balsa.node.backup;
 
 import dev.balsa.node.aof.AofReader;
 import dev.balsa.node.aof.EntryTimes;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

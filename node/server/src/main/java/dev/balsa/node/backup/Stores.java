@@ -1,6 +1,6 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package dev.balsa.node.bootstrap;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.node.status.NodeStatus;
 
 /**
  * The facts from which two nodes of one cluster decide which of them is out of date.
@@ -21,11 +21,11 @@ public record MemberState(String id, boolean hasData, long epoch, Recovery recov
         FENCE
     }
 
-    public static MemberState of(NodeReport status) {
+    public static MemberState of(NodeStatus status) {
         return new MemberState(
-                status.text("id"),
-                status.groups().stream().anyMatch(group -> !group.text("role").equals("waiting")),
-                status.number("map-epoch"),
+                status.id(),
+                status.groups().stream().anyMatch(group -> !group.isWaiting()),
+                status.mapEpoch(),
                 Recovery.of(status));
     }
 

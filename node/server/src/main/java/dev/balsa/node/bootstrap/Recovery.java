@@ -1,6 +1,6 @@
 package dev.balsa.node.bootstrap;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.node.status.NodeStatus;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -57,8 +57,8 @@ public record Recovery(
     }
 
     /** Returns the recovery in a node's status. */
-    public static Recovery of(NodeReport status) {
-        return parse(status.text("recovery"));
+    public static Recovery of(NodeStatus status) {
+        return parse(status.recovery());
     }
 
     /** @throws IllegalArgumentException if the text was not produced by {@link #text} */

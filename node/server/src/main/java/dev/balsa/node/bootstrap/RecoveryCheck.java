@@ -1,8 +1,9 @@
 package dev.balsa.node.bootstrap;
 
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,9 +16,9 @@ import java.util.Map;
  */
 public final class RecoveryCheck {
     /** Orders the replicas in status reports by their logs, as a Raft election does. */
-    public static final Comparator<NodeReport> LOG_ORDER = Comparator.comparingLong(
-                    (NodeReport replica) -> replica.number("last-term"))
-            .thenComparingLong(replica -> replica.number("last-index"));
+    public static final Comparator<ReplicaStatus> LOG_ORDER = Comparator.comparingLong(
+                    (ReplicaStatus replica) -> replica.lastTerm())
+            .thenComparingLong(replica -> replica.lastIndex());
 
     private RecoveryCheck() {}
 
@@ -27,15 +28,15 @@ public final class RecoveryCheck {
      * @param statuses of all nodes that respond, by ID
      * @throws UserError if they do not
      */
-    public static void requireCurrent(Recovery recovery, ClusterMap map, Map<String, NodeReport> statuses) {
+    public static void requireCurrent(Recovery recovery, ClusterMap map, Map<String, NodeStatus> statuses) {
         for (ClusterMap.Group group : map.groups()) {
-            Map<String, NodeReport> replicas = replicas(statuses, group.id());
+            Map<String, ReplicaStatus> replicas = replicas(statuses, group.id());
             String seed = recovery.seeds().get(group.id());
             if (seed == null) {
                 require(hasLeader(replicas), "group " + group.id() + " has lost its leader");
             } else {
                 require(!hasLeader(replicas), "a group has a leader again");
-                NodeReport chosen = replicas.get(seed);
+                ReplicaStatus chosen = replicas.get(seed);
                 require(
                         chosen != null && replicas.values().stream().allMatch(it -> LOG_ORDER.compare(it, chosen) <= 0),
                         map.name(seed) + " no longer reports the newest log of group " + group.id());
@@ -62,7 +63,7 @@ public final class RecoveryCheck {
      *
      * @param peers the status of the other nodes that respond, by ID
      */
-    public static RecoveryFile atStart(RecoveryFile requested, Map<String, NodeReport> peers) {
+    public static RecoveryFile atStart(RecoveryFile requested, Map<String, NodeStatus> peers) {
         Recovery recovery = requested.recovery();
         String self = recovery.survivors().getFirst();
         Recovery latest = peers.values().stream()
@@ -74,7 +75,7 @@ public final class RecoveryCheck {
                     && latest.survivors().contains(self);
             return new RecoveryFile(latest, survives ? RecoveryFile.Stage.REQUESTED : RecoveryFile.Stage.FENCED);
         }
-        Map<String, NodeReport> members = new HashMap<>(peers);
+        Map<String, NodeStatus> members = new HashMap<>(peers);
         members.values().removeIf(status -> Recovery.of(status).generation() != recovery.generation() - 1);
         boolean needless = recovery.seeds().keySet().stream()
                 .map(group -> replicas(members, group))
@@ -84,23 +85,21 @@ public final class RecoveryCheck {
     }
 
     /** Returns the replicas of a group that have a log, by the ID of their node. */
-    private static Map<String, NodeReport> replicas(Map<String, NodeReport> statuses, int group) {
-        Map<String, NodeReport> replicas = new HashMap<>();
+    private static Map<String, ReplicaStatus> replicas(Map<String, NodeStatus> statuses, int group) {
+        Map<String, ReplicaStatus> replicas = new HashMap<>();
         statuses.forEach((id, status) -> status.groups().stream()
-                .filter(replica -> replica.number("id") == group && replica.number("last-index") > 0)
+                .filter(replica -> replica.id() == group && replica.lastIndex() > 0)
                 .forEach(replica -> replicas.put(id, replica)));
         return replicas;
     }
 
     /** A follower may have contact with a leader that does not respond here. */
-    private static boolean hasLeader(Map<String, NodeReport> replicas) {
-        return replicas.values().stream()
-                .anyMatch(replica -> replica.text("role").equals("leader") || replica.number("leader-alive") != 0);
+    private static boolean hasLeader(Map<String, ReplicaStatus> replicas) {
+        return replicas.values().stream().anyMatch(replica -> replica.isLeader() || replica.leaderAlive());
     }
 
-    private static boolean formQuorumWith(String self, Map<String, NodeReport> replicas) {
-        List<String> voters = List.of(
-                Collections.max(replicas.values(), LOG_ORDER).text("members").split(",", -1));
+    private static boolean formQuorumWith(String self, Map<String, ReplicaStatus> replicas) {
+        List<String> voters = Collections.max(replicas.values(), LOG_ORDER).members();
         return voters.stream()
                         .filter(id -> id.equals(self) || replicas.containsKey(id))
                         .count()

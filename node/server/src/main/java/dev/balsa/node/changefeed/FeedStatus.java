@@ -1,6 +1,8 @@
 package dev.balsa.node.changefeed;
 
 import dev.balsa.node.state.SlotStates;
+import dev.balsa.proto.internal.FeedListing;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
@@ -60,12 +62,8 @@ record FeedStatus(
 
     /** Writes this feed's element of the reply to BALSA FEEDS GROUPS. */
     void write(RespWriter reply, boolean removed) {
-        reply.map(6);
-        reply.entry("key", FeedKeys.ofGroup(group));
-        reply.entry("id", (newest + 1) + "-0");
-        reply.entry("departed", departed);
-        reply.entry("last-changed-index", lastChanged);
-        reply.entry("alias", alias);
-        reply.entry("removed", removed ? 1 : 0);
+        RecordCodec.write(
+                reply,
+                new FeedListing(FeedKeys.ofGroup(group), (newest + 1) + "-0", departed, lastChanged, alias, removed));
     }
 }

@@ -2,10 +2,10 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.client.IoErrors;
 import dev.balsa.node.config.Directives;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Kind;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.replica.Replica;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -2,10 +2,10 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.CommandText;
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.log.EntryFormatException;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.config.UserError;
 import dev.balsa.raft.log.LogDamagedException;
 import dev.balsa.raft.log.LogRecord;
 import dev.balsa.raft.log.MembershipText;

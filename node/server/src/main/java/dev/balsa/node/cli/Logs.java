@@ -9,7 +9,7 @@ import ch.qos.logback.core.FileAppender;
 import dev.balsa.node.admin.LogLevels;
 import dev.balsa.node.client.IoErrors;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

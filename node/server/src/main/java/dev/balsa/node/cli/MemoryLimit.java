@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.config.MachineMemory;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.UserError;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 

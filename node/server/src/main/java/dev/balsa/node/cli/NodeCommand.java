@@ -2,7 +2,7 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

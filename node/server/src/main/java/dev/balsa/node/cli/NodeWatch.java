@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.bootstrap.MemberLogin;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.StatusQuery;
 import dev.balsa.node.config.NodeConfig;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +31,9 @@ record NodeWatch(int number, NodeConfig config, UpBoard board) implements Runnab
 
     private void watch() throws InterruptedException {
         try (RespClient client =
-                RespClient.open("127.0.0.1:" + config.clusterPort(), ConnectOptions.link(config), TIMEOUT_MILLIS)) {
+                RespClient.open("127.0.0.1:" + config.clusterPort(), MemberLogin.of(config), TIMEOUT_MILLIS)) {
             while (!Thread.currentThread().isInterrupted()) {
-                board.onReport(number, ClusterReport.status(client));
+                board.onReport(number, StatusQuery.status(client));
                 TimeUnit.MILLISECONDS.sleep(board.calm() ? CALM_PERIOD_MILLIS : PERIOD_MILLIS);
             }
         } catch (IOException | RuntimeException e) {

@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

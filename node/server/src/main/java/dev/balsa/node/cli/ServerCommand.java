@@ -2,10 +2,10 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.Node;
 import dev.balsa.node.NodeMain;
+import dev.balsa.node.bootstrap.FenceCheck;
+import dev.balsa.node.bootstrap.Joining;
 import dev.balsa.node.cli.parts.DirectoryLock;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.FenceCheck;
-import dev.balsa.node.cli.remote.Joining;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.files.Directories;
 import dev.balsa.node.warmup.WarmUp;

@@ -4,7 +4,6 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.TopTable;
-import dev.balsa.node.client.ConnectOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,12 +43,11 @@ final class TopCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ConnectOptions access = cluster.access();
         Screen screen = new Screen(spec.commandLine().getOut());
         screen.watch(
                 Math.max(1, seconds),
                 Math.max(0, times),
-                () -> TopTable.of(cluster.again(access, TopTable.QUESTIONS), screen.columnsOrDefault()));
+                () -> TopTable.of(cluster.report(TopTable.QUESTIONS), screen.columnsOrDefault()));
         return 0;
     }
 }

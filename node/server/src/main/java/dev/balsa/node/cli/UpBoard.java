@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -62,18 +63,16 @@ final class UpBoard {
     }
 
     /** Called with each status reply of node {@code number}. */
-    synchronized void onReport(int number, NodeReport report) {
+    synchronized void onReport(int number, NodeStatus report) {
         if (up.add(number) && telling) {
             say(name(number) + " is up");
         }
         groups.remove(0);
-        groups.put(
-                number,
-                report.groups().stream().map(group -> (int) group.number("id")).collect(Collectors.toSet()));
-        for (NodeReport group : report.groups()) {
-            terms.merge((int) group.number("id"), group.number("term"), Math::max);
-            if (group.text("role").equals("leader")) {
-                leads(number, (int) group.number("id"), group.number("term"));
+        groups.put(number, report.groups().stream().map(group -> group.id()).collect(Collectors.toSet()));
+        for (ReplicaStatus group : report.groups()) {
+            terms.merge(group.id(), group.term(), Math::max);
+            if (group.isLeader()) {
+                leads(number, group.id(), group.term());
             }
         }
     }

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.config.NamedMembers;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,12 +1,7 @@
 package dev.balsa.node.client;
 
-import dev.balsa.node.config.NodeConfig;
-import dev.balsa.proxy.acl.LinkSecret;
-import dev.balsa.proxy.tls.Tls;
-import dev.balsa.proxy.tls.TlsConfig;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -37,13 +32,6 @@ public record ConnectOptions(
         socket.setSSLParameters(parameters);
         socket.startHandshake();
         return socket;
-    }
-
-    /** Returns the options for connecting to a node's cluster port as a member of its cluster. */
-    public static ConnectOptions link(NodeConfig config) throws IOException {
-        String proof = new String(LinkSecret.proof(config.clusterSecret()), StandardCharsets.US_ASCII);
-        return new ConnectOptions(
-                LinkSecret.USER, proof, config.tlsCluster() ? Tls.forTools(TlsConfig.of(config::value), false) : null);
     }
 
     /** Omits the password, because records end up in logs. */

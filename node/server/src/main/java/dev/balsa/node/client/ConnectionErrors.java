@@ -1,17 +1,25 @@
 package dev.balsa.node.client;
 
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
+import java.util.stream.Stream;
 
 /** Explains the failure of a tool's first exchange with a server: its likely cause and the remedy. Stateless. */
 final class ConnectionErrors {
     private static final String LOCAL = "127.0.0.1:6379";
 
     private ConnectionErrors() {}
+
+    static ConnectionFailure of(String address, ConnectOptions access, IOException e) {
+        boolean absent = e instanceof RespClient.Unreachable
+                && (e.getCause() instanceof UnknownHostException || e.getCause() instanceof ConnectException);
+        return new ConnectionFailure(
+                absent ? ConnectionFailure.Kind.ABSENT : ConnectionFailure.Kind.OTHER, explain(address, access, e));
+    }
 
     static String explain(String address, ConnectOptions access, IOException e) {
         String reason = IoErrors.reason(e);
@@ -46,14 +54,17 @@ final class ConnectionErrors {
                 : "The server may require a client certificate from its CA: use --cert and --key";
     }
 
-    /** Returns a refusal to authenticate with its remedy, or any other error unchanged. */
-    static UserError explain(String address, UserError refusal) {
+    /** Adds the remedy to a refusal to authenticate. */
+    static ConnectionFailure explain(String address, UserError refusal) {
         String line = String.valueOf(refusal.getMessage());
         String remedy = line.startsWith("NOAUTH")
                 ? "Give the password with -a or in REDISCLI_AUTH"
                 : line.startsWith("WRONGPASS")
                         ? "Check --user, and the password in -a or REDISCLI_AUTH"
                         : line.contains("without any password configured") ? "Omit -a, and unset REDISCLI_AUTH" : "";
-        return remedy.isEmpty() ? refusal : new UserError(address + ": " + line + " " + remedy);
+        boolean denied = Stream.of("NOAUTH", "WRONGPASS", "NOPERM").anyMatch(line::startsWith);
+        return new ConnectionFailure(
+                denied ? ConnectionFailure.Kind.DENIED : ConnectionFailure.Kind.OTHER,
+                remedy.isEmpty() ? line : address + ": " + line + " " + remedy);
     }
 }

@@ -1,11 +1,12 @@
 package dev.balsa.node.client;
 
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,8 +49,7 @@ public record Endpoint(String address, ConnectOptions access) {
      */
     public Endpoint forFullCopy() throws IOException {
         ClusterMap map = map();
-        if (map.nodes().stream().allMatch(node -> map.hasAllGroups(node.id()))
-                || map.hasAllGroups(NodeReport.of(ask(InternalCommand.STATUS)).text("id"))) {
+        if (map.nodes().stream().allMatch(node -> map.hasAllGroups(node.id())) || map.hasAllGroups(nodeId())) {
             return this;
         }
         return firstOf(
@@ -69,6 +69,14 @@ public record Endpoint(String address, ConnectOptions access) {
                 .filter(other -> other.isOf(map))
                 .findFirst()
                 .orElse(this);
+    }
+
+    /** Returns an empty string if the server does not give its status. */
+    private String nodeId() throws IOException {
+        RespReply status = ask(InternalCommand.STATUS);
+        return status instanceof RespReply.Error
+                ? ""
+                : RecordCodec.read(NodeStatus.class, status).id();
     }
 
     private boolean isOf(ClusterMap map) {

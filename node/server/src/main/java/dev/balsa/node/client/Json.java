@@ -38,7 +38,7 @@ public final class Json {
         return write(value, null, new UnicodeEscapes());
     }
 
-    static String indented(Object value) {
+    public static String indented(Object value) {
         DefaultIndenter lines = new DefaultIndenter("  ", "\n");
         Separators separators = Separators.createDefaultInstance()
                 .withObjectFieldValueSpacing(Separators.Spacing.AFTER)

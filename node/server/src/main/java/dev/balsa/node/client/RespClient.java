@@ -1,10 +1,10 @@
 package dev.balsa.node.client;
 
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.LinkSecret;
-import dev.balsa.proxy.config.UserError;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

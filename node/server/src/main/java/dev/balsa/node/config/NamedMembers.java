@@ -1,6 +1,7 @@
 package dev.balsa.node.config;
 
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.NodeNames;
 import dev.balsa.proxy.config.ConfigFile.ConfigException;
 import java.io.IOException;
 import java.net.InetAddress;

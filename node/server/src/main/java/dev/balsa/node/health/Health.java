@@ -1,12 +1,11 @@
 package dev.balsa.node.health;
 
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.ClusterVersions;
-import dev.balsa.node.client.Units;
-import dev.balsa.node.state.metadata.PlacementPolicy;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeFacts;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
+import dev.balsa.node.status.Units;
 import dev.balsa.proto.log.ClusterVersion;
-import dev.balsa.raft.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,27 +39,19 @@ public final class Health {
     private final List<String> notes = new ArrayList<>();
 
     /** A node that responds. */
-    private record Up(String id, String name, NodeReport status, NodeFacts facts) {
-
-        @Nullable
-        NodeReport replica(int group) {
-            return status.groups().stream()
-                    .filter(replica -> replica.number("id") == group)
-                    .findAny()
-                    .orElse(null);
-        }
-    }
+    private record Up(String id, String name, NodeStatus status, NodeFacts facts) {}
 
     private Health(ClusterReport report) {
         this.report = report;
         List<Up> responding = new ArrayList<>();
         for (ClusterReport.Answer answer : report.answers()) {
             String name = report.map().name(answer.node().id());
-            NodeReport status = answer.report();
+            NodeStatus status = answer.report();
             if (status == null) {
                 add(Check.NODE_DOWN, name, name + " is down: " + answer.problem());
             } else {
-                responding.add(new Up(answer.node().id(), name, status, NodeFacts.of(status)));
+                responding.add(
+                        new Up(answer.node().id(), name, status, status.health().orElse(NodeFacts.NONE)));
             }
         }
         up = responding;
@@ -89,15 +80,15 @@ public final class Health {
         List<String> members = lead.group().members();
         List<Up> responding =
                 up.stream().filter(node -> members.contains(node.id)).toList();
-        NodeReport leader = lead.report();
+        ReplicaStatus leader = lead.report();
         if (leader == null) {
             add(
                     Check.NO_LEADER,
                     group,
                     group + " has no leader, so its keys are unavailable: " + responding.size() + " of "
                             + members.size() + " members respond");
-        } else if (!leader.text("problem").isEmpty()) {
-            add(Check.WRITES_REFUSED, group, group + " refuses writes: " + leader.text("problem"));
+        } else if (!leader.problem().isEmpty()) {
+            add(Check.WRITES_REFUSED, group, group + " refuses writes: " + leader.problem());
         }
         Set<String> sound = new HashSet<>();
         for (Up node : responding) {
@@ -109,12 +100,10 @@ public final class Health {
             return 0;
         }
         // A new member counts only once it votes.
-        List<String> voters = leader.text("members").isEmpty()
-                ? members
-                : List.of(leader.text("members").split(",", -1));
-        sound.addAll(leader.list("followers").stream()
-                .filter(follower -> follower.number("alive") != 0)
-                .map(follower -> follower.text("id"))
+        List<String> voters = leader.members().isEmpty() ? members : leader.members();
+        sound.addAll(leader.followers().stream()
+                .filter(follower -> follower.alive())
+                .map(follower -> follower.id())
                 .filter(leaving -> !members.contains(leaving))
                 .toList());
         sound.retainAll(voters);
@@ -129,10 +118,10 @@ public final class Health {
         return Math.max(0, tolerance);
     }
 
-    private boolean isSoundFollower(Up node, int group, @Nullable NodeReport leader) {
-        NodeReport replica = node.replica(group);
-        String problem = replica == null ? "" : replica.text("problem");
-        boolean receiving = problem.startsWith(GroupStatus.RECEIVING_SNAPSHOT);
+    private boolean isSoundFollower(Up node, int group, @Nullable ReplicaStatus leader) {
+        ReplicaStatus replica = node.status.replica(group).orElse(null);
+        String problem = replica == null ? "" : replica.problem();
+        boolean receiving = replica != null && replica.isReceivingSnapshot();
         if (!problem.isEmpty() && !receiving) {
             add(Check.REPLICA_FAILED, node.name, node.name + " accepts no entries of group " + group + ": " + problem);
             return false;
@@ -140,19 +129,16 @@ public final class Health {
         if (leader == null) {
             return false;
         }
-        NodeReport progress = leader.list("followers").stream()
-                .filter(follower -> follower.text("id").equals(node.id))
-                .findAny()
-                .orElse(null);
+        ReplicaStatus.Follower progress = leader.follower(node.id).orElse(null);
         String reason = receiving
                 ? problem
-                : replica == null || replica.text("role").equals("waiting") || progress == null
+                : replica == null || replica.isWaiting() || progress == null
                         ? "it cannot vote yet"
-                        : progress.number("alive") == 0
+                        : !progress.alive()
                                 ? "the leader cannot reach it"
-                                : progress.number("lag") > LAG_MAX
-                                        ? "it lacks " + progress.number("lag") + " entries"
-                                        : node.status.number("behind") != 0 ? "it is still applying its log" : "";
+                                : progress.lag() > LAG_MAX
+                                        ? "it lacks " + progress.lag() + " entries"
+                                        : node.status.behind() ? "it is still applying its log" : "";
         if (!reason.isEmpty()) {
             add(Check.REPLICA_BEHIND, node.name, node.name + " is behind in group " + group + ": " + reason);
         }
@@ -191,19 +177,19 @@ public final class Health {
                                     ? " has expired"
                                     : " expires in " + Units.duration(facts.certificateMillis())));
         }
-        String failure = node.status.text("background-failure");
+        String failure = node.status.backgroundFailure();
         if (!failure.isEmpty() && facts.failureAgeMillis() < FAILURE_MILLIS) {
             add(Check.BACKGROUND_FAILURE, name, "a background task failed on " + name + ": " + failure);
         } else if (!failure.isEmpty()) {
             notes.add("failure: " + name + ", " + Units.duration(facts.failureAgeMillis()) + " ago: " + failure);
         }
-        if (!node.status.text("durability-warning").isEmpty()) {
-            notes.add("durability: " + name + ": " + node.status.text("durability-warning"));
+        if (!node.status.durabilityWarning().isEmpty()) {
+            notes.add("durability: " + name + ": " + node.status.durabilityWarning());
         }
-        if (PlacementPolicy.of(node.status.text("wishes")).drained().contains(node.id)) {
+        if (node.status.policy().drained().contains(node.id)) {
             notes.add("drained: " + name + " leads no group");
         }
-        node.status.text("moving").lines().forEach(line -> notes.add("moving: " + line));
+        node.status.moving().lines().forEach(line -> notes.add("moving: " + line));
     }
 
     private void checkSpace(Up node) {
@@ -216,7 +202,7 @@ public final class Health {
                     name + " has only " + Units.size(facts.diskFreeBytes()) + " of free disk space; writes need "
                             + Units.size(facts.diskReserveBytes()));
         }
-        long used = node.status.number("used-bytes");
+        long used = node.status.usedBytes();
         long limit = facts.memoryLimitBytes();
         String usage = name + " uses " + Units.size(used) + " of its limit of " + Units.size(limit);
         if (limit > 0 && used + EMPTY_BYTES > limit) {
@@ -232,11 +218,8 @@ public final class Health {
     private void checkBackups() {
         for (Up node : up) {
             NodeFacts facts = node.facts;
-            if (!node.status.text("backup-trouble").isEmpty()) {
-                add(
-                        Check.BACKUP_FAILING,
-                        node.name,
-                        "backups fail on " + node.name + ": " + node.status.text("backup-trouble"));
+            if (!node.status.backupError().isEmpty()) {
+                add(Check.BACKUP_FAILING, node.name, "backups fail on " + node.name + ": " + node.status.backupError());
             }
             if (facts.backupAgeMillis() > 2 * facts.backupEveryMillis()) {
                 add(
@@ -256,7 +239,7 @@ public final class Health {
         if (up.stream().allMatch(node -> node.facts.backupAgeMillis() == 0)
                 && up.stream()
                         .anyMatch(node -> node.facts.backupEveryMillis() > 0
-                                && node.status.number("uptime-millis") > FIRST_BACKUP_MILLIS)) {
+                                && node.status.uptimeMillis() > FIRST_BACKUP_MILLIS)) {
             add(Check.BACKUP_MISSING, "cluster", "backup-to is set, but no node knows of a full backup");
         }
     }
@@ -264,18 +247,18 @@ public final class Health {
     // -- differences between nodes ----------------------------------------------------------------------------------
 
     private void checkAgreement() {
-        boolean rollout = up.stream().anyMatch(node -> node.status.number("uptime-millis") < ROLLOUT_MILLIS);
-        String versions = differences(up, node -> node.status.text("version"));
+        boolean rollout = up.stream().anyMatch(node -> node.status.uptimeMillis() < ROLLOUT_MILLIS);
+        String versions = differences(up, node -> node.status.version());
         if (!versions.isEmpty() && rollout) {
             notes.add("versions: " + versions);
         } else if (!versions.isEmpty()) {
             add(Check.VERSIONS_DIFFER, "cluster", "the nodes run different releases: " + versions);
         }
-        if (!ClusterVersions.below(report, ClusterVersion.NEWEST).isEmpty()) {
-            notes.add("upgrade: " + ClusterVersions.lowest(report).unfinalizedReason());
+        if (report.lowestVersion() != ClusterVersion.NEWEST) {
+            notes.add("upgrade: " + report.lowestVersion().unfinalizedReason());
         }
         List<Up> reporting =
-                up.stream().filter(node -> node.status.has("settings")).toList();
+                up.stream().filter(node -> node.status.settings().isPresent()).toList();
         for (String name : reporting.stream()
                 .flatMap(node -> settings(node).keySet().stream())
                 .distinct()
@@ -296,7 +279,8 @@ public final class Health {
     /** Returns the settings of the cluster that do not have their default on a node. */
     private static Map<String, String> settings(Up node) {
         return node.status
-                .text("settings")
+                .settings()
+                .orElse("")
                 .lines()
                 .map(line -> line.split(" ", 2))
                 .filter(words -> words.length == 2)

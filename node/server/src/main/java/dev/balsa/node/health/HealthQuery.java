@@ -1,8 +1,7 @@
 package dev.balsa.node.health;
 
-import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.status.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.RespReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,9 +71,7 @@ public final class HealthQuery {
                     if (failure != null) {
                         return new ClusterReport.Answer(node, null, "it does not respond at " + node.clusterAddress());
                     }
-                    return RespReply.parse(reply) instanceof RespReply.Error error
-                            ? new ClusterReport.Answer(node, null, error.line())
-                            : new ClusterReport.Answer(node, NodeReport.of(reply), "");
+                    return ClusterReport.Answer.of(node, RespReply.parse(reply), List.of());
                 });
     }
 }

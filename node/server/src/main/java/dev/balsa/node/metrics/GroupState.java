@@ -4,6 +4,7 @@ import dev.balsa.node.replica.GroupStats;
 import dev.balsa.node.replica.GroupTimes;
 import dev.balsa.node.replica.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.raft.GroupStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -39,5 +40,22 @@ public record GroupState(
     /** Returns whether the replica can append entries. */
     boolean isWell() {
         return raft.problem() == null;
+    }
+
+    /** {@code 0-5460}, several joined by {@code +} because commas separate fields. */
+    public String slots() {
+        StringBuilder text = new StringBuilder();
+        for (SlotRange range : spec.slots()) {
+            text.append(text.isEmpty() ? "" : "+")
+                    .append(range.first())
+                    .append('-')
+                    .append(range.last());
+        }
+        return text.toString();
+    }
+
+    /** Returns an empty string if no leader is known. */
+    public String leaderId() {
+        return leader == null ? "" : leader.id();
     }
 }

@@ -4,7 +4,6 @@ import static dev.balsa.proxy.metrics.Metric.counter;
 import static dev.balsa.proxy.metrics.Metric.gauge;
 import static dev.balsa.proxy.metrics.Metric.histogram;
 
-import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proxy.metrics.InfoName;
 import dev.balsa.proxy.metrics.Metric;
 import dev.balsa.raft.GroupStatus;
@@ -12,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The per-group metrics. Each can be a field of the group's INFO line, a field of BALSA STATUS and a Prometheus family.
+ * The per-group metrics. Each can be a field of the group's INFO line and a Prometheus family.
  * Stateless.
  */
 public final class GroupTable {
@@ -25,52 +24,51 @@ public final class GroupTable {
             gauge("balsa_group_leads", "Alias of balsa_group_is_leader.", GroupState::leads),
             gauge("balsa_group_healthy", "1 if the local replica can append log entries.", GroupState::isWell),
             gauge("balsa_group_well", "Alias of balsa_group_healthy.", GroupState::isWell),
-            info("slots", "slots").text(GroupTable::slots),
-            info("role", "role").text(group -> group.raft().role()),
-            info("term", "term")
+            info("slots").text(GroupState::slots),
+            info("role").text(group -> group.raft().role()),
+            info("term")
                     .number(group -> group.raft().term())
                     .gauge("balsa_group_term", "Current Raft term of the group."),
-            info("leader", "leader")
-                    .text(group -> group.leader() == null ? "" : group.leader().id()),
+            info("leader").text(GroupState::leaderId),
             counter(
                     "balsa_group_leader_changes_total",
                     "Number of leader changes of the group that this node has observed.",
                     GroupState::leaderChanges),
-            info("first", "first-index").number(group -> group.raft().firstIndex()),
-            info("last", "last-index")
+            info("first").number(group -> group.raft().firstIndex()),
+            info("last")
                     .number(group -> group.raft().lastIndex())
                     .gauge("balsa_group_last_index", "Index of the last entry in this node's Raft log."),
-            info("committed", "committed-index")
+            info("committed")
                     .number(group -> group.raft().committedIndex())
                     .gauge("balsa_group_committed_index", "Index of the last committed Raft log entry."),
-            info("applied", "applied-index")
+            info("applied")
                     .number(group -> group.raft().appliedIndex())
                     .gauge("balsa_group_applied_index", "Index of the last Raft log entry applied on this node."),
-            info("snapshot", "snapshot-index")
+            info("snapshot")
                     .number(group -> group.raft().snapshotIndex())
                     .gauge("balsa_group_snapshot_index", "Index of the last Raft log entry in the newest snapshot."),
-            info("lag", "").number(GroupTable::lag),
-            info("log_bytes", "log-bytes")
+            info("lag").number(GroupTable::lag),
+            info("log_bytes")
                     .number(group -> group.raft().logBytes())
                     .gauge("balsa_group_log_bytes", "Size of the group's Raft log on disk, in bytes."),
-            info("keys", "keys")
+            info("keys")
                     .number(group -> group.data().keyCount())
                     .gauge("balsa_group_keys", "Number of keys in the group, over all databases."),
-            info("bytes", "used-bytes")
+            info("bytes")
                     .number(group -> group.data().usedBytes())
                     .gauge("balsa_group_used_bytes", "Memory used by the group's keys, values and tables, in bytes."),
-            info("log_time", "log-millis").number(group -> group.data().logMillis()),
-            info("leased_reads", "")
+            info("log_time").number(group -> group.data().logMillis()),
+            info("leased_reads")
                     .number(group -> group.times().reads().leased())
                     .counter(
                             "balsa_group_leased_reads_total",
                             "Number of reads that this node has served under a lease."),
-            info("witnessed_reads", "")
+            info("witnessed_reads")
                     .number(group -> group.times().reads().witnessed())
                     .counter(
                             "balsa_group_witnessed_reads_total",
                             "Number of reads that needed no ReadIndex round because a follower had forwarded them."),
-            info("problem", "").text(GroupTable::problem),
+            info("problem").text(GroupTable::problem),
             gauge(
                     "balsa_snapshot_age_seconds",
                     "Time since the group's newest snapshot, or since startup if there is none, in seconds.",
@@ -95,8 +93,8 @@ public final class GroupTable {
 
     private GroupTable() {}
 
-    private static InfoName<GroupState> info(String part, String status) {
-        return new InfoName<>("", part, status);
+    private static InfoName<GroupState> info(String part) {
+        return new InfoName<>("", part);
     }
 
     private static long lag(GroupState group) {
@@ -113,17 +111,5 @@ public final class GroupTable {
         return problem == null
                 ? null
                 : problem.replace(',', ';').replace('\r', ' ').replace('\n', ' ');
-    }
-
-    /** {@code 0-5460}, several joined by {@code +} because commas separate fields. */
-    private static String slots(GroupState group) {
-        StringBuilder text = new StringBuilder();
-        for (SlotRange range : group.spec().slots()) {
-            text.append(text.isEmpty() ? "" : "+")
-                    .append(range.first())
-                    .append('-')
-                    .append(range.last());
-        }
-        return text.toString();
     }
 }

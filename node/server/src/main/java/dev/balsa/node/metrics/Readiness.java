@@ -1,9 +1,14 @@
 package dev.balsa.node.metrics;
 
+import dev.balsa.node.controller.NodeLinks;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.internal.PlainValues;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -11,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +35,11 @@ public final class Readiness {
     private static final Args STATUS = InternalCommand.STATUS.args();
 
     private final NodeState node;
-    private final Members members;
+    private final NodeLinks members;
     /** Whether the startup replay has finished. A later backlog, as from a long script, affects all members equally. */
     private volatile boolean replayed;
 
-    /** Sends queries to other members. Thread-safe. */
-    @FunctionalInterface
-    public interface Members {
-        /** @param address the address of the member's cluster port */
-        CompletableFuture<byte[]> ask(String address, Args question);
-    }
-
-    public Readiness(NodeState node, Members members) {
+    public Readiness(NodeState node, NodeLinks members) {
         this.node = node;
         this.members = members;
     }
@@ -71,22 +71,23 @@ public final class Readiness {
     }
 
     private @Nullable String behind(List<GroupState> groups) {
-        Map<String, CompletableFuture<Map<Integer, Long>>> answers = new HashMap<>();
+        Map<ClusterMap.Node, CompletableFuture<Map<Integer, Long>>> answers = new HashMap<>();
         for (GroupState group : groups) {
-            String leader = leaderElsewhere(group);
+            ClusterMap.Node leader = leaderElsewhere(group);
             if (leader != null) {
                 answers.computeIfAbsent(leader, this::committed);
             }
         }
         for (GroupState group : groups) {
-            String leader = leaderElsewhere(group);
+            ClusterMap.Node leader = leaderElsewhere(group);
             CompletableFuture<Map<Integer, Long>> answer = leader == null ? null : answers.get(leader);
             if (answer == null) {
                 continue;
             }
             Map<Integer, Long> committed = answer.exceptionally(_ -> Map.of()).join();
             if (committed.isEmpty()) {
-                return "group " + group.id() + " is led by " + leader + ", which is not responding";
+                return "group " + group.id() + " is led by "
+                        + Objects.requireNonNull(leader).clusterAddress() + ", which is not responding";
             }
             long behind = committed.getOrDefault(group.id(), 0L) - group.raft().appliedIndex();
             if (behind > BEHIND_MAX) {
@@ -96,27 +97,19 @@ public final class Readiness {
         return null;
     }
 
-    /** Returns the cluster address of the group's leader, or null if that is this node or cannot be queried. */
-    private @Nullable String leaderElsewhere(GroupState group) {
+    /** Returns the group's leader, or null if that is this node or cannot be queried. */
+    private ClusterMap.@Nullable Node leaderElsewhere(GroupState group) {
         ClusterMap.Node leader = node.leaders().leader(group.id());
-        return leader == null || leader.id().equals(node.nodeId()) || leader.clusterPort() == 0
-                ? null
-                : leader.clusterAddress();
+        return leader == null || leader.id().equals(node.nodeId()) || leader.clusterPort() == 0 ? null : leader;
     }
 
     /** Fetches the commit index of each group on a node. Fails or is empty without a valid reply in time. */
-    private CompletableFuture<Map<Integer, Long>> committed(String address) {
-        return members.ask(address, STATUS)
-                .thenApply(Readiness::committed)
+    private CompletableFuture<Map<Integer, Long>> committed(ClusterMap.Node leader) {
+        return members.ask(leader, STATUS)
+                .thenApply(reply ->
+                        RecordCodec.decode(NodeStatus.class, PlainValues.of(RespReply.parse(reply))).groups().stream()
+                                .collect(Collectors.toMap(ReplicaStatus::id, ReplicaStatus::committedIndex)))
                 .orTimeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static Map<Integer, Long> committed(byte[] status) {
-        Map<Integer, Long> committed = new HashMap<>();
-        NodeReport.of(status)
-                .list("groups")
-                .forEach(group -> committed.put((int) group.number("id"), group.number("committed-index")));
-        return committed;
     }
 
     /** Lists the members whose host names do not resolve, as a possible reason for a missing quorum. */

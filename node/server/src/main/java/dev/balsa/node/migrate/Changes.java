@@ -1,10 +1,10 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.command.server.SourceCommands;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;

@@ -3,11 +3,11 @@ package dev.balsa.node.migrate;
 import static dev.balsa.node.migrate.MigrationTarget.word;
 
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.GroupLeader;
+import dev.balsa.node.client.Polling;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -180,7 +180,7 @@ final class GroupTarget implements AutoCloseable {
                 if (System.nanoTime() - since > TIMEOUT_NANOS) {
                     throw new UserError(address + ": " + e.getMessage());
                 }
-                GroupLeader.pause();
+                Polling.pause();
             }
         }
     }

@@ -1,15 +1,14 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Endpoint;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.StatusQuery;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ public final class MigrationTarget implements AutoCloseable {
         if (groups.isEmpty()) {
             address = new Endpoint(address, access).forAnyKey().address();
             try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
-                for (ClusterMap.Group group : ClusterReport.map(client, address).groups()) {
+                for (ClusterMap.Group group : StatusQuery.map(client, address).groups()) {
                     BitSet slots = group.slotSet();
                     if (!slots.isEmpty()) {
                         groups.add(new Group(group.id(), slots, new GroupTarget(address, access, keyIn(slots), mine)));
@@ -232,7 +231,7 @@ public final class MigrationTarget implements AutoCloseable {
 
     /** Returns whether any node is below the cluster version of the feature. */
     boolean lacks(Feature feature) throws IOException {
-        return !ClusterVersions.lowest(ClusterReport.ask(address, access)).supports(feature);
+        return !StatusQuery.ask(address, access).lowestVersion().supports(feature);
     }
 
     String info(String section) throws IOException {

@@ -1,8 +1,8 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.config.UserError;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;

@@ -2,9 +2,9 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -3,7 +3,7 @@ package dev.balsa.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.S3Server;
 import java.io.IOException;

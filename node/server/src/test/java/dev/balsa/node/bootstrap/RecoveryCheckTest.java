@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,11 +30,11 @@ class RecoveryCheckTest {
             Recovery.NONE.next(1, IDS.subList(2, 3), new TreeMap<>(Map.of(0, IDS.get(2))));
 
     /** @param nodes for each node that responds, its letter and what has changed since the plan */
-    private static Map<String, NodeReport> statuses(String nodes) {
+    private static Map<String, NodeStatus> statuses(String nodes) {
         return Stream.of(nodes.split(" ", -1))
                 .collect(Collectors.toMap(
                         node -> node.substring(0, 1).repeat(40),
-                        node -> new NodeReport(Map.of(
+                        node -> Statuses.of(Map.of(
                                 "recovery",
                                 node.endsWith("rival") ? RIVAL.text() : "",
                                 "map-epoch",

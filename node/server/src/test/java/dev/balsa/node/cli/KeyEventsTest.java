@@ -4,7 +4,7 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.client.RespClient;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.client.RespClient;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.time.Duration;
 import org.awaitility.Awaitility;

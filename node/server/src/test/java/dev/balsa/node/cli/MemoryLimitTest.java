@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.client.RespClient;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.bootstrap.StartMap;
-import dev.balsa.node.cli.remote.MembershipChanges;
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.state.metadata.PlacementPolicy;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.slot.SlotRange;
-import dev.balsa.proxy.config.UserError;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ final class NodeAddressingTest {
         return new ClusterReport(
                 map,
                 map.nodes().stream()
-                        .map(node -> new ClusterReport.Answer(node, new NodeReport(status), ""))
+                        .map(node -> new ClusterReport.Answer(node, Statuses.of(status), ""))
                         .toList());
     }
 
@@ -122,15 +121,5 @@ final class NodeAddressingTest {
         assertThat(Objects.requireNonNull(report.removed("db1")).id()).isEqualTo("gone");
         assertThatThrownBy(() -> report.node("db1")).hasMessageContaining("since it was removed");
         assertThat(report.removed("db1.east")).isNull();
-    }
-
-    @Test
-    void a_removal_that_leaves_no_failure_tolerance_warns() {
-        String first = hosts(1).nodes().getFirst().id();
-
-        assertThat(MembershipChanges.toleranceWarning(report(hosts(4), Map.of()), hosts(4).without(first)))
-                .isNull();
-        assertThat(MembershipChanges.toleranceWarning(report(hosts(3), Map.of()), hosts(3).without(first)))
-                .startsWith("warning: afterwards, one more failure stops group 0");
     }
 }

@@ -3,11 +3,12 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.StatusQuery;
+import dev.balsa.node.client.ToolAccess;
 import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.status.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
@@ -201,8 +202,8 @@ class RepeatedCommandsTest {
     /** Returns the map and the desired state, without their versions. */
     private String state() throws IOException, InterruptedException {
         ConnectOptions access = new ConnectOptions("", "", null);
-        Supplier<ClusterReport> reports = () -> ClusterReport.ask(name(1), access);
-        ClusterSpec spec = new MetadataClient(reports, access).spec();
+        Supplier<ClusterReport> reports = () -> StatusQuery.ask(name(1), access);
+        ClusterSpec spec = new ToolAccess(reports, access).spec();
         ClusterMap map = reports.get().map();
         // The controllers drop the entries of removed nodes, and replace their replicas, a little later.
         List<String> ids = map.nodes().stream().map(ClusterMap.Node::id).toList();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

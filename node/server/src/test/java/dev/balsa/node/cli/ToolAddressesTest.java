@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.bootstrap.MemberLogin;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.StatusQuery;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.testkit.Integration;
@@ -188,7 +189,7 @@ class ToolAddressesTest {
     void a_join_with_another_secret_names_the_secret() {
         NodeConfig config = NodeConfig.load(null, List.of("--dir", file("joining"), "--cluster-secret", "other"));
 
-        assertThatThrownBy(() -> ClusterReport.ask(at(CLUSTER_PORT), ConnectOptions.link(config)))
+        assertThatThrownBy(() -> StatusQuery.ask(at(CLUSTER_PORT), MemberLogin.of(config)))
                 .hasMessageContaining("cluster-secret is not accepted")
                 .hasMessageNotContaining("WRONGPASS");
     }

@@ -2,7 +2,8 @@ package dev.balsa.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.Statuses;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -20,8 +21,8 @@ class UpStartTest {
     private final UpBoard board = new UpBoard(new PrintWriter(Writer.nullWriter()), 1, List.of("db1"));
     private long seconds;
 
-    private static NodeReport report(String role, long term) {
-        return new NodeReport(Map.of("groups", List.of(Map.of("id", 0L, "role", role, "term", term))));
+    private static NodeStatus report(String role, long term) {
+        return Statuses.of(Map.of("groups", List.of(Map.of("id", 0L, "role", role, "term", term))));
     }
 
     private UpStart start(LongSupplier nanos) {

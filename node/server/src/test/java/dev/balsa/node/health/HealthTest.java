@@ -3,10 +3,10 @@ package dev.balsa.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.VerdictText;
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.Json;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -74,7 +74,7 @@ class HealthTest {
                 map,
                 IntStream.range(0, 3)
                         .mapToObj(i -> new ClusterReport.Answer(
-                                members.get(i), down.contains(i) ? null : new NodeReport(nodes.get(i)), "timeout"))
+                                members.get(i), down.contains(i) ? null : Statuses.of(nodes.get(i)), "timeout"))
                         .toList()));
     }
 

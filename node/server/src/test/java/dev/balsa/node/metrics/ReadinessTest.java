@@ -3,16 +3,18 @@ package dev.balsa.node.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.controller.NodeLinks;
 import dev.balsa.node.replica.GroupStats;
 import dev.balsa.node.replica.GroupTimes;
 import dev.balsa.node.replica.SavedState;
+import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.raft.GroupStatus;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -29,9 +31,9 @@ class ReadinessTest {
     private final LeaderTable leaders = new LeaderTable(map);
     private @Nullable String problem;
 
-    private @Nullable String unready(Readiness.Members members) {
-        GroupStatus raft =
-                new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(), problem);
+    private @Nullable String unready(NodeLinks members) {
+        GroupStatus raft = new GroupStatus(
+                "follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(), problem, null);
         GroupStats data = new GroupStats(
                 List.of(),
                 0,
@@ -78,26 +80,18 @@ class ReadinessTest {
     }
 
     /** Returns the fields of the leader's BALSA STATUS that are read. */
-    private static CompletableFuture<byte[]> committed(String address, long index) {
-        assertThat(address).isEqualTo("b..invalid:5");
-        RespWriter reply = new RespWriter(128);
-        reply.map(1);
-        reply.bulk("groups");
-        reply.array(1);
-        reply.map(2);
-        reply.bulk("id");
-        reply.integer(2);
-        reply.bulk("committed-index");
-        reply.integer(index);
-        return CompletableFuture.completedFuture(reply.copy());
+    private static CompletableFuture<byte[]> committed(ClusterMap.Node leader, long index) {
+        assertThat(leader.clusterAddress()).isEqualTo("b..invalid:5");
+        return CompletableFuture.completedFuture(
+                Statuses.reply(Map.of("groups", List.of(Map.of("id", 2L, "committed-index", index)))));
     }
 
     @Test
     void who_lacks_much_of_what_the_leader_has_is_not_ready() {
         leaders.onLeader(2, 1, "b..invalid:6");
-        assertThat(unready((address, _) -> committed(address, APPLIED + 81_000)))
+        assertThat(unready((leader, _) -> committed(leader, APPLIED + 81_000)))
                 .isEqualTo("group 2 is 81,000 entries behind");
-        assertThat(unready((address, _) -> committed(address, APPLIED + 10))).isNull();
+        assertThat(unready((leader, _) -> committed(leader, APPLIED + 10))).isNull();
     }
 
     @Test
@@ -109,9 +103,9 @@ class ReadinessTest {
 
     @Test
     void without_a_leader_members_are_named_that_nobody_finds() {
-        assertThat(unready((address, _) -> committed(address, 0)))
+        assertThat(unready((leader, _) -> committed(leader, 0)))
                 .isEqualTo("group 2 has no leader: b..invalid does not resolve; see 'balsa status'");
         problem = "the disk is full";
-        assertThat(unready((address, _) -> committed(address, 0))).isEqualTo("group 2: the disk is full");
+        assertThat(unready((leader, _) -> committed(leader, 0))).isEqualTo("group 2: the disk is full");
     }
 }

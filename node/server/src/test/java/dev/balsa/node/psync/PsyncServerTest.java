@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.config.UserError;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
+import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.jraft.transfer.ServedSnapshot;
 import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
@@ -108,8 +109,7 @@ final class DurableSnapshots extends LocalSnapshotStorage {
     }
 
     /** Describes the current transfer from the leader; null if there is none. */
-    @Nullable
-    String transfer() {
+    GroupStatus.@Nullable Download transfer() {
         SnapshotDownload latest = download;
         return latest == null ? null : latest.progress();
     }

@@ -635,7 +635,8 @@ final class JRaftGroup
                 adapter.snapshotIndex(),
                 replica.logBytes(),
                 node != null && seen.isLeader() ? FollowerProgress.of(node, last, names::addressOf) : List.of(),
-                problem());
+                problem(),
+                replica.download());
     }
 
     @Override

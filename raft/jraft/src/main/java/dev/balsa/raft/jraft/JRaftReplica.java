@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
+import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.patch.AbandonedTransfers;
@@ -117,8 +118,13 @@ final class JRaftReplica {
     @Nullable
     String obstacle() {
         GroupBootstrap asking = founding;
+        GroupStatus.Download download = download();
+        return asking != null ? asking.disagreement() : download == null ? null : download.describe();
+    }
+
+    GroupStatus.@Nullable Download download() {
         Storages open = storages;
-        return asking != null ? asking.disagreement() : open == null ? null : open.transfer();
+        return open == null ? null : open.transfer();
     }
 
     long firstLogIndex() {

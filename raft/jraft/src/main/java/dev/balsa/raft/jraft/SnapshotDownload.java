@@ -58,13 +58,9 @@ final class SnapshotDownload extends SnapshotCopier {
         this.readerId = Long.parseLong(uri.substring(slash + 1));
     }
 
-    /** Describes the transfer for an operator; null once it has ended. */
-    @Nullable
-    String progress() {
-        return done.getCount() == 0
-                ? null
-                : GroupStatus.RECEIVING_SNAPSHOT + ", " + (receivedBytes.get() >> 20) + " of " + (totalBytes >> 20)
-                        + " MiB";
+    /** Returns null once the transfer has ended. */
+    GroupStatus.@Nullable Download progress() {
+        return done.getCount() == 0 ? null : new GroupStatus.Download(receivedBytes.get(), totalBytes);
     }
 
     @Override

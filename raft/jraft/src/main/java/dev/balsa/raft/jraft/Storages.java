@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.log.SegmentLogStorage;
@@ -128,8 +129,7 @@ final class Storages implements JRaftServiceFactory {
     }
 
     /** Describes the snapshot transfer to this replica; null if there is none. */
-    @Nullable
-    String transfer() {
+    GroupStatus.@Nullable Download transfer() {
         DurableSnapshots storage = snapshots;
         return storage == null ? null : storage.transfer();
     }

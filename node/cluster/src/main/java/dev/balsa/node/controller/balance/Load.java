@@ -1,6 +1,7 @@
 package dev.balsa.node.controller.balance;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,41 +25,41 @@ record Load(String leader, double busy, long bytes) {
      *
      * @param before the earlier reports by node ID, like {@code now}
      */
-    static Map<Integer, Load> between(Map<String, NodeReport> before, Map<String, NodeReport> now) {
+    static Map<Integer, Load> between(Map<String, NodeStatus> before, Map<String, NodeStatus> now) {
         Map<Integer, Load> loads = new TreeMap<>();
         now.forEach((node, status) -> {
-            NodeReport earlier = before.get(node);
-            if (earlier != null && status.number("uptime-millis") > earlier.number("uptime-millis")) {
+            NodeStatus earlier = before.get(node);
+            if (earlier != null && status.uptimeMillis() > earlier.uptimeMillis()) {
                 loads.putAll(between(node, earlier, status));
             }
         });
         return loads;
     }
 
-    private static Map<Integer, Load> between(String node, NodeReport before, NodeReport now) {
-        Map<Long, NodeReport> earlier = new HashMap<>();
-        before.list("groups").forEach(group -> earlier.put(group.number("id"), group));
-        Map<NodeReport, NodeReport> led = new HashMap<>();
+    private static Map<Integer, Load> between(String node, NodeStatus before, NodeStatus now) {
+        Map<Integer, ReplicaStatus> earlier = new HashMap<>();
+        before.groups().forEach(group -> earlier.put(group.id(), group));
+        Map<ReplicaStatus, ReplicaStatus> led = new HashMap<>();
         Map<Long, Long> workOfLoops = new HashMap<>();
-        for (NodeReport group : now.list("groups")) {
-            NodeReport then = earlier.get(group.number("id"));
-            if (then != null && group.text("role").equals("leader") && then.number("term") == group.number("term")) {
+        for (ReplicaStatus group : now.groups()) {
+            ReplicaStatus then = earlier.get(group.id());
+            if (then != null && group.isLeader() && then.term() == group.term()) {
                 led.put(group, then);
-                workOfLoops.merge(group.number("loop"), grown("work-nanos", then, group), Long::sum);
+                workOfLoops.merge(group.loop(), grown(then.workNanos(), group.workNanos()), Long::sum);
             }
         }
-        double nanos = grown("uptime-millis", before, now) * 1e6;
+        double nanos = grown(before.uptimeMillis(), now.uptimeMillis()) * 1e6;
         Map<Integer, Load> loads = new HashMap<>();
         led.forEach((group, then) -> {
-            double perWork = (double) grown("loop-nanos", then, group)
-                    / Math.max(1, workOfLoops.getOrDefault(group.number("loop"), 0L));
-            double busy = Math.clamp(perWork, 1, LOOP_TO_WORK_MAX) * grown("work-nanos", then, group) / nanos;
-            loads.put((int) group.number("id"), new Load(node, busy, group.number("used-bytes")));
+            double perWork = (double) grown(then.loopNanos(), group.loopNanos())
+                    / Math.max(1, workOfLoops.getOrDefault(group.loop(), 0L));
+            double busy = Math.clamp(perWork, 1, LOOP_TO_WORK_MAX) * grown(then.workNanos(), group.workNanos()) / nanos;
+            loads.put(group.id(), new Load(node, busy, group.usedBytes()));
         });
         return loads;
     }
 
-    private static long grown(String field, NodeReport before, NodeReport now) {
-        return Math.max(0, now.number(field) - before.number(field));
+    private static long grown(long before, long now) {
+        return Math.max(0, now - before);
     }
 }

@@ -9,11 +9,12 @@ import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
-import dev.balsa.proto.slot.Slots;
-import dev.balsa.raft.GroupStatus.Follower;
+import dev.balsa.proto.internal.RecordCodec;
+import dev.balsa.proto.log.Feature;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
@@ -31,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LoadBalancer implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(LoadBalancer.class);
-    private static final int RESHARDING_LEVEL = 2;
     private static final String STEP = "load balancing";
     private static final int ROUNDS_BETWEEN_MAX = 10;
     /** A slot with a larger share of a group's load would be just as hot in any other group. */
@@ -42,7 +42,7 @@ public final class LoadBalancer implements Controller {
     private final NodeStatusClient nodes;
     private final LongSupplier afterSeconds;
     private final ImbalanceTimer timeout = new ImbalanceTimer();
-    private Map<String, NodeReport> before = Map.of();
+    private Map<String, NodeStatus> before = Map.of();
     private volatile String next = "";
     private int rounds;
 
@@ -106,7 +106,7 @@ public final class LoadBalancer implements Controller {
     private String step(ClusterMetadata state, long after, long nowMillis) throws IOException, InterruptedException {
         ClusterMap map = metadata.map(state);
         ClusterSpec plan = state.groups();
-        Map<String, NodeReport> now = nodes.status(map.nodes());
+        Map<String, NodeStatus> now = nodes.status(map.nodes());
         Map<Integer, Load> loads = Load.between(before, now);
         before = now;
         loads.keySet().retainAll(map.groups().stream().map(ClusterMap.Group::id).toList());
@@ -141,26 +141,23 @@ public final class LoadBalancer implements Controller {
     }
 
     /** Returns the reason why nothing may be moved now, or an empty string. */
-    private static String unrest(ClusterMap map, Map<String, NodeReport> now) {
+    private static String unrest(ClusterMap map, Map<String, NodeStatus> now) {
         for (ClusterMap.Node node : map.nodes()) {
-            NodeReport status = now.get(node.id());
+            NodeStatus status = now.get(node.id());
             String name = map.name(node.id());
-            if (status == null || status.number("level") < RESHARDING_LEVEL) {
+            if (status == null || !status.knownVersion().supports(Feature.CLUSTER_CHANGES)) {
                 return status == null ? name + " does not answer" : name + " has an older release or cluster version";
             }
-            if (!status.text("moving").isEmpty()) {
+            if (!status.moving().isEmpty()) {
                 return "slots are moving";
             }
-            for (NodeReport group : status.list("groups")) {
-                ClusterMap.Group row = map.group((int) group.number("id"));
+            for (ReplicaStatus group : status.groups()) {
+                ClusterMap.Group row = map.group(group.id());
                 long current = 1
-                        + group.list("followers").stream()
-                                .filter(follower ->
-                                        follower.number("alive") != 0 && follower.number("lag") <= Follower.LAG_MAX)
+                        + group.followers().stream()
+                                .filter(ReplicaStatus.Follower::isUpToDate)
                                 .count();
-                if (row != null
-                        && group.text("role").equals("leader")
-                        && current != row.members().size()) {
+                if (row != null && group.isLeader() && current != row.members().size()) {
                     return "not all members of group " + row.id() + " are up to date";
                 }
             }
@@ -168,11 +165,11 @@ public final class LoadBalancer implements Controller {
         return "";
     }
 
-    private Move swap(Remedy.Swap swap, ClusterMap map, Map<Integer, Load> loads, Map<String, NodeReport> now)
+    private Move swap(Remedy.Swap swap, ClusterMap map, Map<Integer, Load> loads, Map<String, NodeStatus> now)
             throws IOException {
         Map<String, Integer> coming = Map.of(swap.other(), swap.large(), swap.full(), swap.small());
         for (Map.Entry<String, Integer> gets : coming.entrySet()) {
-            if (Objects.requireNonNull(now.get(gets.getKey())).number("room-bytes")
+            if (Objects.requireNonNull(now.get(gets.getKey())).freeBytes()
                     < Objects.requireNonNull(loads.get(gets.getValue())).bytes()) {
                 throw new IOException(swap.why() + ", and " + map.name(gets.getKey())
                         + " has too little free memory for group " + gets.getValue());
@@ -193,12 +190,14 @@ public final class LoadBalancer implements Controller {
             throws IOException, InterruptedException {
         ClusterMap.Node leader = Objects.requireNonNull(
                 map.node(Objects.requireNonNull(loads.get(shed.source())).leader()));
-        NodeReport heat = nodes.ask(leader, InternalCommand.HEAT.args(shed.source(), Math.round(shed.share() * 100)));
-        BitSet slots = Slots.parse(heat.text("slots"));
-        if (heat.number("percent") > ONE_SLOT_MAX * 100) {
-            throw new IOException(shed.why() + ", and slot " + heat.number("hottest") + " accounts for "
-                    + heat.number("percent") + " % of that"
-                    + (heat.text("key").isEmpty() ? "" : ", for example the key " + heat.text("key"))
+        SlotHeat heat = RecordCodec.read(
+                SlotHeat.class,
+                nodes.ask(leader, InternalCommand.HEAT.args(shed.source(), Math.round(shed.share() * 100))));
+        BitSet slots = heat.slots();
+        if (heat.percent() > ONE_SLOT_MAX * 100) {
+            throw new IOException(shed.why() + ", and slot " + heat.hottest() + " accounts for "
+                    + heat.percent() + " % of that"
+                    + (heat.key().isEmpty() ? "" : ", for example the key " + heat.key())
                     + ": moving it would not help");
         }
         String refusal = slots.isEmpty()

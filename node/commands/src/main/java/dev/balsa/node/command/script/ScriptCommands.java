@@ -23,7 +23,9 @@ import dev.balsa.node.state.Scripts;
 import dev.balsa.node.state.UndeclaredKeyUses;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.internal.ScriptRequests;
+import dev.balsa.proto.internal.UndeclaredKey;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
@@ -245,10 +247,8 @@ public final class ScriptCommands {
         List<UndeclaredKeyUses.Use> uses = call.state().undeclaredKeyUses().recent(call.nowMillis());
         call.reply().array(uses.size());
         for (UndeclaredKeyUses.Use use : uses) {
-            call.reply().map(3);
-            call.reply().entry("script", use.script());
-            call.reply().entry("key", use.key());
-            call.reply().entry("age-millis", call.nowMillis() - use.logMillis());
+            RecordCodec.write(
+                    call.reply(), new UndeclaredKey(use.script(), use.key(), call.nowMillis() - use.logMillis()));
         }
     }
 

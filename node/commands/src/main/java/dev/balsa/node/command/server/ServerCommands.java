@@ -315,6 +315,13 @@ public final class ServerCommands {
                                             "O(N), N = settings",
                                             "Lists or resets the cluster's settings, or sets those of one node."),
                             ConfigCommand.SETCONFIG,
+                            elsewhere("change", -5, ADMIN, NOSCRIPT, NO_MULTI)
+                                    .of("server")
+                                    .internal()
+                                    .doc(
+                                            "7.4.0",
+                                            "O(N), N = nodes and groups",
+                                            "Plans, applies or follows a change of the cluster."),
                             elsewhere("digest", -2, ADMIN, NOSCRIPT)
                                     .of("server")
                                     .doc("7.2.0", "O(1)", "Returns the digest of every group on this node."),

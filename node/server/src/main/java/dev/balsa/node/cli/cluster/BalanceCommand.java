@@ -1,15 +1,10 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.Balance;
-import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.change.Balancing;
+import dev.balsa.node.change.Change;
 import dev.balsa.node.state.metadata.PlacementPolicy;
-import java.io.IOException;
-import java.util.concurrent.Callable;
+import java.util.Locale;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code balsa cluster balance}: controls the automatic balancing of leaders and replicas. */
@@ -27,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "  balsa cluster balance off --addr db1:6379",
             "  balsa cluster balance now"
         })
-final class BalanceCommand extends Subcommand implements Callable<Integer> {
+final class BalanceCommand extends ChangeCommand {
     /** In lower case, as typed on the command line. */
     private enum Mode {
         on,
@@ -41,33 +36,13 @@ final class BalanceCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private Mode mode;
 
-    @Option(names = "--dry-run", description = "Show the next balancing step without changing anything.")
-    private boolean dryRun;
-
-    @Mixin
-    private final AnyNode cluster = new AnyNode();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ConnectOptions access = cluster.access();
+    public Integer call() throws InterruptedException {
         if (!dryRun) {
-            boolean news = new Balance(() -> cluster.again(access), access)
-                    .set(
-                            switch (mode) {
-                                case on -> PlacementPolicy.Balance.ON;
-                                case off -> PlacementPolicy.Balance.OFF;
-                                case now -> PlacementPolicy.Balance.NOW;
-                            });
-            say(
-                    !news
-                            ? "nothing to do: this mode is already set"
-                            : switch (mode) {
-                                case on -> "automatic balancing is on; 'balsa cluster balance off' disables it";
-                                case off -> "automatic balancing is off; 'balsa cluster balance on' enables it";
-                                case now -> "rebalancing leaders";
-                            });
+            submit(new Change.SetBalance(
+                    PlacementPolicy.Balance.valueOf(mode.name().toUpperCase(Locale.ROOT))));
         }
-        say("balance: " + Balance.next(cluster.again(access)));
+        say("balance: " + Balancing.next(cluster.report()));
         return 0;
     }
 }

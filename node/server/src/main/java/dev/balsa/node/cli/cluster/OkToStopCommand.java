@@ -1,10 +1,9 @@
 package dev.balsa.node.cli.cluster;
 
+import dev.balsa.node.change.Change;
+import dev.balsa.node.change.Refusal;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.StopCheck;
-import dev.balsa.node.client.ConnectOptions;
-import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,13 +44,20 @@ final class OkToStopCommand extends Subcommand implements Callable<Integer> {
     private int timeout;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ConnectOptions who = cluster.access();
-        StopCheck question =
-                new StopCheck(() -> cluster.report(who), who, spec.commandLine().getErr()::println);
-        String objection = question.ask(node, timeout);
-        say(objection == null ? "yes" : "no: " + objection);
-        spec.commandLine().getErr().flush();
-        return objection == null ? 0 : 1;
+    public Integer call() throws InterruptedException {
+        try {
+            Deadline.after(timeout)
+                    .retry(() -> cluster.admin().submit(new Change.AllowStop(node), false), _ -> {})
+                    .warnings()
+                    .forEach(this::printError);
+            say("yes");
+            return 0;
+        } catch (Refusal refusal) {
+            if (refusal.code() != Refusal.Code.QUORUM && refusal.code() != Refusal.Code.CONFLICT) {
+                throw refusal;
+            }
+            say("no: " + refusal.getMessage());
+            return 1;
+        }
     }
 }

@@ -3,23 +3,23 @@ package dev.balsa.node.cli.cluster;
 import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.RecoveryCheck;
 import dev.balsa.node.bootstrap.RecoveryFile;
+import dev.balsa.node.bootstrap.RecoveryPlan;
 import dev.balsa.node.cli.parts.DirectoryLock;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.RecoveryPlan;
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.GroupLeader;
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.node.client.ReplicaHealth;
+import dev.balsa.node.client.Polling;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.ToolAccess;
 import dev.balsa.node.health.Health;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.proxy.config.UserError;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,12 +98,11 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
 
     private int recoverRunning(ConnectOptions access) throws IOException, InterruptedException {
         // The first question fails if no node responds. The others wait for an election that may be in progress.
-        ClusterReport report = cluster.again(access);
-        if (!hasLeaders(report)) {
-            report = Objects.requireNonNullElseGet(
-                    await(access, ELECTION, RecoverCommand::hasLeaders), () -> cluster.again(access));
+        ClusterReport report = cluster.report();
+        if (!report.hasLeaders()) {
+            report = Objects.requireNonNullElseGet(await(ELECTION, ClusterReport::hasLeaders), cluster::report);
         }
-        if (hasLeaders(report)) {
+        if (report.hasLeaders()) {
             say("nothing to do: every group has a leader. 'balsa cluster remove' removes a node that is gone");
             return 0;
         }
@@ -113,15 +112,13 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         }
         Recovery recovery = plan.recovery();
         // The first survivor repeats this check, unless it runs an older release.
-        ClusterReport current = cluster.again(access);
+        ClusterReport current = cluster.report();
         RecoveryCheck.requireCurrent(recovery, current.map(), current.statuses());
         long requestedNanos = System.nanoTime();
         request(Objects.requireNonNull(report.map().node(recovery.survivors().getFirst())), recovery, access);
         say("the survivors are restarting and applying their logs");
         ClusterReport recovered = await(
-                access,
-                Duration.ofSeconds(timeout),
-                now -> isDone(now, recovery) || isCanceled(now, recovery, requestedNanos));
+                Duration.ofSeconds(timeout), now -> isDone(now, recovery) || isCanceled(now, recovery, requestedNanos));
         if (recovered == null) {
             throw new UserError("timeout after " + timeout + " s; the recovery continues in the background: see 'balsa"
                     + " status' and the logs of the survivors");
@@ -160,43 +157,38 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private static boolean hasLeaders(ClusterReport report) {
-        return report.leads().stream().allMatch(lead -> lead.leader() != null);
-    }
-
     private static boolean isDone(ClusterReport report, Recovery recovery) {
         return report.map().epoch() > recovery.epoch()
-                && hasLeaders(report)
+                && report.hasLeaders()
                 && report.answers().stream()
                         .filter(answer ->
                                 recovery.survivors().contains(answer.node().id()))
                         .allMatch(answer -> answer.report() != null
                                 && Recovery.of(answer.report()).equals(recovery)
-                                && ReplicaHealth.isUpToDate(report, answer.node()));
+                                && report.isUpToDate(answer.node()));
     }
 
     /** Returns whether the first survivor has restarted without the recovery. */
     private static boolean isCanceled(ClusterReport report, Recovery recovery, long requestedNanos) {
-        NodeReport first = report.statusOf(recovery.survivors().getFirst());
+        NodeStatus first = report.statusOf(recovery.survivors().getFirst());
         return first != null
                 && !Recovery.of(first).equals(recovery)
-                && first.number("uptime-millis") < TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNanos);
+                && first.uptimeMillis() < TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNanos);
     }
 
     /** Returns the first report that meets the condition, or null after the timeout. */
-    private @Nullable ClusterReport await(ConnectOptions access, Duration limit, Predicate<ClusterReport> condition)
-            throws InterruptedException {
+    private @Nullable ClusterReport await(Duration limit, Predicate<ClusterReport> condition) {
         long deadline = System.nanoTime() + limit.toNanos();
         do {
             try {
-                ClusterReport report = cluster.again(access);
+                ClusterReport report = cluster.report();
                 if (condition.test(report)) {
                     return report;
                 }
             } catch (UserError _) {
                 // All survivors are restarting.
             }
-            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+            Polling.pause();
         } while (System.nanoTime() - deadline < 0);
         return null;
     }
@@ -211,15 +203,18 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
                         + " of a slot migration was lost. Restore a backup into a new cluster, or export each group"
                         + " with 'balsa log export --group N' and import the files there");
             }
-            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+            Polling.pause();
         }
     }
 
     private long ownedSlots(ConnectOptions access) throws IOException, InterruptedException {
         long owned = 0;
-        for (ClusterMap.Group group : cluster.again(access).map().groups()) {
-            RespReply reply = new GroupLeader(group.id(), () -> cluster.again(access), access)
-                    .ask(InternalCommand.OWNED_SLOTS.array());
+        for (ClusterMap.Group group : cluster.report().map().groups()) {
+            RespReply reply =
+                    new ToolAccess(cluster::report, access).call(group.id(), InternalCommand.OWNED_SLOTS.words());
+            if (reply instanceof RespReply.Error(String line)) {
+                throw new UserError(line);
+            }
             owned += reply instanceof RespReply.Array(List<RespReply> items)
                             && !items.isEmpty()
                             && items.getFirst() instanceof RespReply.Int(long count)

@@ -1,11 +1,6 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.cli.remote.ReplicaCount;
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.cluster.MapChange;
-import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.node.change.Change;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -33,29 +28,7 @@ final class RemoveNodeCommand extends NodeRemoval {
     private String name;
 
     @Override
-    String leaving() {
-        return name;
-    }
-
-    @Override
-    MapChange change(ClusterReport report, ClusterMap.Node node) {
-        if (report.map().nodes().size() == 1) {
-            throw new UserError("cannot remove the only node: stop it instead");
-        }
-        String objection = ReplicaHealth.objection(report, node);
-        if (objection != null) {
-            throw new NotYet(report.map().name(node) + " cannot be removed now: " + objection);
-        }
-        return new MapChange.RemoveNode(node.id(), ReplicaCount.desired(report), report.zones());
-    }
-
-    @Override
-    String describe(ClusterReport report, ClusterMap.Node node, boolean planned) {
-        int others = report.map().nodes().size() - 1;
-        return report.map().name(node)
-                + (planned
-                        ? " can be removed; " + others + " would remain"
-                        : " was removed from the map, which now has " + others
-                                + " nodes. To add it again, start it with an" + " empty directory and 'join'");
+    public Integer call() throws InterruptedException {
+        return remove(name, id -> new Change.RemoveNode(id, false));
     }
 }

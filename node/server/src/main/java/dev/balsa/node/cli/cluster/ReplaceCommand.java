@@ -1,10 +1,6 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.cluster.MapChange;
-import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proxy.config.UserError;
-import java.util.List;
+import dev.balsa.node.change.Change;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -40,57 +36,7 @@ final class ReplaceCommand extends NodeRemoval {
     private String successor;
 
     @Override
-    String leaving() {
-        return old;
-    }
-
-    @Override
-    MapChange change(ClusterReport report, ClusterMap.Node node) {
-        ClusterMap.Node next = report.knows(successor) ? report.node(successor) : null;
-        if (next == null || report.statusOf(next.id()) == null) {
-            throw new NotYet(successor + " is not in the cluster, or is not responding. Start it with 'balsa node"
-                    + " --join " + join(report, node) + "'");
-        }
-        if (next.id().equals(node.id())) {
-            throw new UserError(old + " and " + successor + " are the same node");
-        }
-        requireCopies(report, node);
-        return new MapChange.ReplaceNode(node.id(), next.id());
-    }
-
-    @Override
-    String describe(ClusterReport report, ClusterMap.Node node, boolean planned) {
-        ClusterMap map = report.map();
-        return map.name(node) + (planned ? " would leave" : " leaves") + " when " + map.name(report.node(successor))
-                + " has all data"
-                + (planned
-                        ? "; " + (map.nodes().size() - 1) + " nodes would remain"
-                        : ". To add it again, start it with an empty directory and 'join'");
-    }
-
-    /** A removed node cannot restart, so all its data must also exist on other nodes. */
-    private static void requireCopies(ClusterReport report, ClusterMap.Node leaving) {
-        for (ClusterReport.Lead lead : report.leads()) {
-            String name = report.map().name(leaving.id());
-            if (lead.group().members().equals(List.of(leaving.id()))) {
-                throw new UserError(name + " holds the only copy of group "
-                        + lead.group().id() + ". First run: balsa cluster replicas 3 --wait 600");
-            }
-            if (lead.leader() == null && lead.group().members().contains(leaving.id())) {
-                // A node that has just died may have been the leader.
-                throw new NotYet(name + " may hold the last up-to-date copy of group "
-                        + lead.group().id()
-                        + ", which has no leader: start this node, or a quorum of the other members");
-            }
-        }
-    }
-
-    /** Returns the address of a node that remains in the cluster. */
-    private static String join(ClusterReport report, ClusterMap.Node leaving) {
-        return report.map().nodes().stream()
-                .filter(node -> !node.equals(leaving))
-                .findFirst()
-                .orElse(leaving)
-                .clusterAddress();
+    public Integer call() throws InterruptedException {
+        return remove(old, id -> new Change.ReplaceNode(id, successor));
     }
 }

@@ -4,10 +4,12 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.files.WholeFile;
+import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.FeedListing;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.internal.PlainValues;
+import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.ClosedByInterruptException;
@@ -144,7 +146,9 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
     private void list(RespClient client) throws IOException {
         try {
             positions.adopt(((RespReply.Array) client.ask(InternalCommand.FEEDS.array("GROUPS")))
-                    .items().stream().map(NodeReport::of).toList());
+                    .items().stream()
+                            .map(feed -> RecordCodec.decode(FeedListing.class, PlainValues.of(feed)))
+                            .toList());
         } catch (UserError e) {
             String line = String.valueOf(e.getMessage());
             boolean older = line.contains("wrong number of arguments") || line.contains("is not finalized");

@@ -2,9 +2,9 @@ package dev.balsa.node.cli.data;
 
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.files.NumberFile;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.IoErrors;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.node.client.StatusQuery;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ final class FeedNodes implements AutoCloseable {
         try {
             addresses = Stream.concat(
                             Stream.of(first, current),
-                            ClusterReport.map(connected, current).nodes().stream()
+                            StatusQuery.map(connected, current).nodes().stream()
                                     .filter(node -> node.port() != 0)
                                     .map(node -> node.host() + ":" + node.port()))
                     .distinct()

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.FeedListing;
 import dev.balsa.proxy.backend.StreamRead;
-import dev.balsa.proxy.config.UserError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -134,28 +134,28 @@ final class FeedPositions {
      *
      * @throws UserError if a position belongs to none of the feeds
      */
-    void adopt(List<NodeReport> listing) {
+    void adopt(List<FeedListing> listing) {
         for (Feed feed : feeds) {
             if (!feed.hasGroupKey()
-                    && listing.stream().noneMatch(listed -> listed.text("alias").equals(feed.key))) {
+                    && listing.stream().noneMatch(listed -> listed.alias().equals(feed.key))) {
                 throw new UserError("the cluster no longer has the feed " + feed.key + ", so changes after " + feed.id
                         + " may be lost. Copy the data again, and delete the state file");
             }
         }
         boolean isNew = feeds.isEmpty();
-        for (NodeReport listed : listing) {
-            String alias = listed.text("alias");
-            boolean removed = listed.number("removed") != 0;
-            Feed feed = find(listed.text("key")).or(() -> find(alias)).orElse(null);
+        for (FeedListing listed : listing) {
+            String alias = listed.alias();
+            boolean removed = listed.removed();
+            Feed feed = find(listed.key()).or(() -> find(alias)).orElse(null);
             // A group without an alias has received its slots by migration, so a marker will reveal it.
             if (feed == null && !removed && (isNew || !alias.isEmpty())) {
-                feed = add(listed.text("key"), listed.text("id"), listed.number("departed"));
+                feed = add(listed.key(), listed.id(), listed.departed());
             }
             if (feed != null) {
-                feed.key = listed.text("key");
+                feed.key = listed.key();
                 feed.name = alias.isEmpty() ? feed.key : alias;
                 feed.removed &= removed;
-                skipIdleEntries(feed, listed.number("last-changed-index"), listed.text("id"));
+                skipIdleEntries(feed, listed.lastChangedIndex(), listed.id());
             }
         }
     }

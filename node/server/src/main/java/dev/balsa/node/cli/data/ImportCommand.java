@@ -5,7 +5,7 @@ import dev.balsa.node.aof.Staging;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.GroupLeader;
+import dev.balsa.node.client.Polling;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Set;
@@ -62,7 +62,7 @@ final class ImportLink implements AutoCloseable {
                     out.flush();
                 }
                 repeated = true;
-                GroupLeader.pause();
+                Polling.pause();
             }
         }
     }

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.backup.Times;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;

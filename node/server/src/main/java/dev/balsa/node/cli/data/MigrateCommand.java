@@ -5,7 +5,7 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.migrate.Migration;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.ScanCopy;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -5,7 +5,7 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Endpoint;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.SourceAddress;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

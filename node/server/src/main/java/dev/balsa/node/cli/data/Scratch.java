@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.files.Directories;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.error;
 
 import dev.balsa.node.client.IoErrors;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.UserError;
 import dev.balsa.raft.RaftStartException;
 import java.io.IOException;
 import java.io.PrintWriter;

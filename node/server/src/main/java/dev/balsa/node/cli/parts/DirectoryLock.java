@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.parts;
 
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

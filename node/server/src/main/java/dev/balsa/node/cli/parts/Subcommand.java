@@ -37,4 +37,11 @@ public abstract class Subcommand {
         out.println(line);
         out.flush();
     }
+
+    /** Prints a line to standard error and flushes it. */
+    protected void printError(String line) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(line);
+        err.flush();
+    }
 }

@@ -2,7 +2,7 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Endpoint;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
 import dev.balsa.proxy.tls.TlsConfig.Identity;

@@ -1,10 +1,12 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.AdminClient;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Endpoint;
+import dev.balsa.node.client.StatusQuery;
+import dev.balsa.node.status.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proxy.config.UserError;
+import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,19 +47,16 @@ public final class AnyNode {
         return anyKey;
     }
 
-    public ClusterReport report(ConnectOptions who) {
-        return ClusterReport.ask(endpoint().address(), who);
+    /** Queries all nodes. If the given node is unreachable, the nodes of the last report answer. */
+    public ClusterReport report() {
+        return report(List.of());
     }
 
-    /** Like {@link #report}, for polling: if the given node is unreachable, the nodes of the last report answer. */
-    public ClusterReport again(ConnectOptions who) {
-        return again(who, List.of());
-    }
-
-    public ClusterReport again(ConnectOptions who, List<List<String>> questions) {
+    public ClusterReport report(List<List<String>> questions) {
+        ConnectOptions who = access();
         ClusterReport before = last;
         try {
-            last = ClusterReport.ask(endpoint().address(), who, questions);
+            last = StatusQuery.ask(endpoint().address(), who, questions);
         } catch (UserError gone) {
             last = before == null ? null : another(before, who, questions);
             if (last == null) {
@@ -72,11 +71,15 @@ public final class AnyNode {
             ClusterReport known, ConnectOptions who, List<List<String>> questions) {
         for (ClusterMap.Node node : known.map().nodes()) {
             try {
-                return ClusterReport.ask(ClusterReport.addressOf(node), who, questions);
+                return StatusQuery.ask(ClusterReport.addressOf(node), who, questions);
             } catch (UserError _) {
                 // Try the next node.
             }
         }
         return null;
+    }
+
+    public AdminClient admin() {
+        return new AdminClient(this::report, access());
     }
 }

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.UserError;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

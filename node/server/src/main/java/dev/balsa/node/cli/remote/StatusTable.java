@@ -2,10 +2,11 @@ package dev.balsa.node.cli.remote;
 
 import static dev.balsa.node.cli.remote.TextTable.text;
 
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.Units;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
+import dev.balsa.node.status.Units;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.raft.GroupStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,17 +58,13 @@ public final class StatusTable {
         String id = node.id().substring(0, 8);
         String clients = node.port() == 0 ? "-" : node.host() + ":" + node.port();
         String cluster = node.clusterPort() == 0 ? "-" : node.clusterAddress();
-        NodeReport status = answer.report();
+        NodeStatus status = answer.report();
         if (status == null) {
             return new String[] {name, id, clients, cluster, "down", "", "", "", "", "", ""};
         }
-        boolean drained = status.text("wishes").contains("drained=" + node.id());
-        long leads = status.groups().stream()
-                .filter(group -> group.text("role").equals("leader"))
-                .count();
-        long keys = status.groups().stream()
-                .mapToLong(group -> group.number("keys"))
-                .sum();
+        boolean drained = status.policy().drained().contains(node.id());
+        long leads = status.groups().stream().filter(ReplicaStatus::isLeader).count();
+        long keys = status.groups().stream().mapToLong(group -> group.keys()).sum();
         return new String[] {
             name,
             id,
@@ -76,18 +73,18 @@ public final class StatusTable {
             drained ? "drained" : "up",
             Long.toString(leads),
             Long.toString(keys),
-            Units.size(status.number("used-bytes")),
-            Units.size(status.number("resident-bytes")),
-            Units.duration(status.number("uptime-millis")),
-            status.text("version")
+            Units.size(status.usedBytes()),
+            Units.size(status.residentBytes()),
+            Units.duration(status.uptimeMillis()),
+            status.version()
         };
     }
 
-    static String problems(NodeReport status) {
+    static String problems(NodeStatus status) {
         StringBuilder text = new StringBuilder();
-        for (NodeReport group : status.groups()) {
-            if (!group.text("problem").isEmpty()) {
-                text.append("; group ").append(group.number("id")).append(": ").append(group.text("problem"));
+        for (ReplicaStatus group : status.groups()) {
+            if (!group.problem().isEmpty()) {
+                text.append("; group ").append(group.id()).append(": ").append(group.problem());
             }
         }
         return text.toString();
@@ -96,7 +93,7 @@ public final class StatusTable {
     private static String[] group(ClusterReport report, ClusterReport.Lead lead) {
         String id = Integer.toString(lead.group().id());
         String slots = slots(lead.group());
-        NodeReport group = lead.report();
+        ReplicaStatus group = lead.report();
         if (group == null || lead.leader() == null) {
             return new String[] {id, slots, "none", "", "", "", "", "", "", "", ""};
         }
@@ -104,13 +101,13 @@ public final class StatusTable {
             id,
             slots,
             name(report, lead.leader().id()),
-            Long.toString(group.number("term")),
-            Long.toString(group.number("last-index")),
-            Long.toString(group.number("committed-index")),
-            Long.toString(group.number("snapshot-index")),
-            Long.toString(group.number("keys")),
-            Units.size(group.number("used-bytes")),
-            Units.size(group.number("log-bytes")),
+            Long.toString(group.term()),
+            Long.toString(group.lastIndex()),
+            Long.toString(group.committedIndex()),
+            Long.toString(group.snapshotIndex()),
+            Long.toString(group.keys()),
+            Units.size(group.usedBytes()),
+            Units.size(group.logBytes()),
             followers(report, group)
         };
     }
@@ -122,12 +119,12 @@ public final class StatusTable {
     }
 
     /** Lists the followers, with the lag in log entries of those that are not up to date. */
-    static String followers(ClusterReport report, NodeReport group) {
+    static String followers(ClusterReport report, ReplicaStatus group) {
         List<String> followers = new ArrayList<>();
-        for (NodeReport follower : group.list("followers")) {
-            long lag = follower.number("lag");
-            followers.add(name(report, follower.text("id"))
-                    + (follower.number("alive") == 0
+        for (ReplicaStatus.Follower follower : group.followers()) {
+            long lag = follower.lag();
+            followers.add(name(report, follower.id())
+                    + (!follower.alive()
                             ? " (down)"
                             : lag > GroupStatus.Follower.LAG_MAX ? " (" + lag + " behind)" : ""));
         }

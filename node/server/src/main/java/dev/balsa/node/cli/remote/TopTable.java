@@ -3,12 +3,13 @@ package dev.balsa.node.cli.remote;
 import static dev.balsa.node.cli.remote.TextTable.number;
 import static dev.balsa.node.cli.remote.TextTable.text;
 
-import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.Units;
 import dev.balsa.node.health.Health;
 import dev.balsa.node.metrics.EventLog;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.ReplicaStatus;
+import dev.balsa.node.status.Units;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.NodeReport;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -47,6 +48,19 @@ public final class TopTable {
     private final ClusterReport report;
     private final int columns;
     private final StringBuilder text = new StringBuilder();
+
+    /** One metric of a reply to BALSA HISTORY. It has no points if the node has not answered. */
+    private record History(long last, long step, List<?> points) {
+        static History of(ClusterReport.Answer answer, String metric) {
+            Map<String, Object> reply = answer.map(HISTORY);
+            return reply.get("last") instanceof Long last
+                            && reply.get("step") instanceof Long step
+                            && reply.get("figures") instanceof Map<?, ?> all
+                            && all.get(metric) instanceof List<?> points
+                    ? new History(last, step, points)
+                    : new History(0, 0, List.of());
+        }
+    }
 
     private TopTable(ClusterReport report, int columns) {
         this.report = report;
@@ -107,13 +121,10 @@ public final class TopTable {
     private Map<Long, Long> past(String figure, LongBinaryOperator together) {
         TreeMap<Long, Long> sums = new TreeMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
-            NodeReport told = answer.extraReport(HISTORY);
-            List<?> points =
-                    told.fields().get("figures") instanceof Map<?, ?> all && all.get(figure) instanceof List<?> list
-                            ? list
-                            : List.of();
+            History history = History.of(answer, figure);
+            List<?> points = history.points;
             for (int i = 0; i < points.size(); i++) {
-                long time = told.number("last") - told.number("step") * (points.size() - 1 - i);
+                long time = history.last - history.step * (points.size() - 1 - i);
                 if (points.get(i) instanceof Long value && value >= 0) {
                     sums.merge(time, value, (a, b) -> together.applyAsLong(a, b));
                 }
@@ -140,22 +151,21 @@ public final class TopTable {
                 number("CPU", 3),
                 text("", 0));
         for (ClusterReport.Answer answer : report.answers()) {
-            NodeReport status = answer.report();
+            NodeStatus status = answer.report();
             String name = report.map().name(answer.node());
             if (status == null) {
                 table.row(name, "", "", "", "", "", "", "✕ " + answer.problem());
                 continue;
             }
-            long leads = status.groups().stream()
-                    .filter(group -> group.text("role").equals("leader"))
-                    .count();
+            long leads =
+                    status.groups().stream().filter(ReplicaStatus::isLeader).count();
             table.row(
                     name,
                     Long.toString(leads),
                     String.format(Locale.ROOT, "%,d", newest(answer, "requests")),
-                    Long.toString(status.number("clients")),
-                    Units.size(status.number("used-bytes")),
-                    Units.size(status.number("resident-bytes")),
+                    Long.toString(status.clients()),
+                    Units.size(status.usedBytes()),
+                    Units.size(status.residentBytes()),
                     newest(answer, "cpu-millis") / 10 + "%",
                     StatusTable.problems(status));
         }
@@ -163,12 +173,8 @@ public final class TopTable {
     }
 
     private static long newest(ClusterReport.Answer answer, String figure) {
-        return answer.extraReport(HISTORY).fields().get("figures") instanceof Map<?, ?> all
-                        && all.get(figure) instanceof List<?> points
-                        && !points.isEmpty()
-                        && points.getLast() instanceof Long value
-                ? Math.max(0, value)
-                : 0;
+        List<?> points = History.of(answer, figure).points;
+        return !points.isEmpty() && points.getLast() instanceof Long value ? Math.max(0, value) : 0;
     }
 
     private void groups() {
@@ -181,7 +187,7 @@ public final class TopTable {
                 number("LOG", 2),
                 text("FOLLOWERS", 0));
         for (ClusterReport.Lead lead : report.leads()) {
-            NodeReport group = lead.report();
+            ReplicaStatus group = lead.report();
             String id = Integer.toString(lead.group().id());
             String slots = StatusTable.slots(lead.group());
             if (group == null || lead.leader() == null) {
@@ -191,9 +197,9 @@ public final class TopTable {
                         id,
                         slots,
                         StatusTable.name(report, lead.leader().id()),
-                        String.format(Locale.ROOT, "%,d", group.number("keys")),
-                        Units.size(group.number("used-bytes")),
-                        Units.size(group.number("log-bytes")),
+                        String.format(Locale.ROOT, "%,d", group.keys()),
+                        Units.size(group.usedBytes()),
+                        Units.size(group.logBytes()),
                         StatusTable.followers(report, group));
             }
         }
@@ -203,7 +209,7 @@ public final class TopTable {
     private void memory() {
         Map<String, long[]> sums = new HashMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
-            if (answer.extraReport(KEYS).fields().get("prefixes") instanceof List<?> prefixes) {
+            if (answer.map(KEYS).get("prefixes") instanceof List<?> prefixes) {
                 for (Object prefix : prefixes) {
                     if (prefix instanceof List<?> row
                             && row.get(1) instanceof Long keys

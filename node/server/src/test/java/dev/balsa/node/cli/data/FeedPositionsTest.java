@@ -3,7 +3,7 @@ package dev.balsa.node.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.internal.FeedListing;
 import dev.balsa.testkit.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -59,9 +59,8 @@ class FeedPositionsTest {
                         .toList());
     }
 
-    private static NodeReport listed(int group, String alias, long lastChanged, String end) {
-        return new NodeReport(
-                Map.of("key", GROUP + group, "alias", alias, "last-changed-index", lastChanged, "id", end));
+    private static FeedListing listed(int group, String alias, long lastChanged, String end) {
+        return new FeedListing(GROUP + group, end, 0, lastChanged, alias, false);
     }
 
     private static FeedPositions parse(String... lines) {

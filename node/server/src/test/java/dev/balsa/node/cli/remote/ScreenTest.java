@@ -2,9 +2,10 @@ package dev.balsa.node.cli.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeStatus;
+import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.slot.SlotRange;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,7 +22,7 @@ class ScreenTest {
     private static ClusterReport report() {
         ClusterMap.Node one = new ClusterMap.Node("1".repeat(40), "127.0.0.1", 6380, 6480, 16380);
         ClusterMap.Node two = new ClusterMap.Node("2".repeat(40), "127.0.0.1", 6381, 6481, 16381);
-        NodeReport leader = new NodeReport(Map.of(
+        NodeStatus leader = Statuses.of(Map.of(
                 "version",
                 "1.0",
                 "clients",
@@ -73,7 +74,7 @@ class ScreenTest {
                         List.of(new ClusterMap.Group(
                                 0, List.of(new SlotRange(0, 16_383)), List.of(one.id(), two.id())))),
                 List.of(
-                        new ClusterReport.Answer(one, leader, "", more),
+                        new ClusterReport.Answer(one, leader, "", Map.of(), more),
                         new ClusterReport.Answer(two, null, "no route")));
     }
 
@@ -112,7 +113,7 @@ class ScreenTest {
                 List.of(Map.of(), Map.of(), List.of(), List.of(List.of(1L, "cluster", "group 1 was added")));
         List<ClusterReport.Answer> answers = report.map().nodes().stream()
                 .map(node -> new ClusterReport.Answer(
-                        node, report.answers().getFirst().report(), "", more))
+                        node, report.answers().getFirst().report(), "", Map.of(), more))
                 .toList();
         assertThat(TopTable.of(new ClusterReport(report.map(), answers), COLUMNS))
                 .containsOnlyOnce("was added");

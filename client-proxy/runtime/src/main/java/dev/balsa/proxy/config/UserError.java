@@ -1,8 +1,0 @@
-package dev.balsa.proxy.config;
-
-/** An error that the user can fix. The message states the cause and the remedy, and is shown without a stack trace. */
-public class UserError extends RuntimeException {
-    public UserError(String message) {
-        super(message);
-    }
-}

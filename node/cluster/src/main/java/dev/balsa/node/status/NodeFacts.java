@@ -1,0 +1,35 @@
+package dev.balsa.node.status;
+
+/**
+ * The facts about one node that the health checks need beyond its replicas. They are the field {@code health} of BALSA
+ * STATUS. Times are durations by the node's own clock. A node of an older release reports none, which reads as healthy.
+ *
+ * @param memoryLimitBytes {@code maxmemory} or the machine's limit; 0 if the node can evict
+ * @param pausedMillis the rest of a CLIENT PAUSE
+ * @param backupEveryMillis 0 if the node has no {@code backup-to}
+ * @param backupAgeMillis the age of the newest full backup; 0 if this node knows of none
+ * @param backupLogAgeMillis the age of the newest archived change; 0 if this node archives none
+ * @param stuck one line for each operation that keeps failing
+ * @param failureAgeMillis the time since the last background failure
+ * @param certificateMillis the remaining validity of the TLS certificate; 0 if there is none
+ * @param changedSettings the directives that differ from this node's configuration, separated by spaces
+ */
+public record NodeFacts(
+        long diskFreeBytes,
+        long diskReserveBytes,
+        long memoryLimitBytes,
+        boolean heapFull,
+        boolean scriptBusy,
+        long pausedMillis,
+        boolean followsSource,
+        boolean snapshotFailed,
+        long backupEveryMillis,
+        long backupAgeMillis,
+        long backupLogAgeMillis,
+        String stuck,
+        long failureAgeMillis,
+        long certificateMillis,
+        String changedSettings) {
+
+    public static final NodeFacts NONE = new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "");
+}

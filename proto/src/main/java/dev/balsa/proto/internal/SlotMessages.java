@@ -1,0 +1,67 @@
+package dev.balsa.proto.internal;
+
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
+import java.util.List;
+
+/** Encodes the messages of BALSA SLOTS, which control slot migration. Stateless. */
+public final class SlotMessages {
+    private SlotMessages() {}
+
+    /** Asks a group for its slots and requests. */
+    public static List<byte[]> show() {
+        return InternalCommand.SLOTS.words("SHOW");
+    }
+
+    /**
+     * Requests the migration of those of the slots that the source owns.
+     *
+     * @param mapped the source's slots in the map, which apply until its first migration
+     */
+    public static List<byte[]> request(BitSet mapped, int target, BitSet slots) {
+        return InternalCommand.SLOTS.words("ORDER", Slots.text(mapped), target, Slots.text(slots));
+    }
+
+    /** Cancels all requests of a source. A batch in progress completes normally. */
+    public static List<byte[]> cancel() {
+        return InternalCommand.SLOTS.words("CANCEL");
+    }
+
+    public static List<byte[]> cancel(int target, BitSet slots) {
+        return InternalCommand.SLOTS.words("CANCEL", target, Slots.text(slots));
+    }
+
+    /** Stops the source from serving a batch. */
+    public static List<byte[]> fence(long attempt, int target, BitSet slots) {
+        return InternalCommand.SLOTS.words("FENCE", attempt, target, Slots.text(slots));
+    }
+
+    /** Makes the target abort an attempt, unless it already owns the batch. The reply is the outcome. */
+    public static List<byte[]> refuse(int source, long attempt) {
+        return InternalCommand.SLOTS.words("REFUSE", source, attempt);
+    }
+
+    /** Asks the target for the time of the last handover from a source. */
+    public static List<byte[]> handoverTime(int source) {
+        return InternalCommand.SLOTS.words("HANDOVER", source);
+    }
+
+    /** Tells the source that the target owns the batch. */
+    public static List<byte[]> given(long attempt) {
+        return InternalCommand.SLOTS.words("GIVEN", attempt);
+    }
+
+    public static List<byte[]> given(long attempt, long handoverMillis) {
+        return InternalCommand.SLOTS.words("GIVEN", attempt, handoverMillis);
+    }
+
+    /** Tells the source that the attempt was aborted. */
+    public static List<byte[]> kept(long attempt) {
+        return InternalCommand.SLOTS.words("KEPT", attempt);
+    }
+
+    /** Makes a group without slots refuse all slots from now on. */
+    public static List<byte[]> end() {
+        return InternalCommand.SLOTS.words("END", "");
+    }
+}
