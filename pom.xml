@@ -16,9 +16,11 @@
 
   <modules>
     <module>proto</module>
+    <module>proto/query</module>
     <module>raft/api</module>
     <module>raft/log</module>
     <module>raft/jraft</module>
+    <module>client-proxy/backend</module>
     <module>client-proxy/runtime</module>
     <module>client-proxy/frontend</module>
     <module>node/lua</module>
@@ -28,8 +30,12 @@
     <module>node/commands</module>
     <module>node/replica</module>
     <module>node/cluster</module>
+    <module>node/transfer</module>
     <module>node/server</module>
-    <module>chaos-tests</module>
+    <module>node/cli</module>
+    <module>chaos-tests/harness</module>
+    <module>chaos-tests/simulation</module>
+    <module>chaos-tests/system</module>
   </modules>
 
   <!-- All dependency and plugin versions are defined here. -->
@@ -204,12 +210,19 @@
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-query</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-transfer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-chaos-harness</artifactId><version>${project.version}</version></dependency>
       <!-- Test helpers that other modules use. -->
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-cluster</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -7,6 +7,6 @@ COPY balsa ./
 COPY node/target/balsa-node-*.jar node/target/
 COPY node/target/lib node/target/lib
 COPY node/target/classes/dev/balsa/node/cli node/target/classes/dev/balsa/node/cli
-COPY chaos-tests/target/balsa-chaos-tests-*.jar chaos-tests/target/
+COPY chaos-tests/harness/target/balsa-chaos-harness-*.jar chaos-tests/harness/target/
 COPY chaos-tests/docker/start chaos-tests/docker/control chaos-tests/docker/
 ENTRYPOINT ["/balsa/chaos-tests/docker/start"]

@@ -10,8 +10,10 @@
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-query</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 

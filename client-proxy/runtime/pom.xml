@@ -4,12 +4,12 @@
   <parent><groupId>dev.balsa</groupId><artifactId>balsa</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>balsa-proxy-runtime</artifactId>
   <name>Balsa Runtime</name>
-  <description>Code shared by nodes and proxies: configuration, TLS, the backend interface, two-phase commit and session recovery.</description>
+  <description>Code shared by nodes and proxies: configuration, TLS and transport.</description>
 
   <properties><surefire.forks>1</surefire.forks><surefire.machine>${surefire.elsewhere}</surefire.machine></properties>
 
   <dependencies>
-    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId></dependency>
     <!-- TLS uses BoringSSL on platforms that have a build of it, and the JDK elsewhere. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>

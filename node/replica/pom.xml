@@ -9,9 +9,9 @@
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-api</artifactId></dependency>
-    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

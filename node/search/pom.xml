@@ -10,6 +10,7 @@
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-query</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><scope>provided</scope></dependency>
 
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -57,7 +57,7 @@
   "Installs the Java agent that plants bugs. Its jar holds only a manifest,
   which refers to the jar of the chaos harness."
   [test]
-  (let [harness  (c/exec :find (str (:balsa test) "/chaos-tests/target") :-name "balsa-chaos-tests-*.jar" :-print :-quit)
+  (let [harness  (c/exec :find (str (:balsa test) "/chaos-tests/harness/target") :-name "balsa-chaos-harness-*.jar" :-print :-quit)
         manifest (Manifest.)
         jar      (File/createTempFile "agent" ".jar")]
     (doto (.getMainAttributes manifest)

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which node writes the backups: the leader of the metadata group or, if some nodes lack some groups, the first
  * node that has all of them.
  */
-record BackupElection(NodeView.Identity identity, Replica metadataGroup) {
+record BackupElection(LocalMember identity, Replica metadataGroup) {
     boolean isWriter() {
         ClusterMap.Node writer = fixedWriter();
         return writer == null ? metadataGroup.isLeader() : writer.id().equals(identity.nodeId());

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.MemberAddresses;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.acl.LinkLogin;
@@ -9,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the secret with which this node opens links, and the Raft peers that it admits. Thread-safe. */
 final class ClusterCredentials {
     private final NodeConfig config;
-    private final NodeView.Identity identity;
+    private final LocalMember identity;
     /** Null until the users have been loaded. */
     private volatile @Nullable LinkLogin linkLogin;
 
-    ClusterCredentials(NodeConfig config, NodeView.Identity identity) {
+    ClusterCredentials(NodeConfig config, LocalMember identity) {
         this.config = config;
         this.identity = identity;
     }

@@ -2,7 +2,6 @@ package dev.balsa.node;
 
 import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.backup.Times;
-import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.config.Scope;
 import dev.balsa.node.controller.ControllerLoop;
@@ -12,6 +11,7 @@ import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.status.NodeFacts;
 import dev.balsa.proxy.config.Directive;
+import dev.balsa.proxy.config.MachineMemory;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.task.BackgroundFailures;

@@ -1,10 +1,11 @@
 package dev.balsa.node;
 
-import static dev.balsa.node.reshard.KeyPieces.word;
+import static dev.balsa.node.command.pieces.KeyPieces.word;
 
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.pieces.KeyPieces;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.dump.DumpFile;
 import dev.balsa.node.engine.EntryView;
@@ -13,7 +14,6 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.files.DumpNote;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
-import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;

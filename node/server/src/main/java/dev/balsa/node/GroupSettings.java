@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
@@ -27,7 +28,7 @@ final class GroupSettings implements GroupEnvironment {
     /** The lowest distinct value of {@code list-max-listpack-size}; lower values are equivalent. */
     private static final int LIST_SIZE_LEAST = -5;
 
-    private final NodeView.Identity identity;
+    private final LocalMember identity;
     private final ReplicaRegistry groups;
     private final KeyspaceNotifications notifications;
     private final ScriptServices scripts;
@@ -45,7 +46,7 @@ final class GroupSettings implements GroupEnvironment {
     /** @param groups this node's replicas, which may change at any time */
     GroupSettings(
             Settings settings,
-            NodeView.Identity identity,
+            LocalMember identity,
             ReplicaRegistry groups,
             KeyspaceNotifications notifications,
             ScriptServices scripts,

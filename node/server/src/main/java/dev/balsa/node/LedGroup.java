@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.cluster.PreferredLeaders;
 import dev.balsa.node.controller.LeaderBalancer;
 import dev.balsa.node.replica.Replica;
@@ -11,8 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts a group to {@link LeaderBalancer}. On a follower, the balancer queries only the role. */
-record LedGroup(Replica group, NodeView.Identity identity, Supplier<PlacementPolicy> policy)
-        implements LeaderBalancer.Led {
+record LedGroup(Replica group, LocalMember identity, Supplier<PlacementPolicy> policy) implements LeaderBalancer.Led {
     @Override
     public String preferred() {
         ClusterMap map = identity.map();

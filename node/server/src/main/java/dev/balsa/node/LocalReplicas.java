@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.InitialMap;
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.config.NodeConfig;
@@ -48,7 +49,7 @@ final class LocalReplicas implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
 
     private final NodeConfig config;
-    private final NodeView.Identity identity;
+    private final LocalMember identity;
     private final ClusterMap.Node self;
     private final InitialMap initialMap;
     private final GroupSettings settings;
@@ -74,7 +75,7 @@ final class LocalReplicas implements AutoCloseable {
      */
     LocalReplicas(
             NodeConfig config,
-            NodeView.Identity identity,
+            LocalMember identity,
             InitialMap initialMap,
             GroupSettings settings,
             EventLoopGroup loops,

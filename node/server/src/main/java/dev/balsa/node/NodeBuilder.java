@@ -14,6 +14,7 @@ import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.BackupScheduler;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.InitialMap;
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.MemberAddresses;
 import dev.balsa.node.bootstrap.NodeIdentity;
 import dev.balsa.node.bootstrap.RecoveryFile;
@@ -40,6 +41,9 @@ import dev.balsa.node.controller.balance.LoadBalancer;
 import dev.balsa.node.dump.DumpFile;
 import dev.balsa.node.dump.SavePoints;
 import dev.balsa.node.export.SlotsUsed;
+import dev.balsa.node.membership.LostNodeRemoval;
+import dev.balsa.node.membership.MembershipReconciler;
+import dev.balsa.node.membership.PeerProbe;
 import dev.balsa.node.metrics.LatencyEvents;
 import dev.balsa.node.metrics.NodeState;
 import dev.balsa.node.metrics.SlowLog;
@@ -111,7 +115,7 @@ final class NodeBuilder {
     private final String groupPrefix;
     private final Settings settings;
     private final Tls tls;
-    private final NodeView.Identity identity;
+    private final LocalMember identity;
     private final ClusterMap.Node self;
     private final InitialMap initialMap;
     private final RecoveryFile recovery;
@@ -178,7 +182,7 @@ final class NodeBuilder {
         if (map.epoch() == 1 || LastRun.exists(config.dir())) {
             initialMap.warnOfMissing();
         }
-        identity = new NodeView.Identity(
+        identity = new LocalMember(
                 nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map), recovery.recovery());
         self = Objects.requireNonNull(map.node(nodeId));
         LocalReplicas.verify(config.dir(), map, self);
@@ -228,7 +232,12 @@ final class NodeBuilder {
                 new NodeView(identity, config, registry, services, facts::collect, frontend::resultNow, node::stop);
         ClusterSettings shared =
                 new ClusterSettings(settings, replicated, routing.metadata, frontend::resultNow, identity.level());
-        PeerProbe probe = new PeerProbe(identity, config.dir(), registry.metadataGroup(), routing.probes, node);
+        PeerProbe probe = new PeerProbe(
+                identity,
+                config.dir(),
+                registry.metadataGroup(),
+                routing.probes,
+                new PeerProbe.Lifecycle(node::restart, node::stopToJoin, node::fail));
         controllers.add(probe).add(new LostNodeRemoval(recovery, config.dir(), routing.metadata));
         if (identity.recovery().generation() > 0) {
             controllers.add(_ -> replicated.isVerified()

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.command.Commands;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -47,7 +48,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
      * @param loop any event loop, for requests that this process originates
      */
     NodeClusterView(
-            NodeView.Identity identity,
+            LocalMember identity,
             IntFunction<@Nullable Backend> local,
             UpstreamSettings links,
             Settings settings,

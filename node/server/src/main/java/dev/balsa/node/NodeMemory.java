@@ -1,12 +1,12 @@
 package dev.balsa.node;
 
-import dev.balsa.node.config.MachineMemory;
 import dev.balsa.node.replica.GroupEnvironment;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.buffer.ClientHeap;
+import dev.balsa.proxy.config.MachineMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Compares the memory of a node's replicas with its limits. Thread-safe. */

@@ -3,6 +3,7 @@ package dev.balsa.node;
 import dev.balsa.node.backup.BackupScheduler;
 import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.bootstrap.FirstSlots;
+import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.cluster.LeaderTable;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** The view of a node that the administration commands use. Thread-safe. */
 final class NodeView implements NodeState {
     private final NodeConfig config;
-    private final Identity identity;
+    private final LocalMember identity;
     private final ReplicaRegistry groups;
     private final Supplier<Frontend> frontend;
     private final Consumer<Boolean> shutdown;
@@ -53,7 +54,7 @@ final class NodeView implements NodeState {
 
     /** @param shutdown ends the process; if the argument is true, without transferring leadership first */
     NodeView(
-            Identity identity,
+            LocalMember identity,
             NodeConfig config,
             ReplicaRegistry groups,
             Services services,
@@ -128,12 +129,6 @@ final class NodeView implements NodeState {
     @Override
     public GroupLoad.Counters load(int group) {
         return groups.find(group).map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
-    }
-
-    record Identity(String nodeId, LeaderTable leaders, VersionFile level, FirstSlots firstSlots, Recovery recovery) {
-        ClusterMap map() {
-            return leaders.map();
-        }
     }
 
     @Override

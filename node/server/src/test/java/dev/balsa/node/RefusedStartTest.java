@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.files.Directories;
+import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;

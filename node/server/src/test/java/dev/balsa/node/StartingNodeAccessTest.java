@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.proxy.acl.LinkSecret;
+import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.acl;
 
 import dev.balsa.proto.acl.User;
+import dev.balsa.proxy.transport.LinkSecret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;

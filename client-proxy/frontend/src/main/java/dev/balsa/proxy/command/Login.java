@@ -5,13 +5,13 @@ import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.Credentials;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.transport.LinkSecret;
 
 /**
  * AUTH and HELLO. A user created on any process can immediately log in on all of them: before a login is rejected, the

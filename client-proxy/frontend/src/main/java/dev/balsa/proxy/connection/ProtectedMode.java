@@ -1,8 +1,8 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.frontend.Credentials;
+import dev.balsa.proxy.transport.LinkSecret;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.nio.charset.StandardCharsets;

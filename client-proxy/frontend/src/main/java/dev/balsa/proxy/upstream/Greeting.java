@@ -3,7 +3,7 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.acl.LinkSecret;
+import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import java.util.List;
 

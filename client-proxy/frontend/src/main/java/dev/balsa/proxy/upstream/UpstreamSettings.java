@@ -1,7 +1,7 @@
 package dev.balsa.proxy.upstream;
 
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.tls.TlsLinks;
+import dev.balsa.proxy.transport.LinkSecret;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

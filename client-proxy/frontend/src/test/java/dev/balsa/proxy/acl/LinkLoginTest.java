@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proxy.TestCommands;
+import dev.balsa.proxy.transport.LinkSecret;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -7,6 +7,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.TestCommands;
+import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.testkit.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

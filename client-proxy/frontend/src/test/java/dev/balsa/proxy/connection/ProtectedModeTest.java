@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.proxy.FakeCluster;
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;

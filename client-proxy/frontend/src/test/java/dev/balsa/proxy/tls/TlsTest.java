@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proxy.FakeCluster;
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.tls.TlsConfig.Identity;
 import dev.balsa.proxy.transport.IoTransport;
+import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import io.netty.bootstrap.Bootstrap;

@@ -2,6 +2,7 @@ package dev.balsa.node.reshard;
 
 import static dev.balsa.proto.resp.RequestBytes.words;
 
+import dev.balsa.node.command.pieces.KeyPieces;
 import dev.balsa.node.command.server.SlotRunCommand;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.reshard.ChangedKeys.Name;

@@ -2,9 +2,9 @@ package dev.balsa.node.bootstrap;
 
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
+import dev.balsa.proxy.transport.LinkSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

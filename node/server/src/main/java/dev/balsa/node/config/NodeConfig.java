@@ -6,6 +6,7 @@ import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.config.Kind;
+import dev.balsa.proxy.config.MachineMemory;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.transport.IoTransport;
 import java.nio.file.Files;

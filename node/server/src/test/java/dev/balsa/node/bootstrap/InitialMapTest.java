@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.export.SlotsUsed;
-import dev.balsa.node.files.ReleasedDirectory;
+import dev.balsa.node.testkit.ReleasedDirectory;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.ConfigFile;
 import java.io.IOException;

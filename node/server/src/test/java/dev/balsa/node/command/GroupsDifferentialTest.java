@@ -3,8 +3,8 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;

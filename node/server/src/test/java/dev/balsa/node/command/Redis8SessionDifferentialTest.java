@@ -3,8 +3,8 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;

@@ -2,7 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.LocalNode;
+import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;

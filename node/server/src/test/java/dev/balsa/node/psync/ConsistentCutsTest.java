@@ -3,9 +3,9 @@ package dev.balsa.node.psync;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.LocalNode;
-import dev.balsa.node.cli.LocalServer;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.node.testkit.LocalServer;
 import dev.balsa.testkit.Integration;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.balsa.node.psync;
 
-import static dev.balsa.node.cli.LocalServer.connect;
+import static dev.balsa.node.testkit.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;

@@ -1,0 +1,13 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.balsa</groupId><artifactId>balsa</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>balsa-chaos-harness</artifactId>
+  <name>Balsa Chaos Harness</name>
+  <description>Clusters of real processes, faults, workloads and the checkers of their histories.</description>
+
+  <dependencies>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-node</artifactId></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,41 @@
+package dev.balsa.chaos.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.chaos.client.Refused;
+import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.testkit.Until;
+import dev.balsa.testkit.Nightly;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostileScriptsTest {
+    @Test
+    void who_receives_busy_has_left_no_mark() {
+        assertThat(AnyCommand.isUnserved(new Refused("BUSY Redis is busy running a script.")))
+                .isTrue();
+        assertThat(AnyCommand.isUnserved(new Refused("BUSYKEY Target key name already exists.")))
+                .isFalse();
+    }
+
+    /** A chaos run reaches these scripts only by chance, and on three replicas that share a machine. */
+    @Test
+    @Nightly
+    void each_endless_one_ends_in_a_third_of_the_time_that_a_client_waits(@TempDir Path directory) throws Exception {
+        Workload workload = new ScriptsWorkload();
+        try (TestCluster cluster =
+                TestCluster.create(directory, 1, 1, workload.directives().toArray(String[]::new))) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            try (RespSocket client = cluster.node(1).ports().connect(workload.timeoutMillis() / 3)) {
+                for (String script : HostileScripts.ENDLESS) {
+                    assertThat(client.call("EVAL", script, "2", "{s}a", "{s}b"))
+                            .as(script)
+                            .startsWith("-ERR script exceeded its ");
+                }
+            }
+        }
+    }
+}

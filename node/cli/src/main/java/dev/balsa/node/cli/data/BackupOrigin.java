@@ -1,0 +1,34 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.backup.NodeOrigin;
+import dev.balsa.node.backup.Origin;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.client.Endpoint;
+import dev.balsa.node.source.SourceAddress;
+import java.io.IOException;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+
+/** The options that specify the cluster to back up. */
+final class BackupOrigin {
+    @Mixin
+    private final AnyNode cluster = new AnyNode();
+
+    Origin origin() throws IOException {
+        return originAt(cluster.endpoint().forFullCopy());
+    }
+
+    /** Like {@link #origin}, for a caller that waits for a server that is down. */
+    Origin originEvenIfDown(Consumer<String> notes) {
+        try {
+            return origin();
+        } catch (IOException e) {
+            notes.accept(String.valueOf(e.getMessage()));
+            return originAt(cluster.endpoint());
+        }
+    }
+
+    private static Origin originAt(Endpoint at) {
+        return new NodeOrigin(SourceAddress.of(at), at.access());
+    }
+}

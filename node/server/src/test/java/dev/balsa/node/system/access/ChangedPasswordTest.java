@@ -1,0 +1,87 @@
+package dev.balsa.node.system.access;
+
+import static dev.balsa.node.testkit.LocalServer.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** After ACL changes the password, the configured one is no longer valid, and CONFIG GET reflects that. */
+@Integration
+class ChangedPasswordTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void config_get_shows_the_password_that_counts() throws Exception {
+        String raftPort = "" + Ports.free();
+        run(raftPort, "old", client -> {
+            assertThat(ask(client, "AUTH", "old")).contains("OK");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("old");
+            set(client, "app", "on", ">x");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("old");
+        });
+        // A node stopped right after the change has it only in its log, and must still report it.
+        Files.delete(directory.resolve("users"));
+        ListAppender<ILoggingEvent> said = new ListAppender<>();
+        said.start();
+        ((Logger) LoggerFactory.getLogger("dev.balsa.node.NodeUsers")).addAppender(said);
+        run(raftPort, "new", client -> {
+            // The warning appears once the log is replayed; the ports open earlier.
+            Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !said.list.isEmpty());
+            assertThat(said.list).singleElement().asString().contains("is IGNORED");
+            assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
+            assertThat(ask(client, "AUTH", "old")).contains("OK");
+            // The SHA-256 of "old": only the hash is stored.
+            assertThat(ask(client, "CONFIG", "GET", "requirepass"))
+                    .doesNotContain("new")
+                    .contains("#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
+            set(client, "default", "resetpass", ">new");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("new");
+            set(client, "default", "nopass");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new", "#");
+            assertThat(said.list).hasSize(1);
+        });
+    }
+
+    /** Retries ACL SETUSER until the node is the leader. */
+    private static void set(RespClient client, String user, String... rules) {
+        List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user));
+        command.addAll(List.of(rules));
+        Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> ask(client, command.toArray(String[]::new)).contains("OK"));
+    }
+
+    private interface Conversation {
+        void hold(RespClient client) throws Exception;
+    }
+
+    private void run(String raftPort, String password, Conversation conversation) throws Exception {
+        LocalNode node = LocalNode.start(directory, "--raft-port", raftPort, "--requirepass", password);
+        // The usual helper cannot connect, because it would need the password.
+        try (RespClient client = Awaitility.await()
+                .atMost(30, TimeUnit.SECONDS)
+                .ignoreExceptions()
+                .until(() -> new RespClient("127.0.0.1", node.port(), 20_000), any -> true)) {
+            conversation.hold(client);
+            // The next start uses this file until it has replayed its log.
+            Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> Files.exists(directory.resolve("users")));
+            node.stop(client, "NOSAVE");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.balsa.node.system.access;
+
+import static dev.balsa.node.testkit.LocalServer.ask;
+import static dev.balsa.node.testkit.LocalServer.connect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.node.NodeMain;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.proxy.tls.CertificateAuthority;
+import dev.balsa.proxy.tls.Tls;
+import dev.balsa.proxy.tls.TlsConfig;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.RedisServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Enables, changes and disables TLS with CONFIG SET, on a node and on a redis-server. All replies must match. */
+@Integration
+class TlsSettingsTest {
+    @TempDir
+    private Path root;
+
+    @BeforeEach
+    void certificates() throws IOException {
+        CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
+        Files.writeString(root.resolve("ca.crt"), authority.certificate());
+        authority.issue(root, "node", List.of());
+        authority.issue(root, "other", List.of());
+    }
+
+    private String file(String name) {
+        return root.resolve(name).toString();
+    }
+
+    @Test
+    void config_set_turns_tls_on_and_off_with_the_replies_of_redis() throws Exception {
+        try (RedisServer redis = RedisServer.start(root)) {
+            LocalNode node = LocalNode.start(root);
+            assertThat(play(node.port())).isEqualTo(play(redis.port()));
+            node.stop();
+        }
+    }
+
+    /** @param port the plaintext port */
+    private List<String> play(int port) throws IOException {
+        int first = Ports.free();
+        int second = Ports.free();
+        try (RespClient client = connect(port)) {
+            return List.of(
+                    ask(client, "CONFIG", "SET", "tls-port", "" + first),
+                    ask(client, "CONFIG", "SET", "tls-cert-file", file("node.crt")),
+                    ask(client, "CONFIG", "SET", "tls-port", "" + first),
+                    ask(client, "CONFIG", "GET", "tls-port"),
+                    ask(
+                            client,
+                            "CONFIG",
+                            "SET",
+                            "tls-port",
+                            "" + first,
+                            "tls-key-file",
+                            file("node.key"),
+                            "tls-ca-cert-file",
+                            file("ca.crt")),
+                    served(first),
+                    ask(client, "CONFIG", "SET", "tls-key-file", file("other.key")),
+                    ask(client, "CONFIG", "GET", "tls-key-file").replace(file(""), ""),
+                    served(first),
+                    ask(client, "CONFIG", "SET", "tls-cert-file", file("other.crt"), "tls-key-file", file("other.key")),
+                    served(first),
+                    ask(client, "CONFIG", "SET", "tls-auth-clients", "maybe"),
+                    ask(client, "CONFIG", "SET", "tls-protocols", "SSLv2"),
+                    ask(client, "CONFIG", "SET", "tls-auth-clients", "no"),
+                    served(first),
+                    ask(client, "CONFIG", "SET", "tls-port", "" + second),
+                    served(first),
+                    served(second),
+                    ask(client, "CONFIG", "SET", "tls-port", "0"),
+                    served(second),
+                    ask(client, "PING"));
+        }
+    }
+
+    /** Returns whether a client with a certificate and a client without one are served. */
+    private String served(int port) throws IOException {
+        return answers(port, TlsConfig.of(file("other.crt"), file("other.key"), file("ca.crt"))) + " "
+                + answers(port, TlsConfig.of("", "", file("ca.crt")));
+    }
+
+    private static String answers(int port, TlsConfig shown) throws IOException {
+        ConnectOptions access = new ConnectOptions("", "", Tls.forTools(shown, false));
+        try (RespClient client = RespClient.open("127.0.0.1:" + port, access, 20_000)) {
+            return client.ask("PING").toString();
+        } catch (IOException refused) {
+            return "refused";
+        }
+    }
+
+    @Test
+    void a_node_whose_certificates_cannot_be_used_does_not_start_and_says_why() {
+        for (List<String> wrong : List.of(
+                List.of("tls-port", "No tls-cert-file configured!"),
+                List.of("tls-cluster", "No tls-cert-file configured!"))) {
+            NodeConfig config = NodeConfig.load(
+                    null,
+                    List.of(
+                            "--dir",
+                            root.toString(),
+                            "--" + wrong.getFirst(),
+                            wrong.getFirst().equals("tls-port") ? "1234" : "yes"));
+            assertThatThrownBy(() -> NodeMain.run(config))
+                    .isInstanceOf(ConfigFile.ConfigException.class)
+                    .hasMessage("Failed to configure TLS: " + wrong.getLast());
+        }
+    }
+}

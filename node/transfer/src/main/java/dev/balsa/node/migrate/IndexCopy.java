@@ -1,0 +1,176 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.source.SourceAddress;
+import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.SearchException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the definitions of search indexes. Redis and Valkey store them in formats of their own, so they are rebuilt
+ * from the replies of FT.INFO. Stateless.
+ */
+final class IndexCopy {
+    private static final int TIMEOUT_MILLIS = 60_000;
+    /** The names in FT.INFO, and the options of FT.CREATE that they stand for. */
+    private static final Map<String, String> INDEX_OPTIONS = Map.of(
+            "key_type",
+            "ON",
+            "filter",
+            "FILTER",
+            "default_language",
+            "LANGUAGE",
+            "language_field",
+            "LANGUAGE_FIELD",
+            "default_score",
+            "SCORE",
+            "score_field",
+            "SCORE_FIELD");
+
+    private static final Map<String, String> VECTOR_OPTIONS = Map.of(
+            "data_type",
+            "TYPE",
+            "dim",
+            "DIM",
+            "distance_metric",
+            "DISTANCE_METRIC",
+            "M",
+            "M",
+            "ef_construction",
+            "EF_CONSTRUCTION");
+
+    private IndexCopy() {}
+
+    /** @throws UserError if the source does not list its indexes, or has one that cannot be created here */
+    static List<IndexDefinition> read(SourceAddress master, RespClient client) throws IOException {
+        client.send(RespClient.words("FT._LIST"));
+        RespReply names = client.receive();
+        if (names instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown command")) {
+            throw new UserError(master.refusal(line).getMessage() + ". FT._LIST is needed to find search indexes");
+        }
+        List<IndexDefinition> indexes = new ArrayList<>();
+        for (String name : texts(names)) {
+            client.send(Letters.bytes("FT.INFO"), Letters.bytes(name));
+            RespReply info = client.receive();
+            if (info instanceof RespReply.Error(String line)) {
+                throw new UserError(master.refusal(line).getMessage() + ". FT.INFO is needed to copy search indexes");
+            }
+            try {
+                indexes.add(definition(name, info));
+            } catch (SearchException e) {
+                throw new UserError("the search index " + name + " cannot be copied: " + e.line()
+                        + ". Drop it at the source with FT.DROPINDEX, and create it here after the migration");
+            }
+        }
+        return indexes;
+    }
+
+    /** Creates the source's indexes at a target that accepts writes. An index that exists there is replaced. */
+    static void run(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out)
+            throws IOException {
+        List<IndexDefinition> indexes;
+        try (SourceMasters masters = new SourceMasters(source, access)) {
+            SourceAddress first = masters.ask().getFirst().address();
+            try (RespClient client = first.open(access, TIMEOUT_MILLIS)) {
+                indexes = read(first, client);
+            }
+        }
+        for (IndexDefinition index : indexes) {
+            byte[][] create = Stream.concat(Stream.of("FT.CREATE"), index.words().stream())
+                    .map(Letters::bytes)
+                    .toArray(byte[][]::new);
+            byte[][] drop = {Letters.bytes("FT.DROPINDEX"), Letters.bytes(index.name())};
+            try {
+                var _ = target.all(
+                        texts(target.ask("FT._LIST")).contains(index.name())
+                                ? List.of(drop, create)
+                                : List.<byte[][]>of(create));
+            } catch (UserError e) {
+                throw new UserError(
+                        "all keys are copied, but the search index " + index.name() + " is not: " + e.getMessage());
+            }
+            out.accept("index      " + index.name() + " is being built; add its aliases with FT.ALIASADD");
+        }
+    }
+
+    static IndexDefinition definition(String name, RespReply reply) {
+        Map<String, RespReply> info = entries(items(reply));
+        Map<String, RespReply> settings = entries(items(info.get("index_definition")));
+        List<String> words = new ArrayList<>(List.of(name));
+        words.addAll(options(settings, INDEX_OPTIONS));
+        addCounted(words, "PREFIX", texts(settings.get("prefixes")));
+        words.addAll(texts(info.get("index_options")));
+        if (info.containsKey("stopwords_list")) {
+            addCounted(words, "STOPWORDS", texts(info.get("stopwords_list")));
+        }
+        words.add("SCHEMA");
+        items(info.get("attributes")).forEach(attribute -> addField(words, attribute));
+        return new IndexDefinition(words);
+    }
+
+    /** An attribute is its identifier, name and type, and then its options as FT.CREATE takes them. */
+    private static void addField(List<String> words, RespReply attribute) {
+        List<String> given = texts(attribute);
+        SearchException.require(given.size() >= 6, "FT.INFO has an unknown format");
+        words.addAll(List.of(given.get(1), "AS", given.get(3), given.get(5)));
+        List<String> rest = new ArrayList<>(given.subList(6, given.size()));
+        if (given.get(5).equals("VECTOR")) {
+            Map<String, RespReply> vector = entries(items(attribute));
+            addCounted(words, text(vector.get("algorithm")), options(vector, VECTOR_OPTIONS));
+            rest.retainAll(List.of("INDEXMISSING"));
+        } else if (rest.size() > 1
+                && rest.getFirst().equals("SEPARATOR")
+                && rest.get(1).isEmpty()) {
+            rest.subList(0, 2).clear();
+        }
+        words.addAll(rest);
+    }
+
+    private static List<String> options(Map<String, RespReply> given, Map<String, String> known) {
+        return given.keySet().stream()
+                .filter(known::containsKey)
+                .flatMap(name -> Stream.of(known.get(name), text(given.get(name))))
+                .toList();
+    }
+
+    private static void addCounted(List<String> words, String option, List<String> values) {
+        words.addAll(List.of(option, Integer.toString(values.size())));
+        words.addAll(values);
+    }
+
+    private static Map<String, RespReply> entries(List<RespReply> items) {
+        Map<String, RespReply> entries = new LinkedHashMap<>();
+        for (int i = 0; i + 1 < items.size(); i += 2) {
+            entries.put(text(items.get(i)), items.get(i + 1));
+        }
+        return entries;
+    }
+
+    private static List<RespReply> items(@Nullable RespReply reply) {
+        return reply instanceof RespReply.Array(List<RespReply> items) ? items : List.of();
+    }
+
+    private static List<String> texts(@Nullable RespReply reply) {
+        return items(reply).stream().map(IndexCopy::text).toList();
+    }
+
+    private static String text(@Nullable RespReply reply) {
+        return switch (reply) {
+            case RespReply.Simple(String text) -> text;
+            case RespReply.Bulk(byte[] bytes) -> Letters.of(bytes);
+            case RespReply.Int(long number) -> Long.toString(number);
+            case null, default -> "";
+        };
+    }
+}
