@@ -28,7 +28,7 @@
   #{"quorum" "leader-lease" "replica-lease"})
 
 (def bugs
-  "The bugs of dev.balsa.chaos.bug.PlantedBug that affect these workloads."
+  "The bugs of chaos-tests/planted-bugs.txt that affect these workloads."
   #{"double-apply" "early-commit" "forgets-void" "ignores-locks" "lost-ack"
     "resumes-blind" "returns-early" "stale-lease" "stale-reads"})
 
@@ -62,7 +62,7 @@
         jar      (File/createTempFile "agent" ".jar")]
     (doto (.getMainAttributes manifest)
       (.putValue "Manifest-Version" "1.0")
-      (.putValue "Premain-Class" "dev.balsa.chaos.bug.PlantedBug")
+      (.putValue "Premain-Class" "dev.balsa.chaos.bug.NodeAgent")
       (.putValue "Class-Path" harness))
     (try (.close (JarOutputStream. (io/output-stream jar) manifest))
          (c/upload jar "/srv/agent.jar")

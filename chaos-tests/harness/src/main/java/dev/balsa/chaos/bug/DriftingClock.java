@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * that leases tolerate. Thread-safe.
  */
 public final class DriftingClock {
-    /** The name under which {@link PlantedBug} installs the clocks. */
+    /** The name under which {@link NodeAgent} installs the clocks. */
     public static final String AGENT = "drift";
 
     /** The slowest rate is 0.9 of the fastest. */

@@ -256,13 +256,15 @@ public final class ChaosCommand implements Callable<Integer> {
         print.flush();
     }
 
-    private Plan plan() {
+    private Plan plan() throws IOException {
         try {
             List<String> names = workloads.contains("all") ? Workloads.names() : workloads;
             names.forEach(Workloads::named);
             List<Fault> chosen = journey ? List.of() : Faults.named(faults);
             bug = bug.equals("passes-loans") ? "ignores-locks" : bug; // The released name.
-            PlantedBug.check(bug);
+            if (!bug.isEmpty() && !bug.equals(PlantedBug.NO_FSYNC)) {
+                var _ = PlantedBug.named(PlantedBug.Finder.CHAOS, bug);
+            }
             if (mebibytesMax < 1 || mebibytesMax > 64) {
                 throw new IllegalArgumentException("--value-max must be 1 to 64");
             }

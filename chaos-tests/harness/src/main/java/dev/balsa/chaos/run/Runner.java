@@ -1,6 +1,7 @@
 package dev.balsa.chaos.run;
 
 import dev.balsa.chaos.bug.DriftingClock;
+import dev.balsa.chaos.bug.NodeAgent;
 import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.check.Availability;
@@ -189,14 +190,14 @@ public final class Runner {
     private void plantBug(TestCluster cluster) throws IOException {
         List<String> options = new ArrayList<>();
         if (!plan.bug().isEmpty() && !plan.bug().equals(PlantedBug.NO_FSYNC)) {
-            options.addAll(PlantedBug.options(plan.bug(), plan.out()));
+            options.addAll(NodeAgent.options(plan.bug(), plan.out()));
         }
         if (plan.travel() != null || plan.faults().stream().anyMatch(Fault::needsTripwires)) {
-            options.addAll(PlantedBug.options(Tripwire.AGENT, plan.out()));
+            options.addAll(NodeAgent.options(Tripwire.AGENT, plan.out()));
             options.add("-D" + Tripwire.DIRECTORY + "=" + tripwires());
         }
         if (plan.directives().stream().anyMatch(line -> line.matches("(?i)read-consistency\\s+\\S+-lease\\s*"))) {
-            options.addAll(PlantedBug.options(DriftingClock.AGENT, plan.out()));
+            options.addAll(NodeAgent.options(DriftingClock.AGENT, plan.out()));
         }
         cluster.jvmOptions(options);
     }

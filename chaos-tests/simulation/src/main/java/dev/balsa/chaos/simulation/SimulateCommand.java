@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation;
 
+import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.node.backup.Times;
 import dev.balsa.node.files.Directories;
 import dev.balsa.proto.error.UserError;
@@ -17,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -132,7 +132,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 ? Files.createTempDirectory(memory, "balsa-simulation")
                 : Files.createTempDirectory("balsa-simulation");
         try {
-            Simulator simulator = SimulationLoader.load(bug == null ? overlay : plant(scratch), scratch);
+            Simulator simulator = SimulationLoader.load(bug == null ? overlay : plant(bug), scratch);
             return seed != null
                     ? replay(simulator, new Simulator.Run(seed, new TreeSet<>(without)))
                     : search(simulator, limit);
@@ -141,17 +141,12 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private SimulationLoader.Overlay plant(Path scratch) throws IOException {
-        Path checkout = Path.of(System.getProperty("balsa.checkout", "."));
-        List<PlantedBug> all = PlantedBug.all(checkout);
-        return all.stream()
-                .filter(planted -> planted.name().equals(bug))
-                .findAny()
-                .orElseThrow(() -> new ParameterException(
-                        spec.commandLine(),
-                        "unknown bug '" + bug + "'; use one of "
-                                + all.stream().map(PlantedBug::name).collect(Collectors.joining(", "))))
-                .compile(checkout, scratch);
+    private SimulationLoader.Overlay plant(String name) throws IOException {
+        try {
+            return PlantedBug.named(PlantedBug.Finder.SIMULATION, name).compile()::getOrDefault;
+        } catch (IllegalArgumentException unknown) {
+            throw new ParameterException(spec.commandLine(), unknown.getMessage());
+        }
     }
 
     private Duration duration() {

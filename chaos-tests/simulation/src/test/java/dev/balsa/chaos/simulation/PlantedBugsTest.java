@@ -1,10 +1,10 @@
 package dev.balsa.chaos.simulation;
 
-import static dev.balsa.chaos.simulation.SimulatorProcess.CHECKOUT;
 import static dev.balsa.chaos.simulation.SimulatorProcess.SHORT;
 import static dev.balsa.chaos.simulation.SimulatorProcess.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.util.List;
@@ -19,8 +19,13 @@ class PlantedBugsTest {
     @Test
     void every_planted_bug_still_fits_its_source() throws IOException {
         assertThat(bugs()).hasSizeGreaterThanOrEqualTo(20).doesNotHaveDuplicates();
-        for (PlantedBug bug : PlantedBug.all(CHECKOUT)) {
-            assertThat(bug.plant(CHECKOUT)).contains(bug.replacements().values());
+        for (PlantedBug.Finder finder : PlantedBug.Finder.values()) {
+            for (PlantedBug bug : PlantedBug.all(finder)) {
+                for (PlantedBug.Patch patch : bug.patches()) {
+                    assertThat(patch.apply()).contains(patch.replacements().values());
+                }
+                assertThat(bug.compile()).as(bug.name()).isNotEmpty();
+            }
         }
     }
 
@@ -44,6 +49,8 @@ class PlantedBugsTest {
     }
 
     private static List<String> bugs() throws IOException {
-        return PlantedBug.all(CHECKOUT).stream().map(PlantedBug::name).toList();
+        return PlantedBug.all(PlantedBug.Finder.SIMULATION).stream()
+                .map(PlantedBug::name)
+                .toList();
     }
 }

@@ -2,13 +2,11 @@ package dev.balsa.chaos.simulation;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Runs {@code balsa simulate} in a child process, because the simulation needs JVM options of its own. */
 final class SimulatorProcess {
-    static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     /** The optimizing compiler pays off only after some hundred seeds, and only for the hottest methods. */
     static final List<String> SHORT = List.of("-XX:TieredStopAtLevel=1");
 
@@ -44,7 +42,6 @@ final class SimulatorProcess {
                 "-XX:MetaspaceSize=256m",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
-                "-Dbalsa.checkout=" + CHECKOUT,
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));
