@@ -141,7 +141,7 @@ class ChaosRoundTest {
     }
 
     @Test
-    void reads_that_ask_nobody_are_caught() throws Exception {
+    void unconfirmed_reads_are_caught() throws Exception {
         Result result = assertCaught(
                 () -> run(List.of("register"), Faults.named(List.of("pause")), BUG_SECONDS, "stale-reads"));
         assertThat(result.plan().out().resolve("verdicts.edn")).hasContent("{\"register\" :invalid}");

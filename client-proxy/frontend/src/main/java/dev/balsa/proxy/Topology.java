@@ -38,7 +38,7 @@ final class Topology implements ClusterView, LeaderSource {
     private static final Logger log = LoggerFactory.getLogger(Topology.class);
     private static final int REFRESH_MILLIS = 1_000;
     /** The polling interval while a leader is unknown. */
-    private static final int HURRY_MILLIS = 25;
+    private static final int REFRESH_DELAY_MILLIS = 25;
 
     private static final int PLACING_MILLIS = 2;
     private static final int ASK_TIMEOUT_MILLIS = 1_000;
@@ -292,13 +292,13 @@ final class Topology implements ClusterView, LeaderSource {
                 // Do not overwrite a leader that another thread has learned in the meantime.
                 now.leaders.compareAndSet(group, leader, "");
             }
-            hurry();
+            refreshSoon();
         }
     }
 
-    private void hurry() {
+    private void refreshSoon() {
         if (!stopped && !loop.isShuttingDown() && asking.compareAndSet(false, true)) {
-            var _ = loop.schedule(this::hurried, HURRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::hurried, REFRESH_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -42,7 +42,7 @@ class AtNodesTest extends ScriptedNodes {
     }
 
     @Test
-    void one_node_or_all_say_it_and_one_that_hangs_holds_nobody_up() throws IOException {
+    void one_node_or_all_reply_and_a_stalled_node_delays_no_other() throws IOException {
         try (Proxy proxy = start();
                 RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("BALSA AT * INFO")).isEqualTo("*4 $2 n0 $5 node0 $2 n1 $5 node1");
@@ -55,7 +55,7 @@ class AtNodesTest extends ScriptedNodes {
     }
 
     @Test
-    void only_what_a_node_says_of_itself_is_handed_on_and_only_to_who_may_ask() throws IOException {
+    void only_node_local_commands_are_forwarded_and_only_for_permitted_users() throws IOException {
         try (Proxy proxy = start();
                 RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("BALSA AT * GET k")).startsWith("-ERR BALSA AT supports only node-local commands");

@@ -128,7 +128,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void what_is_quoted_reads_back() {
+    void quoted_text_reads_back() {
         long seed = Seed.of(ConfigFileTest.class);
         Random random = new Random(seed);
         for (int i = 0; i < 2000; i++) {

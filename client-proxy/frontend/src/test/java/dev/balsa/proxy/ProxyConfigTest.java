@@ -52,7 +52,7 @@ class ProxyConfigTest {
     }
 
     @Test
-    void what_is_wrong_is_said_with_its_line() {
+    void an_error_names_its_line() {
         assertThatThrownBy(() -> parse("seeds a:1\nport 99999"))
                 .hasMessage("proxy.conf:2: 'port' must be between 0 and 65535, not 99999");
         assertThatThrownBy(() -> parse("seeds a:1\nprot 1")).hasMessage("proxy.conf:2: unknown directive 'prot'");

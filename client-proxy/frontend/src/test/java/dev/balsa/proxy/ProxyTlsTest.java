@@ -188,7 +188,7 @@ class ProxyTlsTest {
 
     /** The connection is closed long before the handshake timeout. */
     @Test
-    void who_leaves_during_the_handshake_is_let_go_at_once() throws IOException {
+    void a_peer_that_disconnects_during_the_handshake_is_released_at_once() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
         assertThat(set("tls-handshake-timeout-millis 600000")).isEqualTo("+OK");
         try (Socket leaving = new Socket(InetAddress.getLoopbackAddress(), tlsPort)) {
@@ -221,7 +221,7 @@ class ProxyTlsTest {
     }
 
     @Test
-    void what_cannot_be_used_is_refused_in_redis_words_and_changes_nothing() throws IOException {
+    void invalid_values_get_the_errors_of_redis_and_change_nothing() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
         BigInteger first = serial();
         for (String bad : List.of(
@@ -260,7 +260,7 @@ class ProxyTlsTest {
     }
 
     @Test
-    void what_is_the_nodes_is_set_together_with_it_or_not_at_all() throws IOException {
+    void proxy_and_node_settings_change_together_or_not_at_all() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
         assertThat(set("tls-auth-clients no maxkeys 1")).isEqualTo("-ERR not here");
         assertThat(value("tls-auth-clients")).isEqualTo("yes");

@@ -75,9 +75,11 @@ final class NodeClusterView implements ClusterView, LeaderSource {
 
     @Override
     public boolean passesOn(int slot) {
-        SlotMap told = leaders.owners().published();
+        SlotMap published = leaders.owners().published();
         SlotMap actual = leaders.owners().actual();
-        return told != actual && told.groupOf(slot) != actual.groupOf(slot) && leadsHere(told.groupOf(slot));
+        return published != actual
+                && published.groupOf(slot) != actual.groupOf(slot)
+                && leadsHere(published.groupOf(slot));
     }
 
     @Override

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteGroups {
     private static final Args STATUS = InternalCommand.STATUS.args();
-    private static final int HURRY_MILLIS = 50;
+    private static final int REFRESH_DELAY_MILLIS = 50;
     /** The number of nodes polled per second, regardless of the cluster size. */
     private static final int ASKED_IN_TURN = 8;
 
@@ -42,16 +42,16 @@ final class RemoteGroups {
     private final LeaderTable leaders;
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
     private final EventLoop loop;
-    private final Set<Integer> hurrying = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> refreshing = ConcurrentHashMap.newKeySet();
     /** The IDs of the nodes with a pending query. */
     private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
 
     private volatile Map<Integer, List<String>> bootstrapping = Map.of();
     private int turn;
     /** The groups whose leader has reported that this node is not a member, with its last index at the next poll. */
-    private final Map<Integer, Said> without = new HashMap<>();
+    private final Map<Integer, Sighting> without = new HashMap<>();
 
-    private record Said(long term, long lastIndex) {}
+    private record Sighting(long term, long lastIndex) {}
 
     /** @param ask sends a command to a cluster address */
     RemoteGroups(
@@ -156,13 +156,13 @@ final class RemoteGroups {
         if (isRemote(group) && known != null && known.clusterAddress().equals(address)) {
             leaders.onLeader(group, leaders.term(group), null);
         }
-        if (!loop.isShuttingDown() && hurrying.add(group)) {
+        if (!loop.isShuttingDown() && refreshing.add(group)) {
             var _ = loop.schedule(
                     () -> {
-                        hurrying.remove(group);
+                        refreshing.remove(group);
                         members(group).forEach(this::ask);
                     },
-                    HURRY_MILLIS,
+                    REFRESH_DELAY_MILLIS,
                     TimeUnit.MILLISECONDS);
         }
     }
@@ -186,15 +186,15 @@ final class RemoteGroups {
             without.remove(group);
             return true;
         }
-        Said said = without.get(group);
+        Sighting sighting = without.get(group);
         long term = now.term();
-        if (said == null || said.term != term) {
+        if (sighting == null || sighting.term != term) {
             // The log index in this report may be older than its member list.
-            without.put(group, new Said(term, NOT_YET));
-        } else if (said.lastIndex == NOT_YET) {
-            without.put(group, new Said(term, now.lastIndex()));
+            without.put(group, new Sighting(term, NOT_YET));
+        } else if (sighting.lastIndex == NOT_YET) {
+            without.put(group, new Sighting(term, now.lastIndex()));
         } else {
-            return now.committedIndex() < said.lastIndex;
+            return now.committedIndex() < sighting.lastIndex;
         }
         return true;
     }

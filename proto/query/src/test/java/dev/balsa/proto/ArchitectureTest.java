@@ -49,7 +49,7 @@ final class ArchitectureTest {
             .because("the log's bytes must be the same on every replica");
 
     @ArchTest
-    static final ArchRule what_replicas_ask_has_no_hash_order = noClasses()
+    static final ArchRule code_that_replicas_call_has_no_hash_order = noClasses()
             .that()
             .resideInAnyPackage("dev.balsa.proto.acl", "dev.balsa.proto.command", "dev.balsa.proto.search")
             .and()

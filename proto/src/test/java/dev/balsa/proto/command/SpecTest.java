@@ -149,7 +149,7 @@ final class SpecTest {
     }
 
     @Test
-    void what_is_no_reply_to_command_is_refused() {
+    void a_malformed_reply_to_command_is_refused() {
         for (String bytes : List.of("*1\r\n:1\r\n", "*1\r\n*1\r\n$3\r\nget\r\n", "+OK\r\n", "*1\r\n", "")) {
             assertThatThrownBy(() -> SpecReply.read(bytes.getBytes(StandardCharsets.UTF_8)))
                     .as(bytes)

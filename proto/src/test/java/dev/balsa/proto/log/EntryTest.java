@@ -101,7 +101,7 @@ final class EntryTest {
 
     /** A replica that applied a partly understood entry would diverge from the others. */
     @Test
-    void an_entry_says_that_it_has_parts_and_whoever_does_not_know_a_flag_refuses_it() {
+    void an_entry_flags_its_parts_and_an_unknown_flag_is_refused() {
         writer.reset();
         writer.parts();
         writer.append(new byte[][] {{'P'}, {'1'}}, new byte[] {0, 'a', 'b', 0}, 1, 2);

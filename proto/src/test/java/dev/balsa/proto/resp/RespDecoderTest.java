@@ -39,7 +39,7 @@ final class RespDecoderTest {
     }
 
     @Test
-    void what_redis_passes_over_is_consumed_and_gives_no_arguments() {
+    void input_that_redis_skips_is_consumed_without_arguments() {
         for (String text : List.of("\r\n", "\n", "   \r\n", "*0\r\n", "*-1\r\n", "*-77\r\n")) {
             byte[] bytes = (text + "PING\r\n").getBytes(ISO_8859_1);
             RespDecoder decoder = new RespDecoder(RespLimits.DEFAULT);

@@ -42,7 +42,7 @@ final class RespLimitsTest {
     }
 
     @Test
-    void what_is_just_within_the_limits_is_taken() {
+    void input_just_within_the_limits_is_accepted() {
         RespDecoder decoder = new RespDecoder(new RespLimits(8, 3, 20, 200, 2, 4));
 
         assertThat(decode(decoder, "*3\r\n$1\r\na\r\n$8\r\n12345678\r\n$0\r\n\r\n"))
@@ -53,7 +53,7 @@ final class RespLimitsTest {
     }
 
     @Test
-    void what_is_just_beyond_the_limits_is_refused() {
+    void input_just_beyond_the_limits_is_refused() {
         RespLimits limits = new RespLimits(8, 3, 20, 200, 2, 4);
         refused(limits, true, "*4\r\n", "invalid multibulk length");
         refused(limits, true, "*4\r\n$1\r\na\r\n$1\r\na\r\n$1\r\na\r\n$1\r\na\r\n", "invalid multibulk length");

@@ -103,7 +103,7 @@ final class RespReplyTest {
     }
 
     @Test
-    void what_no_redis_sends_is_refused() {
+    void input_that_no_redis_sends_is_refused() {
         for (String text : List.of(
                 "$?\r\n",
                 "*?\r\n",

@@ -31,7 +31,7 @@ final class RespWriterTest {
     }
 
     @Test
-    void what_resp2_has_no_type_for_is_written_as_redis_does() {
+    void types_that_resp2_lacks_are_written_as_in_redis() {
         both(RespWriter::nil, "$-1\r\n", "_\r\n");
         both(RespWriter::nilArray, "*-1\r\n", "_\r\n");
         both(w -> w.bool(true), ":1\r\n", "#t\r\n");

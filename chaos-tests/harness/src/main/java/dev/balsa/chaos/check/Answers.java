@@ -30,14 +30,14 @@ public record Answers(Checker effects) implements Checker {
     public Verdict check(History history) {
         Verdict verdict = effects.check(history);
         List<Verdict.Anomaly> anomalies = new ArrayList<>(verdict.anomalies());
-        Set<String> told = new HashSet<>();
+        Set<String> reported = new HashSet<>();
         int answered = 0;
         for (Op op : history.ops()) {
             String name = op.error().startsWith(NONE) ? NONE : isInternal(op.error()) ? INTERNAL : "";
             if (op.type() != Op.Type.INVOKE && op.process() != Op.NEMESIS && !name.equals(NONE)) {
                 answered++;
             }
-            if (!name.isEmpty() && told.size() < TOLD_MAX && told.add(op.error())) {
+            if (!name.isEmpty() && reported.size() < TOLD_MAX && reported.add(op.error())) {
                 anomalies.add(new Verdict.Anomaly(name, op.f() + ": " + op.error(), List.of(new Pair(op, null))));
             }
         }

@@ -53,8 +53,8 @@ public record Availability(long recoveryMaxMillis) implements Checker {
     }
 
     private static List<Pair> lastTrouble(History history) {
-        List<Pair> trouble = history.pairs().stream().filter(pair -> !pair.ok()).toList();
-        return trouble.subList(Math.max(0, trouble.size() - 3), trouble.size());
+        List<Pair> error = history.pairs().stream().filter(pair -> !pair.ok()).toList();
+        return error.subList(Math.max(0, error.size() - 3), error.size());
     }
 
     public static Stats stats(History history) {

@@ -126,7 +126,7 @@ public final class MessageOrder implements Checker {
             Map<Value, Pair> published,
             List<Verdict.Anomaly> anomalies) {
         List<Span> breaks = breaks(history);
-        Set<Value> told = new HashSet<>();
+        Set<Value> reported = new HashSet<>();
         int due = 0;
         for (Session session : sessions.values()) {
             Pair last = session.listens.getLast();
@@ -147,7 +147,7 @@ public final class MessageOrder implements Checker {
                 boolean late =
                         calmNanos(breaks, publish.endNanos(), (heard == null ? last : heard).startNanos()) > LATE_NANOS;
                 due += heard != null || passed || late ? 1 : 0;
-                if ((late || passed && heard == null) && told.add(one.getKey())) {
+                if ((late || passed && heard == null) && reported.add(one.getKey())) {
                     anomalies.add(new Verdict.Anomaly(
                             heard == null ? "lost" : "late",
                             Edn.write(one.getKey())

@@ -74,7 +74,7 @@ public final class SetMembers implements Checker {
         List<Pair> inOrder = new ArrayList<>(reads);
         inOrder.sort(Comparator.comparingLong(Pair::startIndex));
         Map<Value, Pair> certain = new HashMap<>();
-        Set<Value> told = new HashSet<>();
+        Set<Value> reported = new HashSet<>();
         int next = 0;
         for (Pair read : inOrder) {
             for (; next < facts.size() && facts.get(next).index < read.startIndex(); next++) {
@@ -85,7 +85,7 @@ public final class SetMembers implements Checker {
                 continue;
             }
             certain.forEach((member, proof) -> {
-                if (!members.contains(member) && told.add(member)) {
+                if (!members.contains(member) && reported.add(member)) {
                     anomalies.add(new Verdict.Anomaly(
                             proof.f().equals("add") ? "lost" : "vanished",
                             Edn.write(member) + " was there after " + proof.f() + " (index " + proof.endIndex()

@@ -36,7 +36,7 @@ final class ChildProcess implements Machine {
     private @Nullable Process process;
     private @Nullable Path launcher;
     /** The id of the process whose exit is expected. It is written before the signal is sent. */
-    private volatile long told;
+    private volatile long reported;
 
     /**
      * @param words the arguments of {@code balsa}
@@ -88,7 +88,7 @@ final class ChildProcess implements Machine {
         RUNNING.remove(gone);
         Ended end = new Ended(System.nanoTime(), gone.exitValue(), tail());
         synchronized (ended) {
-            if (told != gone.pid()) {
+            if (reported != gone.pid()) {
                 ended.add(end);
             }
         }
@@ -104,7 +104,7 @@ final class ChildProcess implements Machine {
     /** Marks the earlier exits, and that of the current process, as expected. */
     void mayHaveEnded() {
         synchronized (ended) {
-            told = pid();
+            reported = pid();
             ended.clear();
         }
     }
@@ -122,7 +122,7 @@ final class ChildProcess implements Machine {
     @Override
     public void kill() {
         Process running = running();
-        told = running.pid();
+        reported = running.pid();
         running.destroyForcibly().onExit().join();
         Clocks.forget(running.pid());
     }
@@ -130,7 +130,7 @@ final class ChildProcess implements Machine {
     @Override
     public void stop() {
         Process running = running();
-        told = running.pid();
+        reported = running.pid();
         running.destroy();
         running.onExit()
                 .completeOnTimeout(running, STOP_MAX_SECONDS, TimeUnit.SECONDS)

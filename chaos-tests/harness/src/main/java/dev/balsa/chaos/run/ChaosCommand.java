@@ -375,7 +375,7 @@ public final class ChaosCommand implements Callable<Integer> {
             text.append("\nFaults not injected: ").append(String.join(", ", result.notInjected()));
         }
         result.troubles()
-                .forEach(trouble -> text.append("\nFault injection failed: ").append(trouble));
+                .forEach(error -> text.append("\nFault injection failed: ").append(error));
         return text.append("\nReport: ")
                 .append(result.plan().out().resolve("report.html").toAbsolutePath())
                 .append(

@@ -264,7 +264,7 @@ final class Clients {
     /** @return whether the operation succeeded; it is tried at least once */
     private boolean insist(Operation operation, boolean recorded, long timeoutNanos) throws InterruptedException {
         int process = plan.clients() * 1_000_000;
-        String trouble = "no node is reachable";
+        String error = "no node is reachable";
         long until = System.nanoTime() + timeoutNanos;
         do {
             Client client = connect(0);
@@ -280,7 +280,7 @@ final class Clients {
                         return true;
                     }
                 } catch (IOException | Refused e) {
-                    trouble = String.valueOf(e.getMessage());
+                    error = String.valueOf(e.getMessage());
                 }
             }
             if (timeoutNanos > 0) {
@@ -288,7 +288,7 @@ final class Clients {
             }
         } while (System.nanoTime() < until);
         if (!recorded) {
-            throw new IllegalStateException(kind.name() + " setup failed: " + trouble);
+            throw new IllegalStateException(kind.name() + " setup failed: " + error);
         }
         return false;
     }

@@ -152,7 +152,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         try {
             new Journey(arena, random, this).play(groups, seconds, travel.from());
         } catch (IOException | IllegalStateException e) {
-            trouble("journey", e);
+            error("journey", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -182,7 +182,7 @@ final class Nemesis implements Runnable, Journey.Stage {
             note(fault.name(), "missed: " + missed.getMessage());
             progress.accept(fault.name() + " missed: " + missed.getMessage());
         } catch (IOException | IllegalStateException e) {
-            trouble(fault.name(), e);
+            error(fault.name(), e);
         }
         return false;
     }
@@ -191,12 +191,12 @@ final class Nemesis implements Runnable, Journey.Stage {
         try {
             fault.heal(arena);
         } catch (IOException | IllegalStateException e) {
-            trouble(fault.name(), e);
+            error(fault.name(), e);
         }
         note("heal-" + fault.name(), "done");
     }
 
-    private void trouble(String name, Exception e) {
+    private void error(String name, Exception e) {
         synchronized (stopping) {
             troubles.add(name + ": " + e.getMessage());
         }

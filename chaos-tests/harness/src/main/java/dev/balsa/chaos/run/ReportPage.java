@@ -52,9 +52,9 @@ final class ReportPage {
                     .append(Timeline.escape(point.toString()))
                     .append("</p>\n");
         }
-        for (String trouble : result.troubles()) {
+        for (String error : result.troubles()) {
             page.append("<p>Fault injection failed: ")
-                    .append(Timeline.escape(trouble))
+                    .append(Timeline.escape(error))
                     .append("</p>\n");
         }
         page.append("<table><tr><th>workload<th>guarantee<th>verdict<th>checked<th>availability</tr>\n");

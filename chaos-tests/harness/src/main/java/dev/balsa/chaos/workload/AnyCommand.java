@@ -58,9 +58,9 @@ final class AnyCommand {
     }
 
     static SocketTimeoutException unanswered(SocketTimeoutException late, String... command) {
-        SocketTimeoutException told = new SocketTimeoutException(Answers.NONE + " to " + shown(command));
-        told.initCause(late);
-        return told;
+        SocketTimeoutException reported = new SocketTimeoutException(Answers.NONE + " to " + shown(command));
+        reported.initCause(late);
+        return reported;
     }
 
     private static String shown(String... command) {

@@ -66,7 +66,7 @@ class LargeValueTest {
     }
 
     @Test
-    void what_was_acknowledged_is_there_and_whole() {
+    void acknowledged_data_is_present_and_intact() {
         String[] written = {"0 invoke write [7 [1 10]]", "0 ok write [7 [1 10]]", "1 invoke read [7 nil]", ""};
         for (String wrong : new String[] {"[]", "[[1 0 9]]", "[[1 0 4] [-1 0 1] [1 5 5]]", "[[1 0 10] [1 0 10]]"}) {
             written[3] = "1 ok read [7 " + wrong + "]";

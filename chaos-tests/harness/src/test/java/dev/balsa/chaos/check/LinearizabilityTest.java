@@ -188,7 +188,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void what_takes_too_much_memory_is_undecided_and_not_called_right() {
+    void a_history_that_needs_too_much_memory_is_undecided_rather_than_valid() {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             lines.add(i + " invoke write [1 " + i % 11 + "]");

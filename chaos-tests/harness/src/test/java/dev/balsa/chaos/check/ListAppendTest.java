@@ -122,7 +122,7 @@ class ListAppendTest {
     }
 
     @Test
-    void an_append_that_was_acknowledged_and_that_nobody_ever_sees_is_found() {
+    void an_acknowledged_append_that_no_read_observes_is_found() {
         assertThat(found(CHECKER, inTurn("[[:append 1 1]]", "[[:append 1 2]]", "[[:r 1 [1]]]")))
                 .containsExactly("G-single-realtime");
     }

@@ -69,7 +69,7 @@ class MessageOrderTest {
     }
 
     @Test
-    void what_is_published_while_a_session_listens_arrives() {
+    void messages_published_during_a_subscription_arrive() {
         String[] lost = {
             "1@1 invoke listen",
             "1@2 ok listen {:session 5, :messages []}",

@@ -47,7 +47,7 @@ class HistoryTest {
     }
 
     @Test
-    void what_is_no_edn_is_refused_with_its_place() {
+    void invalid_edn_is_refused_with_its_position() {
         assertThatThrownBy(() -> Edn.read("[1 2")).hasMessageContaining("expected ']' at column 5");
         assertThatThrownBy(() -> Edn.read("[1 x2]")).hasMessageContaining("expected a value at column 4");
         assertThatThrownBy(() -> Edn.read("1 2")).hasMessageContaining("the end of the input at column 3");

@@ -37,7 +37,7 @@ class PieceTest {
     }
 
     @Test
-    void what_is_missing_moved_or_changed_is_seen() throws IOException {
+    void missing_moved_or_changed_data_is_detected() throws IOException {
         byte[] whole = bytes(new Piece(3, 4));
         byte[] changed = whole.clone();
         changed[Piece.BLOCK_BYTES + 100] ^= 1;

@@ -16,7 +16,7 @@ class RandomCommandsTest {
             Set.of("BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX");
 
     @Test
-    void they_are_of_every_type_and_harm_nobody_else() {
+    void they_cover_every_type_and_harm_no_other_workload() {
         RandomCommands commands = new RandomCommands(new Random(1));
         Set<String> names = new HashSet<>();
         for (int i = 0; i < MANY; i++) {

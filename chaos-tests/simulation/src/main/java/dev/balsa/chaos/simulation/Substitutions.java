@@ -37,7 +37,7 @@ final class Substitutions {
             "dev/balsa/node/admin/LogLevels.set",
             "dev/balsa/node/cli/Logs.configure",
             "dev/balsa/node/cli/PreflightChecks.check",
-            "dev/balsa/node/cli/StopSignals.endWell",
+            "dev/balsa/node/cli/StopSignals.exitCleanly",
             "dev/balsa/node/cli/parts/DirectoryLock.take",
             "dev/balsa/node/warmup/WarmUp.start",
             "dev/balsa/node/engine/memory/AddressSpace.expect",

@@ -94,7 +94,7 @@ class ApplicationsTest {
     }
 
     @Test
-    void who_was_made_a_user_logs_in_everywhere_at_once() throws IOException {
+    void a_new_user_can_log_in_everywhere_at_once() throws IOException {
         try (RespSocket admin = cluster.node(1).ports().connect(20_000)) {
             for (int i = 0; i < 20; i++) {
                 String user = "new" + i;

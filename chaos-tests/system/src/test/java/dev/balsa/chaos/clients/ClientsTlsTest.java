@@ -116,7 +116,7 @@ class ClientsTlsTest {
     }
 
     @Test
-    void who_shows_no_certificate_or_one_of_another_authority_is_answered_by_no_port() throws IOException {
+    void no_port_answers_a_client_without_a_trusted_certificate() throws IOException {
         for (int port : cluster.listening()) {
             for (String identity : new String[] {null, "stranger"}) {
                 for (String text : PLAIN_TEXTS) {

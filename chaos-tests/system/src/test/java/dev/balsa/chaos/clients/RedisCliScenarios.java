@@ -41,7 +41,7 @@ abstract class RedisCliScenarios extends ClientScenarios {
     }
 
     @Test
-    void without_minus_c_a_cluster_port_sends_on_who_asks_the_wrong_node() throws Exception {
+    void without_minus_c_a_cluster_port_redirects_a_client_at_the_wrong_node() throws Exception {
         int leader = leaderOf("b");
         int other = leader % ClientCluster.NODES + 1;
         assertThat(aware(other, "GET", "b").getFirst())

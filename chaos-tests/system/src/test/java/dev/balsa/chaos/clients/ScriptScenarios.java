@@ -57,7 +57,7 @@ abstract class ScriptScenarios extends ClientScenarios {
     }
 
     @Test
-    void what_was_evaluated_with_one_key_runs_by_its_sha_with_any_key_at_any_node() throws IOException {
+    void a_script_evaluated_with_one_key_runs_by_its_sha_with_any_key_at_any_node() throws IOException {
         for (RespSocket evaluating : nodes) {
             for (String key : ClientCluster.KEY_OF_GROUP) {
                 String script = script("one");
@@ -159,7 +159,7 @@ abstract class ScriptScenarios extends ClientScenarios {
     }
 
     @Test
-    void what_was_only_read_runs_by_its_sha_too() throws IOException {
+    void a_script_that_ran_read_only_also_runs_by_its_sha() throws IOException {
         for (String key : ClientCluster.KEY_OF_GROUP) {
             String script = "return redis.call('EXISTS', KEYS[1]) + " + System.nanoTime();
             String reply = nodes[0].call("EVAL_RO", script, "1", key);
@@ -174,7 +174,7 @@ abstract class ScriptScenarios extends ClientScenarios {
     }
 
     @Test
-    void what_says_that_it_only_reads_does_not_go_through_the_log() throws IOException {
+    void a_read_only_script_bypasses_the_log() throws IOException {
         String script =
                 "#!lua flags=allow-stale,no-writes\nreturn redis.call('GET', KEYS[1]) .. ' " + System.nanoTime() + "'";
         nodes[0].call(
@@ -232,7 +232,7 @@ abstract class ScriptScenarios extends ClientScenarios {
     }
 
     @Test
-    void whoever_ends_scripts_ends_those_of_every_group() throws IOException {
+    void a_script_kill_reaches_every_group() throws IOException {
         for (RespSocket node : nodes) {
             assertThat(node.call("CONFIG", "SET", "busy-reply-threshold", "1")).isEqualTo("+OK");
         }

@@ -25,18 +25,18 @@ class ContainersTest {
     @TempDir
     Path directory;
 
-    private Path told;
+    private Path reported;
     private ControlScript script;
 
     @BeforeEach
     void script() throws IOException {
-        told = directory.resolve("told");
+        reported = directory.resolve("told");
         Path program = directory.resolve("control");
         Files.writeString(program, """
                 #!/bin/sh
                 echo "$@" >> %s
                 case "$*" in 'alive 2') exit 1 ;; 'start 2') echo no such container; exit 3 ;; esac
-                """.formatted(told));
+                """.formatted(reported));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         script = new ControlScript(program, 2);
     }
@@ -58,7 +58,9 @@ class ContainersTest {
                     .hasMessageContaining("start 2: no such container");
             Files.createDirectories(directory.resolve("data"));
         }
-        assertThat(told).content().isEqualTo("alive 1\nalive 2\nkill 1\nstart 1\nstop 1\npause 1\nresume 1\nstart 2\n");
+        assertThat(reported)
+                .content()
+                .isEqualTo("alive 1\nalive 2\nkill 1\nstart 1\nstop 1\npause 1\nresume 1\nstart 2\n");
     }
 
     @Test
@@ -67,7 +69,7 @@ class ContainersTest {
         script.lose(2, 0.25);
         script.slow(1, 64);
         script.healAll();
-        assertThat(told).content().isEqualTo("cut 1 2\nlose 2 0.25\nslow 1 64\nheal\n");
+        assertThat(reported).content().isEqualTo("cut 1 2\nlose 2 0.25\nslow 1 64\nheal\n");
     }
 
     private static List<NodeProcess.Ports> ports() {

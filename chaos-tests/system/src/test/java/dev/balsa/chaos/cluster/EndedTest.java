@@ -17,7 +17,7 @@ class EndedTest {
     Path directory;
 
     @Test
-    void only_who_was_not_asked_to_end_has_ended_by_itself() throws Exception {
+    void only_an_unrequested_exit_counts_as_a_crash() throws Exception {
         // A stand-in for a node that never exits spontaneously.
         ChildProcess killed = new ChildProcess(
                 List.of("help"), directory.resolve("killed.log"), List.of("sh", "-c", "exec tail -f /dev/null"));

@@ -70,11 +70,11 @@ class FullDiskTest {
     }
 
     @Test
-    void a_full_leader_hands_over_and_a_full_follower_holds_up_nobody() throws Exception {
+    void a_full_leader_transfers_leadership_and_a_full_follower_delays_no_write() throws Exception {
         for (boolean leading : new boolean[] {true, false}) {
             int leader = Until.oneLeads(cluster).number();
             NodeProcess full = cluster.node(leading ? leader : leader % 3 + 1);
-            long told = count(full, "disk full:");
+            long reported = count(full, "disk full:");
             long admitted = count(full, "accepts writes again");
             disk(full).fill();
             long filled = System.nanoTime();
@@ -82,7 +82,7 @@ class FullDiskTest {
             System.out.println((leading ? "leader" : "follower") + " full: 1000 more writes after "
                     + (System.nanoTime() - filled) / 1_000_000 + " ms, " + writes.errors() + " errors so far");
             // This node may have been full in the previous round too, so compare counts.
-            await().atMost(TIMEOUT).until(() -> count(full, "disk full:") > told);
+            await().atMost(TIMEOUT).until(() -> count(full, "disk full:") > reported);
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(info(full))
                             .contains("aof_last_write_status:err")

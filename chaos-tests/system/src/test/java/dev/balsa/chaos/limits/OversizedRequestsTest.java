@@ -121,7 +121,7 @@ class OversizedRequestsTest {
     }
 
     @Test
-    void what_requests_leave_on_the_heap_is_limited() throws IOException {
+    void the_heap_that_requests_retain_is_limited() throws IOException {
         start(1);
         String text = "x".repeat(200_000);
         assertThat(pipeline(1, 1_000, i -> List.of("SCRIPT", "LOAD", "return 1 --" + i + text)))

@@ -80,7 +80,7 @@ class PublishFanoutTest {
     }
 
     @Test
-    void a_message_reaches_all_who_want_it_and_wakes_no_other_node() throws Exception {
+    void a_message_reaches_all_subscribers_and_wakes_no_other_node() throws Exception {
         try (TestCluster cluster = TestCluster.create(directory, 3, 1, TRANSPORT, "spread-leaders-after-millis 0");
                 Selector selector = Selector.open();
                 Closeable _ = () -> hangUp(selector)) {

@@ -383,26 +383,26 @@ class LostQuorumTest {
     @Nightly
     void wiped_founders_find_a_cluster_whose_other_members_they_do_not_know() throws Exception {
         start(3, 2, "bootstrap-delay-millis 10000");
-        NodeProcess founder = cluster.node(1);
-        assertThat(founder.ports().ask("SET", "kept", "1")).isEqualTo("+OK");
+        NodeProcess initialMember = cluster.node(1);
+        assertThat(initialMember.ports().ask("SET", "kept", "1")).isEqualTo("+OK");
         List<NodeProcess> replaced = List.of(cluster.node(2), cluster.node(3));
         for (NodeProcess old : replaced) {
-            NodeProcess successor = cluster.addNode(founder);
+            NodeProcess successor = cluster.addNode(initialMember);
             successor.start();
             Until.serves(successor);
             cluster.retire(old);
-            var _ = Cli.cluster(founder, "remove", old.ports().clusterAddress(), "--wait", "60");
+            var _ = Cli.cluster(initialMember, "remove", old.ports().clusterAddress(), "--wait", "60");
             await().atMost(Until.TIMEOUT).until(() -> !old.isAlive());
         }
-        awaitHealthy(founder, "1 node may fail");
-        founder.kill();
+        awaitHealthy(initialMember, "1 node may fail");
+        initialMember.kill();
 
-        for (NodeProcess node : List.of(founder, cluster.node(2), cluster.node(3))) {
+        for (NodeProcess node : List.of(initialMember, cluster.node(2), cluster.node(3))) {
             wipe(node);
             node.start();
         }
 
-        for (NodeProcess node : List.of(founder, cluster.node(2), cluster.node(3))) {
+        for (NodeProcess node : List.of(initialMember, cluster.node(2), cluster.node(3))) {
             Until.serves(node);
             assertThat(node.ports().ask("GET", "kept")).as(cluster.logs()).isEqualTo("$1");
         }

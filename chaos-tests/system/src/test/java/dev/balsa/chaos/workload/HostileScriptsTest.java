@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HostileScriptsTest {
     @Test
-    void who_receives_busy_has_left_no_mark() {
+    void a_request_that_gets_busy_leaves_no_mark() {
         assertThat(AnyCommand.isUnserved(new Refused("BUSY Redis is busy running a script.")))
                 .isTrue();
         assertThat(AnyCommand.isUnserved(new Refused("BUSYKEY Target key name already exists.")))

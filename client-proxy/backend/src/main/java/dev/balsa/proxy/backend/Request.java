@@ -37,7 +37,7 @@ public interface Request extends RequestContext, ReplyChannel {
          * Returns whether the rest is already in transit, so that delaying it costs more than buffering a part. If so,
          * the next part is requested before the client has consumed this one.
          */
-        default boolean isUnderWay() {
+        default boolean isInProgress() {
             return false;
         }
     }

@@ -32,7 +32,7 @@ final class Login {
     private Login() {}
 
     /** Returns whether the user or password of a well-formed AUTH or HELLO is unknown to this process. */
-    static boolean mayBeNews(Caller client, Args args) {
+    static boolean mayBeUnknownLogin(Caller client, Args args) {
         Credentials asked = Credentials.of(args);
         if (asked == null || isLink(client, asked.user())) {
             return false;

@@ -69,7 +69,7 @@ public final class SessionCommands {
                 AllClients.run(client, entry, args, pending);
             case "client|tracking" -> TrackingCommands.run(client, args, pending);
             case "auth", "hello" -> {
-                if (!Login.mayBeNews(client, args)) {
+                if (!Login.mayBeUnknownLogin(client, args)) {
                     return false;
                 }
                 Login.later(client, args, pending);

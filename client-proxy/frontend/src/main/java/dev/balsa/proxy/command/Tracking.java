@@ -48,7 +48,7 @@ public final class Tracking implements Tracker {
         private final boolean mayEmpty;
         private final List<byte[]> invalid = new ArrayList<>();
         private boolean allInvalid;
-        private boolean told;
+        private boolean reported;
         /**
          * Keys that a transaction in this process read after its own writes and that the client had not read before.
          * Any change reported before the reply precedes that read.
@@ -365,7 +365,7 @@ public final class Tracking implements Tracker {
             List<byte[]> invalid = first.invalid;
             for (byte[] key : first.read) {
                 if (remembers()) {
-                    table.answered(this, key, first.told);
+                    table.answered(this, key, first.reported);
                 }
                 if (!isTracked(key)) {
                     invalid.add(key);
@@ -419,7 +419,7 @@ public final class Tracking implements Tracker {
                 (last == null ? now : last.invalid).add(key);
             }
             if (last != null) {
-                last.told = true;
+                last.reported = true;
             }
         }
         if (!now.isEmpty()) {
@@ -445,7 +445,7 @@ public final class Tracking implements Tracker {
             client.outbox().pushFromAnyThread(frontendMessage(null, 0));
             return;
         }
-        inFlight.forEach(one -> one.told = true);
+        inFlight.forEach(one -> one.reported = true);
         InFlight last = inFlight.peekLast();
         if (last != null && last.mayEmpty) {
             last.allInvalid = true;

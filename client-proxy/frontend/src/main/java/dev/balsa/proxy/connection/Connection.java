@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * A client connection: reads requests and writes the replies in request order.
  *
  * <p>This class manages the lifecycle. {@link Input} decodes requests, {@link RequestDispatcher} dispatches them, and
- * {@link Answers} collects the replies, which are flushed once per event loop iteration.
+ * {@link ReplyQueue} collects the replies, which are flushed once per event loop iteration.
  *
  * <p>Owned by its event loop.
  */
@@ -63,7 +63,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private final Session session;
     private final ClientIdentity peer;
     private final boolean tls;
-    private final Answers answers;
+    private final ReplyQueue answers;
     private final RequestDispatcher execution;
     private final Input input;
     private final StartupGate gate = new StartupGate(this);
@@ -81,7 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private boolean closed;
     private boolean endOfInput;
     /** True if the client kept sending after its input was no longer processed. */
-    private boolean talksOn;
+    private boolean hasUnreadInput;
     /** True once all output is sent and the remaining input is only drained. */
     private boolean ended;
 
@@ -94,8 +94,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         this.tls = peer.hasTls();
         this.session = new Session(mode, peer.isLocal(), frontend.users());
         CrossGroupRouter router = loop.crossGroup(mode);
-        this.answers =
-                new Answers(this, router, new OutputBuffer(peer.channel(), frontend.settings(), loop.stats(), session));
+        this.answers = new ReplyQueue(
+                this, router, new OutputBuffer(peer.channel(), frontend.settings(), loop.stats(), session));
         this.execution = new RequestDispatcher(this, router, answers);
         this.input = new Input(this, execution, answers);
         this.lastActiveNanos = peer.openedNanos();
@@ -126,7 +126,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         loop.stats().netInputBytes += bytes.readableBytes();
         loop.commandsBegin();
         if (closing || closed) {
-            talksOn = true;
+            hasUnreadInput = true;
             return;
         }
         lastActiveNanos = loop.turnNanos();
@@ -214,12 +214,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         }
         answers.submissions().scheduleRetry();
         if (input.waits()) {
-            input.goOn();
+            input.resume();
         }
         read();
         waitNoMore();
         answers.output().flush();
-        answers.goOn();
+        answers.resume();
         answers.flow().readAhead(input.aheadBytes());
         input.giveBack();
         // If dirty is set again, the last read-ahead chunk has only just been moved to the input queue.
@@ -283,7 +283,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         if (!closing) {
             closing = true;
             // If reading was paused, unread input may remain to be drained.
-            talksOn |= !peer.channel().config().isAutoRead();
+            hasUnreadInput |= !peer.channel().config().isAutoRead();
             closingSinceNanos = System.nanoTime();
         }
     }
@@ -299,7 +299,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
      * with unread input resets the connection, which discards replies that the client has not read.
      */
     private void end() {
-        if (talksOn && !endOfInput && !tls && peer.channel() instanceof DuplexChannel channel) {
+        if (hasUnreadInput && !endOfInput && !tls && peer.channel() instanceof DuplexChannel channel) {
             ended = true;
             var _ = channel.shutdownOutput();
             var _ = loop.loop().schedule(this::kill, LAST_WORDS_SECONDS, TimeUnit.SECONDS);
@@ -409,11 +409,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     }
 
     /** Records that the client sends input that will not be processed. */
-    void talksOn() {
-        talksOn = true;
+    void hasUnreadInput() {
+        hasUnreadInput = true;
     }
 
-    Answers answers() {
+    ReplyQueue answers() {
         return answers;
     }
 

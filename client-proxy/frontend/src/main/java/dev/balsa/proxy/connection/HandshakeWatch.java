@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(HandshakeWatch.class);
     /** The time of the last warning. Warnings are rate-limited so that port scans do not flood the log. */
-    private static final AtomicLong TOLD_NANOS = new AtomicLong(System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
+    private static final AtomicLong REPORT_NANOS = new AtomicLong(System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
@@ -39,9 +39,9 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
 
     private void failed(ChannelHandlerContext ctx, Throwable cause) {
         String line = "Error accepting a client connection: {} (addr={} laddr={})";
-        long told = TOLD_NANOS.get();
+        long reported = REPORT_NANOS.get();
         long now = System.nanoTime();
-        if (now - told >= TimeUnit.SECONDS.toNanos(1) && TOLD_NANOS.compareAndSet(told, now)) {
+        if (now - reported >= TimeUnit.SECONDS.toNanos(1) && REPORT_NANOS.compareAndSet(reported, now)) {
             log.warn(
                     line,
                     cause.getMessage(),

@@ -26,7 +26,7 @@ final class Input {
     private final Connection client;
     private final LoopState loop;
     private final RequestDispatcher execution;
-    private final Answers answers;
+    private final ReplyQueue answers;
     private final RespDecoder decoder;
     private final ByteQueue queue = new ByteQueue();
     private final ReadAhead ahead;
@@ -39,7 +39,7 @@ final class Input {
     /** True if the queue may contain complete requests that were not decoded because execution was paused. */
     private boolean held;
 
-    Input(Connection client, RequestDispatcher execution, Answers answers) {
+    Input(Connection client, RequestDispatcher execution, ReplyQueue answers) {
         this.client = client;
         this.loop = client.loop();
         this.execution = execution;
@@ -59,7 +59,7 @@ final class Input {
     void received(ByteBuf bytes) {
         if (ahead.isBuffering()) {
             ahead.append(bytes, client.peer().channel().alloc());
-            goOn();
+            resume();
         } else if (queue.isEmpty() && !stopped()) {
             int length = bytes.readableBytes();
             byte[] scratch = loop.scratch(length);
@@ -72,12 +72,12 @@ final class Input {
             }
         } else {
             queue.append(bytes);
-            goOn();
+            resume();
         }
     }
 
     /** Executes as many buffered requests as possible. */
-    void goOn() {
+    void resume() {
         mustWait = false;
         held = !queue.isEmpty() && stopped();
         if (!queue.isEmpty() && !held) {
@@ -94,7 +94,7 @@ final class Input {
         }
     }
 
-    /** True if there is buffered input for {@link #goOn} to execute. */
+    /** True if there is buffered input for {@link #resume} to execute. */
     boolean waits() {
         return mustWait || !queue.isEmpty() || !ahead.isEmpty();
     }
@@ -154,7 +154,7 @@ final class Input {
         }
         held = at < to;
         if (held && client.leaves()) {
-            client.talksOn();
+            client.hasUnreadInput();
         }
         return at;
     }
@@ -180,7 +180,7 @@ final class Input {
 
     /** Rejects a request whose rest the client will keep sending. */
     private void refuseRest(String error) {
-        client.talksOn();
+        client.hasUnreadInput();
         share.end();
         refuse(error);
     }

@@ -45,7 +45,7 @@ final class RequestDispatcher implements Requests {
     private final Session session;
     private final Router router;
     private final CrossGroupRouter crossGroup;
-    private final Answers answers;
+    private final ReplyQueue answers;
     private final Submissions submissions;
     private final Transactions transactions;
     private final Subscriptions subscriptions;
@@ -64,7 +64,7 @@ final class RequestDispatcher implements Requests {
     /** The sink for replies while a command of a transaction executes. */
     private @Nullable ReplySink within;
 
-    RequestDispatcher(Connection client, CrossGroupRouter crossGroup, Answers answers) {
+    RequestDispatcher(Connection client, CrossGroupRouter crossGroup, ReplyQueue answers) {
         this.client = client;
         this.frontend = client.frontend();
         this.loop = client.loop();
@@ -146,7 +146,7 @@ final class RequestDispatcher implements Requests {
 
     /** In protected mode, rejects a remote client unless its first command is a cluster handshake. */
     private boolean rejectIfProtected(Args args) {
-        String error = session.strangersError();
+        String error = session.protectedModeError();
         if (error == null || ProtectedMode.isGreetingOfLink(args)) {
             return false;
         }
@@ -359,10 +359,10 @@ final class RequestDispatcher implements Requests {
             case "script|flush", "script|load" -> false;
             default -> entry.spec().isWrite() || entry.spec().has(CommandFlag.MAY_REPLICATE);
         };
-        return writes && !(entry.runsScript() && saysThatItReads(entry, args));
+        return writes && !(entry.runsScript() && isDeclaredReadOnly(entry, args));
     }
 
-    private boolean saysThatItReads(CommandEntry entry, Args args) {
+    private boolean isDeclaredReadOnly(CommandEntry entry, Args args) {
         int group = router.groupOf(entry, args);
         if (group < 0 || entry.spec().isReadOnly()) {
             return entry.spec().isReadOnly();

@@ -211,7 +211,7 @@ public final class RespServer implements AutoCloseable {
         // StartupGate decides on a provisional session, but the users may have been confirmed in the meantime.
         keptOut |= !usersKnown && !connection.session().isProvisional() && file.isEmpty() && frontend.keepsOut(client);
         if (full || keptOut) {
-            connection.session().stranger(full ? TOO_MANY : ProtectedMode.DENIED);
+            connection.session().protectedModeError(full ? TOO_MANY : ProtectedMode.DENIED);
         }
         client.pipeline().addLast(connection);
     }

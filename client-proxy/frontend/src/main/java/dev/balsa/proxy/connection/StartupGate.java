@@ -103,7 +103,7 @@ final class StartupGate {
         if (anonymous
                 && !client.peer().isLocal()
                 && client.frontend().keepsOut(client.peer().channel())) {
-            session.stranger(ProtectedMode.DENIED);
+            session.protectedModeError(ProtectedMode.DENIED);
         }
         client.sessionChanged();
         return true;
@@ -114,7 +114,7 @@ final class StartupGate {
         // These get their usual errors.
         if (entry == null
                 || !entry.spec().accepts(args.count())
-                || client.session().strangersError() != null) {
+                || client.session().protectedModeError() != null) {
             return true;
         }
         if (InternalCommand.AT.is(entry.name())) {

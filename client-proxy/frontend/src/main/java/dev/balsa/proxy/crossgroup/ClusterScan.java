@@ -41,11 +41,11 @@ final class ClusterScan {
     }
 
     void start() {
-        goOn(number(args, 1, 0), true);
+        resume(number(args, 1, 0), true);
     }
 
     /** Queries the owner of the slots from this cursor on, or replies if no slots remain. */
-    private void goOn(long cursor, boolean first) {
+    private void resume(long cursor, boolean first) {
         int from = Slots.ofCursor(cursor);
         int slot = asked(from);
         if (slot == Slots.COUNT) {
@@ -118,7 +118,7 @@ final class ClusterScan {
         int slot = asked(end);
         long next = slot == Slots.COUNT ? 0 : (long) slot << Slots.CURSOR_SHIFT;
         if (next != 0 && found < wanted) {
-            goOn(next, false);
+            resume(next, false);
         } else {
             answer(next);
         }

@@ -52,11 +52,11 @@ public final class RepliesInOrder {
         pending.rest(rest);
         if (isFirst(pending)) {
             flow.append(bytes, offset, sent);
-            goOn();
+            resume();
         } else {
             pending.keepPart(bytes, offset, sent);
             output.waiting(sent);
-            if (rest.isUnderWay() && flow.hasCapacity()) {
+            if (rest.isInProgress() && flow.hasCapacity()) {
                 next(pending, rest);
             }
         }
@@ -64,7 +64,7 @@ public final class RepliesInOrder {
 
     /** Sends a push message, but never in the middle of a reply. */
     public void push(byte[] bytes, int offset, int length) {
-        if (isUnderWay()) {
+        if (isInProgress()) {
             pushed.raw(bytes, offset, length);
             output.waiting(length);
         } else {
@@ -72,7 +72,7 @@ public final class RepliesInOrder {
         }
     }
 
-    private boolean isUnderWay() {
+    private boolean isInProgress() {
         if (ring.isEmpty()) {
             return false;
         }
@@ -106,7 +106,7 @@ public final class RepliesInOrder {
                 }
                 case FREE, SUBMITTED, REFUSED -> {
                     sendKept(first);
-                    goOn();
+                    resume();
                     return true;
                 }
             }
@@ -115,13 +115,13 @@ public final class RepliesInOrder {
     }
 
     /** Requests the next part of the first reply, if there is one and the client can accept more. */
-    public void goOn() {
+    public void resume() {
         if (ring.isEmpty()) {
             return;
         }
         Pending first = ring.at(ring.head());
         Request.Rest rest = first.rest();
-        if (rest != null && (peer.channel().isWritable() || rest.isUnderWay() && flow.hasCapacity())) {
+        if (rest != null && (peer.channel().isWritable() || rest.isInProgress() && flow.hasCapacity())) {
             next(first, rest);
         }
     }

@@ -19,9 +19,9 @@ public interface Outbox extends ReplySink {
     /**
      * Unblocks the client if it is in a blocking command.
      *
-     * @param heard receives true if this call, and nothing else, unblocked the client
+     * @param callback receives true if this call, and nothing else, unblocked the client
      */
-    void unblock(Unblock how, Consumer<Boolean> heard);
+    void unblock(Unblock how, Consumer<Boolean> callback);
 
     /** The number of unanswered requests. */
     int unanswered();

@@ -18,7 +18,7 @@ public final class Session {
         SKIP_NEXT
     }
 
-    private static final int STRANGER = 1;
+    private static final int PROTECTED = 1;
     private static final int ANONYMOUS = 1 << 1;
     private static final int MONITORS = 1 << 2;
     private static final int LISTENS = 1 << 3;
@@ -42,7 +42,7 @@ public final class Session {
     private volatile String libVersion = "";
     private boolean probesReplicaMode;
     private Replies replies = Replies.ON;
-    private @Nullable String strangersError;
+    private @Nullable String protectedModeError;
     /** The password of a provisional login. */
     private byte @Nullable [] password;
 
@@ -71,13 +71,13 @@ public final class Session {
      * The error for a client that is admitted only if it authenticates as a process of the cluster, and has not done so
      * yet. Null if the client is admitted.
      */
-    public @Nullable String strangersError() {
-        return strangersError;
+    public @Nullable String protectedModeError() {
+        return protectedModeError;
     }
 
-    public void stranger(String error) {
-        strangersError = error;
-        set(STRANGER, true);
+    public void protectedModeError(String error) {
+        protectedModeError = error;
+        set(PROTECTED, true);
     }
 
     /** RESET: restores the state of a new connection, except for the library name and version. */
@@ -168,8 +168,8 @@ public final class Session {
     /** Records a successful authentication as this user. */
     public void login(Account as, byte[] given) {
         account = as;
-        strangersError = null;
-        set(ANONYMOUS | STRANGER, false);
+        protectedModeError = null;
+        set(ANONYMOUS | PROTECTED, false);
         set(
                 PROVISIONAL,
                 (isProvisional() || !users.areConfirmed()) && !users.links().isTrusted(as));

@@ -109,8 +109,8 @@ public final class Pages {
     /** Probes need no password, but the reason for a failure is protected like the metrics. */
     private Answer redactedFor(Answer answer, Visitor visitor) {
         Served now = served;
-        boolean told = answer.status() == 200 || now == null || visitor.refusal(now.frontend) == null;
-        return told
+        boolean reported = answer.status() == 200 || now == null || visitor.refusal(now.frontend) == null;
+        return reported
                 ? answer
                 : Answer.of(answer.status(), "not ready: log in as a user that may run INFO to see the reason");
     }

@@ -33,7 +33,7 @@ public final class Pending implements Request {
     private static final int KEPT_BYTES = 4 << 10;
 
     private static final byte[] EMPTY = {};
-    private static final byte[] NOBODY_HEARD = {':', '0', '\r', '\n'};
+    private static final byte[] NO_RECEIVERS = {':', '0', '\r', '\n'};
     private static final Refusal NO_REFUSAL = new Refusal.Unavailable("");
     private static final Refusal REPEATED = new Refusal.Busy("An earlier command of this connection is being retried");
 
@@ -626,7 +626,7 @@ public final class Pending implements Request {
     public void outcomeUnknown(String reason) {
         if (spec().has(CommandFlag.PUBSUB)) {
             // Pub/Sub delivery is at most once, so the publisher need not lose its connection.
-            reply(NOBODY_HEARD, 0, NOBODY_HEARD.length);
+            reply(NO_RECEIVERS, 0, NO_RECEIVERS.length);
         } else if (loop().inEventLoop()) {
             sink().unknown(this, reason);
         } else {

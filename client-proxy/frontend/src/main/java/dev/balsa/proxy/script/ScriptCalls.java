@@ -117,7 +117,7 @@ public final class ScriptCalls {
     /** Returns the request as EVAL_RO or EVALSHA_RO if its script is flagged {@code no-writes}, otherwise null. */
     public @Nullable Args reading(CommandEntry entry, Args args) {
         boolean reads = switch (entry.name()) {
-            case "eval" -> saysThatItReads(args);
+            case "eval" -> isDeclaredReadOnly(args);
             case "evalsha" -> client.loop().scripts().find(sent).onlyReads();
             default -> false;
         };
@@ -133,7 +133,7 @@ public final class ScriptCalls {
     }
 
     /** Checks the first line for {@code #!lua flags=no-writes}. A malformed line is left for the group to reject. */
-    private static boolean saysThatItReads(Args args) {
+    private static boolean isDeclaredReadOnly(Args args) {
         byte[] array = args.array();
         int from = args.offset(1);
         int to = from + Math.min(args.length(1), LINE_MAX);

@@ -32,7 +32,7 @@ public final class LoopTable {
     /** Copy-on-write, because notifying a link may close its connection. */
     private List<Frontend> frontends = List.of();
 
-    private final Set<Tracker> told = new LinkedHashSet<>();
+    private final Set<Tracker> notified = new LinkedHashSet<>();
     private long bytes;
     private volatile int prefixes;
     private boolean sendScheduled;
@@ -153,7 +153,7 @@ public final class LoopTable {
         if (trackers.isEmpty()) {
             forgetReaders();
         }
-        told.remove(tracker);
+        notified.remove(tracker);
     }
 
     /** Subscribes the process behind a link to keys with these prefixes. An empty list unsubscribes it. */
@@ -213,12 +213,12 @@ public final class LoopTable {
     /**
      * Called when the client receives the value of a key that it requested.
      *
-     * @param told true if the key was invalidated meanwhile; that change may precede the value, so the client must also
+     * @param notified true if the key was invalidated meanwhile; that change may precede the value, so the client must also
      *     be notified of the next one
      */
-    public void answered(Tracker tracker, byte[] key, boolean told) {
+    public void answered(Tracker tracker, byte[] key, boolean notified) {
         if (readers.containsKey(ByteBuffer.wrap(key))
-                || told && !owner.isFull(readers.size() + 1L, bytes + key.length)) {
+                || notified && !owner.isFull(readers.size() + 1L, bytes + key.length)) {
             add(tracker, key);
         }
     }
@@ -268,7 +268,7 @@ public final class LoopTable {
             Tracker tracker = trackers.get(of.ids[i]);
             if (tracker != null && tracker.remembers() && !tracker.ignores(origin)) {
                 tracker.invalid(List.of(of.key), origin);
-                told.add(tracker);
+                notified.add(tracker);
             }
         }
     }
@@ -288,7 +288,7 @@ public final class LoopTable {
         if (!frontend.changed.isEmpty()) {
             owner.sentToFrontends(frontend.changed.size());
             frontend.link.invalid(frontend.changed, frontend.origin);
-            told.add(frontend.link);
+            notified.add(frontend.link);
             frontend.changed = new ArrayList<>();
         }
     }
@@ -312,12 +312,12 @@ public final class LoopTable {
         broadcasts.values().forEach(broadcast -> broadcast.changed.clear());
         for (Tracker tracker : List.copyOf(trackers.values())) {
             tracker.allInvalid();
-            told.add(tracker);
+            notified.add(tracker);
         }
         if (alsoFrontends) {
             for (Frontend frontend : frontends) {
                 frontend.link.allInvalid();
-                told.add(frontend.link);
+                notified.add(frontend.link);
             }
         }
     }
@@ -342,9 +342,9 @@ public final class LoopTable {
     void send() {
         List.copyOf(broadcasts.values()).forEach(this::notifyMembers);
         frontends.forEach(this::invalidate);
-        if (!told.isEmpty()) {
-            List<Tracker> all = List.copyOf(told);
-            told.clear();
+        if (!notified.isEmpty()) {
+            List<Tracker> all = List.copyOf(notified);
+            notified.clear();
             all.forEach(Tracker::send);
         }
     }
@@ -363,7 +363,7 @@ public final class LoopTable {
             }
             if (!others.isEmpty()) {
                 tracker.invalid(others, 0);
-                told.add(tracker);
+                notified.add(tracker);
             }
         }
         broadcast.changed.clear();

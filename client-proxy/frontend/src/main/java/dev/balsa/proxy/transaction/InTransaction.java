@@ -72,10 +72,10 @@ final class InTransaction implements ReplySink {
 
     void start() {
         client.outbox().holdPushes();
-        goOn();
+        resume();
     }
 
-    private void goOn() {
+    private void resume() {
         if (runs) {
             // A synchronous reply: the loop below continues.
             return;
@@ -122,7 +122,7 @@ final class InTransaction implements ReplySink {
     private void take(byte[] reply) {
         commands.get(next).reply = reply;
         next++;
-        goOn();
+        resume();
     }
 
     @Override

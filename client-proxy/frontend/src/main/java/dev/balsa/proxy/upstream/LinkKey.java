@@ -20,7 +20,7 @@ record LinkKey(String address, int database, int protocol, Lane lane, int group)
         /** One command that may block for a long time and has exclusive use of the link. */
         BLOCKING,
         /** Messages that end a transaction. They must not queue behind a command that waits for its locks. */
-        LOANS,
+        TRANSACTIONS,
         /** Administrative commands of clients, which may be slow. */
         ADMIN,
         /** Session recovery queries about the outcome of writes, which wait for the log. */

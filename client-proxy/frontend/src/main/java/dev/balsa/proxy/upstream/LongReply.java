@@ -57,7 +57,7 @@ final class LongReply implements Request.Rest {
     }
 
     @Override
-    public boolean isUnderWay() {
+    public boolean isInProgress() {
         return true;
     }
 }

@@ -84,7 +84,7 @@ final class LoopLinks {
             blocking.submit(address, request, args, group, keyless);
             return;
         }
-        Lane lane = keyless && endsTransaction(request) ? Lane.LOANS : ordered ? Lane.WRITES : Lane.READS;
+        Lane lane = keyless && endsTransaction(request) ? Lane.TRANSACTIONS : ordered ? Lane.WRITES : Lane.READS;
         link(address, request.database(), request.protocol(), lane, numbered).submit(request, args, group, keyless);
     }
 

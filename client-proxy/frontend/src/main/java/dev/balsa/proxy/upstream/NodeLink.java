@@ -73,11 +73,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private State state = State.IDLE;
     private @Nullable Channel channel;
     private boolean flushScheduled;
-    private boolean refusalTold;
+    private boolean refusalLogged;
     /**
      * True if the peer redirected to this link's own address, which means that the name now resolves to another host.
      */
-    private boolean astray;
+    private boolean misdirected;
 
     private int greetings;
     private int greetingsReceived;
@@ -139,7 +139,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             request.notExecuted(new Refusal.Busy("Too many requests are in flight to " + key.address()), args);
             return;
         }
-        if (numbers.areToBeAskedForAgain()) {
+        if (numbers.needsReopen()) {
             if (!inFlight.isEmpty()) {
                 request.notExecuted(new Refusal.Busy("The link is reconnecting"), args);
                 return;
@@ -228,8 +228,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         try {
             connecting = Loops.connect(loop, settings, this, key.address());
         } catch (RuntimeException e) {
-            if (!refusalTold) {
-                refusalTold = true;
+            if (!refusalLogged) {
+                refusalLogged = true;
                 log.warn("cannot connect to {}: {}", key.address(), e.getMessage());
             }
             state = State.IDLE;
@@ -431,7 +431,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         if (--greetings == 0) {
             state = State.READY;
-            refusalTold = false;
+            refusalLogged = false;
             backoffMillis = 0;
             scheduleFlush();
         }
@@ -472,7 +472,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         endLongReply();
         if (!whole) {
             lost(attempt, "a reply arrived before its request was fully sent");
-        } else if (astray && inFlight.isEmpty()) {
+        } else if (misdirected && inFlight.isEmpty()) {
             lost(attempt, "the address resolves to another node");
         }
     }
@@ -498,7 +498,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (line.startsWith("MOVED ")) {
             String address = line.substring(line.lastIndexOf(' ') + 1);
             leaders.moved(group, address);
-            astray = address.equals(key.address());
+            misdirected = address.equals(key.address());
             return new Refusal.NotLeader(address);
         }
         if (line.startsWith("CLUSTERDOWN") || line.startsWith("LOADING")) {
@@ -530,9 +530,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (isCurrent(ctx)) {
-            if (cause instanceof DecoderException && !refusalTold) {
+            if (cause instanceof DecoderException && !refusalLogged) {
                 // One side has rejected the other's TLS certificate. The link retries, but logs only once.
-                refusalTold = true;
+                refusalLogged = true;
                 log.warn("TLS handshake with {} failed: {}", key.address(), cause.getMessage());
             }
             lost(attempt, cause.toString());
@@ -561,7 +561,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         Channel old = channel;
         channel = null;
         state = State.IDLE;
-        astray = false;
+        misdirected = false;
         attempt++;
         replies.clear();
         replyDecoder.reset();
@@ -581,10 +581,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             Request request = entry.request();
             int group = entry.group;
             // A blocking read for new entries is not retried, because it could miss entries added in between.
-            boolean lostForGood = !request.spec().isReadOnly()
+            boolean isUnrepeatable = !request.spec().isReadOnly()
                     || entry.begun
                     || key.lane() == Lane.BLOCKING && !(entry.waitsAnywhere && group >= 0);
-            boolean unknown = entry.end <= sent && lostForGood;
+            boolean unknown = entry.end <= sent && isUnrepeatable;
             release(request, entry.end <= sent);
             if (resumption.tryAccept(unknown && group >= 0 && !request.spec().isReadOnly())) {
                 resumption.add(request, requests.giveBack(entry));

@@ -16,7 +16,7 @@ final class OutboundSession {
     private static final long ASKED_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Replies are acknowledged to the group once it has cached this many bytes of them. */
-    private static final int HEARD_BYTES = 64 << 10;
+    private static final int ACK_BYTES = 64 << 10;
 
     private static final int EACH_BYTES = 16;
     /** Replies this short usually repeat the previous one, and then take no space in the cache. */
@@ -30,7 +30,7 @@ final class OutboundSession {
     private long session;
     private boolean agreed;
     private long answered;
-    private long heardBytes;
+    private long unacknowledgedBytes;
     private boolean refused;
     private long refusedNanos;
 
@@ -64,7 +64,7 @@ final class OutboundSession {
     }
 
     /** True if the session was refused because a member lacked support, and it is time to ask again. */
-    boolean areToBeAskedForAgain() {
+    boolean needsReopen() {
         return refused && System.nanoTime() - refusedNanos > ASKED_AGAIN_NANOS;
     }
 
@@ -76,9 +76,9 @@ final class OutboundSession {
     /** Counts a reply of the given size. */
     void answered(int bytes) {
         answered++;
-        heardBytes += bytes > OK_BYTES ? bytes + EACH_BYTES : 1;
-        if (agreed && !single && heardBytes > HEARD_BYTES) {
-            heardBytes = 0;
+        unacknowledgedBytes += bytes > OK_BYTES ? bytes + EACH_BYTES : 1;
+        if (agreed && !single && unacknowledgedBytes > ACK_BYTES) {
+            unacknowledgedBytes = 0;
             sessionRecovery.acknowledge(address, group, session, answered);
         }
     }

@@ -11,7 +11,7 @@ class RequestShareTest {
     private final RequestMemory memory = new RequestMemory(1024 * MB);
 
     @Test
-    void who_finds_no_memory_waits_until_another_request_is_answered() {
+    void a_request_without_memory_waits_until_another_is_answered() {
         RequestShare first = new RequestShare(memory);
         RequestShare second = new RequestShare(memory);
         RequestShare third = new RequestShare(memory);

@@ -54,7 +54,7 @@ class IdleClientsTest {
     }
 
     @Test
-    void who_waits_for_messages_or_commands_of_others_is_not_idle() throws IOException {
+    void subscribers_and_monitors_are_not_idle() throws IOException {
         int port = cluster.listen(Mode.PLAIN);
         try (RawClient channel = new RawClient(port);
                 RawClient pattern = new RawClient(port);
@@ -77,7 +77,7 @@ class IdleClientsTest {
     }
 
     @Test
-    void who_has_just_been_answered_is_not_idle() throws Exception {
+    void a_client_that_was_just_answered_is_not_idle() throws Exception {
         CompletableFuture<Request> asked = new CompletableFuture<>();
         cluster.groups.getFirst().refuse = (request, _) -> asked.complete(request);
         int port = cluster.listen(Mode.PLAIN);

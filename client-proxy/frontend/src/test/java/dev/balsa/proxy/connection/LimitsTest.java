@@ -83,7 +83,7 @@ class LimitsTest {
     }
 
     @Test
-    void what_waits_for_exec_counts_as_a_clients_memory() throws IOException {
+    void queued_commands_count_as_client_memory() throws IOException {
         cluster.settings.clientsMaxBytes(1_000_000);
         int port = cluster.listen(Mode.PLAIN);
         try (RawClient client = new RawClient(port);

@@ -92,7 +92,7 @@ class LongPipelineTest {
     }
 
     @Test
-    void who_says_that_this_was_all_gets_everything() throws IOException {
+    void a_client_that_half_closes_gets_all_replies() throws IOException {
         try (RawClient client = connect()) {
             client.socket().getOutputStream().write(repeated(REQUESTS, RawClient.frame("GET", KEY)));
             client.socket().shutdownOutput();
@@ -114,7 +114,7 @@ class LongPipelineTest {
     }
 
     @Test
-    void what_comes_after_quit_is_not_waited_for() throws IOException {
+    void requests_after_quit_are_not_awaited() throws IOException {
         try (RawClient client = connect()) {
             byte[] gets = repeated(REQUESTS / 2, RawClient.frame("GET", KEY));
             ByteArrayOutputStream requests = new ByteArrayOutputStream();

@@ -57,7 +57,7 @@ class LongRequestsTest {
     }
 
     @Test
-    void who_was_read_ahead_of_its_leave_is_read_from_afterwards() throws IOException {
+    void a_client_that_was_read_ahead_of_its_grant_is_read_again_afterwards() throws IOException {
         cluster.settings.outputLimit(0, 0, 0);
         try (RawClient client = new RawClient(cluster.listen(Mode.PLAIN), LONG_BYTES * 2)) {
             client.send(set("a"));
@@ -80,7 +80,7 @@ class LongRequestsTest {
     }
 
     @Test
-    void who_waits_for_other_clients_keeps_no_memory_from_them() throws IOException {
+    void a_blocked_client_withholds_no_memory_from_other_clients() throws IOException {
         try (RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             cluster.groups.getFirst().refuse =
                     (request, _) -> request.spec().name().equals("blpop");

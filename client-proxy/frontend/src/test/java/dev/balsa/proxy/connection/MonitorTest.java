@@ -55,7 +55,7 @@ class MonitorTest {
     }
 
     @Test
-    void what_was_refused_and_what_administers_does_not_appear() throws IOException {
+    void refused_and_administrative_commands_do_not_appear() throws IOException {
         client.call("GET");
         client.call("NOSUCH a");
         client.call("MONITOR");

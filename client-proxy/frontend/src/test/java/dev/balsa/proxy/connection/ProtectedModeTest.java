@@ -82,7 +82,7 @@ class ProtectedModeTest {
     }
 
     @Test
-    void other_processes_of_the_cluster_are_let_in_when_they_say_who_they_are() throws IOException {
+    void other_cluster_processes_are_admitted_after_they_identify_themselves() throws IOException {
         int port = listen(Mode.CLUSTER);
         try (RawClient client = stranger(port)) {
             assertThat(client.call("HELLO 3")).startsWith("-DENIED");

@@ -77,7 +77,7 @@ class PubSubTest {
     }
 
     @Test
-    void nobody_is_left_in_the_tables_when_clients_are_gone() throws IOException {
+    void closed_clients_leave_no_entry_in_the_tables() throws IOException {
         int port = cluster.listen(Mode.PLAIN);
         try (RawClient asks = new RawClient(port)) {
             try (RawClient client = new RawClient(port)) {

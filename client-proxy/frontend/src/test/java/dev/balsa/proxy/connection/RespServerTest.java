@@ -35,7 +35,7 @@ class RespServerTest {
     }
 
     @Test
-    void all_who_have_connected_during_a_long_turn_are_taken_in_the_next() throws Exception {
+    void connections_that_arrive_during_a_long_iteration_are_accepted_in_the_next() throws Exception {
         List<RawClient> clients = new ArrayList<>();
         try (FakeCluster cluster = new FakeCluster(1, null)) {
             int port = cluster.listen(Mode.PLAIN);

@@ -82,7 +82,7 @@ class RoutingTest {
     }
 
     @Test
-    void what_cannot_be_split_is_refused_and_one_group_may_hold_many_slots() throws IOException {
+    void an_unsplittable_command_is_refused_and_one_group_may_hold_many_slots() throws IOException {
         try (RawClient client = connect(Mode.PLAIN)) {
             assertThat(client.call("RENAME a b")).isEqualTo(CROSSSLOT);
             assertThat(client.call("MSETNX a 1 b 2")).isEqualTo(CROSSSLOT);
@@ -461,8 +461,7 @@ class RoutingTest {
     }
 
     @Test
-    void what_a_client_brings_for_a_slot_that_has_moved_is_passed_on_but_not_what_a_frontend_brings()
-            throws IOException {
+    void a_request_for_a_migrated_slot_is_forwarded_for_a_client_but_not_for_a_frontend() throws IOException {
         try (RawClient frontend = connect(Mode.CLUSTER);
                 RawClient client = connect(Mode.CLUSTER)) {
             assertThat(frontend.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");

@@ -258,7 +258,7 @@ class SessionTest {
     }
 
     @Test
-    void what_is_tracked_says_so() throws IOException {
+    void the_tracking_state_is_reported() throws IOException {
         says("CLIENT GETREDIR", ":-1");
         says("CLIENT TRACKINGINFO", "*6 $5 flags *1 $3 off $8 redirect :-1 $8 prefixes *0");
         says("CLIENT TRACKING OFF", "+OK");

@@ -82,7 +82,7 @@ class SlicedRepliesTest {
     }
 
     @Test
-    void what_is_asked_behind_it_is_answered_behind_it() throws Exception {
+    void later_requests_are_answered_after_it() throws Exception {
         try (RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             client.send("STRLEN", "k");
             client.send("STRLEN", "k");

@@ -21,7 +21,7 @@ class CredentialsTest {
     }
 
     @Test
-    void what_is_not_as_it_should_be_names_nobody() {
+    void a_malformed_login_has_no_credentials() {
         assertThat(of("AUTH default x y")).isNull();
         assertThat(of("HELLO 3 AUTH ann")).isNull();
         assertThat(of("GET AUTH")).isNull();

@@ -93,7 +93,7 @@ class HttpPortTest {
     }
 
     @Test
-    void who_starts_is_alive_but_not_ready_and_so_is_who_stops() throws Exception {
+    void a_starting_or_stopping_process_is_alive_but_not_ready() throws Exception {
         assertThat(reported(get("/livez"))).isEqualTo("200 alive");
         assertThat(reported(get("/metrics"))).isEqualTo("503 this process is starting");
         http.serve(process, cluster.frontend);
@@ -104,7 +104,7 @@ class HttpPortTest {
     }
 
     @Test
-    void whoever_may_run_info_reads_metrics_and_reasons_and_others_do_not() throws Exception {
+    void metrics_and_reasons_need_the_permission_for_info() throws Exception {
         process.unready = "group 1 has no leader";
         http.serve(process, cluster.frontend);
         assertThat(reported(get("/readyz"))).isEqualTo("503 group 1 has no leader");
@@ -146,7 +146,7 @@ class HttpPortTest {
     }
 
     @Test
-    void whoever_holds_connections_does_not_keep_probes_out() throws Exception {
+    void held_connections_do_not_lock_out_probes() throws Exception {
         Socket[] idle = new Socket[100];
         for (int i = 0; i < idle.length; i++) {
             idle[i] = new Socket(InetAddress.getLoopbackAddress(), http.port());
@@ -159,7 +159,7 @@ class HttpPortTest {
     }
 
     @Test
-    void who_says_nothing_or_never_ends_is_let_go() {
+    void a_silent_or_endless_request_is_disconnected() {
         Pages pages = new Pages(new LoopWatch(cluster.loops(), cluster.loops().next()), new Tls(), Runnable::run);
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
@@ -175,7 +175,7 @@ class HttpPortTest {
     }
 
     @Test
-    void by_tls_nobody_is_asked_for_a_certificate(@TempDir Path files) throws Exception {
+    void tls_requests_no_client_certificate(@TempDir Path files) throws Exception {
         CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
         Files.writeString(files.resolve("ca.crt"), authority.certificate());
         authority.issue(files, "node", List.of("localhost"));

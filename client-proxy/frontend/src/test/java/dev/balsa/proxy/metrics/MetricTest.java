@@ -37,7 +37,7 @@ class MetricTest {
     }
 
     @Test
-    void what_is_not_there_now_is_left_out() {
+    void absent_values_are_omitted() {
         Metric<Long> figure = info("a").number(of -> of == 0 ? null : of).gauge("a", "A.");
         assertThat(lines(figure, 0)).isEmpty();
         MetricsText text = new MetricsText();
@@ -46,7 +46,7 @@ class MetricTest {
     }
 
     @Test
-    void what_several_things_have_is_a_line_of_each_and_a_family() {
+    void a_metric_of_several_items_has_a_line_for_each_and_one_family() {
         List<Metric<Long>> parts = List.of(
                 new InfoName<Long>("", "half").number(one -> one / 2).gauge("half", "Of it."),
                 new InfoName<Long>("", "all").number(one -> one));

@@ -162,7 +162,7 @@ class TlsLinksTest {
     }
 
     @Test
-    void whoever_is_optional_speaks_to_all_and_no_and_yes_never_to_each_other() throws Exception {
+    void optional_tls_connects_to_every_mode_but_yes_and_no_never_connect() throws Exception {
         int port = listen("no", 0);
         assertThat(attempt(null, port)).isEqualTo("clear");
         assertThat(attempt(TlsLinks.of("optional", tls), port)).isEqualTo("clear");

@@ -331,7 +331,7 @@ class TlsTest {
     }
 
     @Test
-    void only_who_shows_a_certificate_may_pass_for_another_process_of_the_cluster() throws IOException {
+    void only_a_peer_with_a_certificate_can_act_as_a_cluster_process() throws IOException {
         int port = listen(Mode.CLUSTER, ClientAuth.NONE);
         String proof = new String(LinkSecret.proof(""), StandardCharsets.US_ASCII);
         RawClient link = connect(port);

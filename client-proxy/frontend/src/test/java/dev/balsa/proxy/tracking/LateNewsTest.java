@@ -166,7 +166,7 @@ class LateNewsTest extends ScriptedNodes {
     }
 
     @Test
-    void what_is_read_before_the_node_is_reached_and_answered_afterwards_is_void() throws Exception {
+    void a_read_that_spans_the_connection_to_its_node_is_invalidated() throws Exception {
         silent = 0;
         try (Proxy proxy = proxy();
                 RawClient client = tracking(proxy)) {

@@ -218,7 +218,7 @@ class NodeLinkTest {
     }
 
     @Test
-    void what_no_socket_is_left_for_is_refused() {
+    void a_request_without_a_free_socket_is_refused() {
         // This event loop cannot create sockets, which simulates running out of file descriptors.
         EventLoop without = new DefaultEventLoop();
         try {

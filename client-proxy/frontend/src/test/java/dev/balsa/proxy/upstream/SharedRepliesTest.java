@@ -18,7 +18,7 @@ class SharedRepliesTest {
     }
 
     @Test
-    void who_asks_the_same_shares_a_reply_until_it_is_old() {
+    void identical_queries_share_a_reply_until_it_expires() {
         CompletableFuture<byte[]> first = replies.get("status", this::ask);
         assertThat(replies.get("status", this::ask)).isSameAs(first);
         assertThat(replies.get("events", this::ask)).isNotSameAs(first);
@@ -31,7 +31,7 @@ class SharedRepliesTest {
     }
 
     @Test
-    void who_asks_for_very_many_things_takes_no_memory_for_it() {
+    void a_very_large_count_allocates_no_memory() {
         for (int i = 0; i < 1_000; i++) {
             var _ = replies.get("keys " + i, this::ask);
         }

@@ -26,7 +26,7 @@ public final class HostNames extends AddressResolverGroup<InetSocketAddress> {
     /** The TTL of the JVM's DNS cache: long enough for links that are opened together. */
     private static final String REMEMBERED_SECONDS = "1";
 
-    private final ConcurrentMap<String, CompletableFuture<InetAddress>> underWay = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, CompletableFuture<InetAddress>> inProgress = new ConcurrentHashMap<>();
 
     private HostNames() {}
 
@@ -44,17 +44,17 @@ public final class HostNames extends AddressResolverGroup<InetSocketAddress> {
 
     private CompletableFuture<InetAddress> find(String name) {
         CompletableFuture<InetAddress> mine = new CompletableFuture<>();
-        CompletableFuture<InetAddress> other = underWay.putIfAbsent(name, mine);
+        CompletableFuture<InetAddress> other = inProgress.putIfAbsent(name, mine);
         if (other != null) {
             return other;
         }
         Thread.ofPlatform().daemon().name("balsa-lookup").start(() -> {
             try {
                 InetAddress found = InetAddress.getByName(name);
-                underWay.remove(name);
+                inProgress.remove(name);
                 mine.complete(found);
             } catch (UnknownHostException | RuntimeException e) {
-                underWay.remove(name);
+                inProgress.remove(name);
                 mine.completeExceptionally(e);
             }
         });

@@ -67,7 +67,7 @@ class TlsConfigTest {
     }
 
     @Test
-    void what_is_missing_is_reported_as_redis_reports_it() {
+    void missing_files_are_reported_as_in_redis() {
         assertSays("No tls-cert-file configured!", "", "node.key", "ca.crt");
         assertSays("No tls-key-file configured!", "node.crt", "", "ca.crt");
         assertSays("Either tls-ca-cert-file or tls-ca-cert-dir must be specified", "node.crt", "node.key", "");

@@ -16,7 +16,7 @@ record NodeWatch(int number, NodeConfig config, UpBoard board) implements Runnab
      */
     private static final long PERIOD_MILLIS = 200;
 
-    private static final long CALM_PERIOD_MILLIS = 1_000;
+    private static final long STEADY_PERIOD_MILLIS = 1_000;
 
     @Override
     public void run() {
@@ -34,7 +34,7 @@ record NodeWatch(int number, NodeConfig config, UpBoard board) implements Runnab
                 RespClient.open("127.0.0.1:" + config.clusterPort(), MemberLogin.of(config), TIMEOUT_MILLIS)) {
             while (!Thread.currentThread().isInterrupted()) {
                 board.onReport(number, StatusQuery.status(client));
-                TimeUnit.MILLISECONDS.sleep(board.calm() ? CALM_PERIOD_MILLIS : PERIOD_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(board.hasStarted() ? STEADY_PERIOD_MILLIS : PERIOD_MILLIS);
             }
         } catch (IOException | RuntimeException e) {
             board.down(number);

@@ -45,17 +45,17 @@ final class PortCheck {
     /**
      * Returns when {@code port} can be bound.
      *
-     * @param what the purpose of the port; it appears in the error message, as does {@code wayOut}
+     * @param what the purpose of the port; it appears in the error message, as does {@code remedy}
      * @throws UserError if the port is in use, or {@code host} is not a local address
      */
-    static void requireFree(String host, int port, String what, String wayOut) {
-        requireFree(host, port, what, wayOut, WAIT_MILLIS);
+    static void requireFree(String host, int port, String what, String remedy) {
+        requireFree(host, port, what, remedy, WAIT_MILLIS);
     }
 
-    static void requireFree(String host, int port, String what, String wayOut, long waitMillis) {
+    static void requireFree(String host, int port, String what, String remedy, long waitMillis) {
         InetSocketAddress address = new InetSocketAddress(address(host, what), port);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        boolean told = false;
+        boolean reported = false;
         String problem = problem(address);
         while (problem != null) {
             Owner owner = owner(port);
@@ -69,10 +69,10 @@ final class PortCheck {
             requireRight(host, address, what, problem, owner != null);
             if (owner == null || owner.listens || System.nanoTime() - deadline > 0) {
                 throw new UserError("port " + port + " (" + what + ") is in use" + (owner == null ? "" : owner.name)
-                        + ". " + wayOut + ".");
+                        + ". " + remedy + ".");
             }
-            if (!told) {
-                told = true;
+            if (!reported) {
+                reported = true;
                 System.err.println("balsa: port " + port + " (" + what + ") is in use" + owner.name
                         + " for an outgoing connection; waiting for it to close ...");
             }

@@ -90,7 +90,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             FenceCheck.run(config);
             joining.announce();
             PidFile.write(config);
-            StopSignals.endWell();
+            StopSignals.exitCleanly();
             AtomicReference<String> met = new AtomicReference<>("");
             AtomicReference<@Nullable Node> started = new AtomicReference<>();
             int status = ServiceNotices.follow(serving -> NodeMain.run(

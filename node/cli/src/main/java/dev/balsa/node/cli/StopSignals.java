@@ -16,7 +16,7 @@ final class StopSignals {
     private StopSignals() {}
 
     /** Installs the handlers. A signal that was ignored when the process started remains ignored. */
-    static void endWell() {
+    static void exitCleanly() {
         try {
             // Use reflection, because the compiler's warning about this class cannot be suppressed.
             Class<?> signal = Class.forName("sun.misc.Signal");

@@ -41,18 +41,18 @@ final class TrainingLoad {
         return commands.sum();
     }
 
-    private boolean goesOn() {
+    private boolean continues() {
         return endNanos - System.nanoTime() > 0;
     }
 
     private void work(int port) {
-        for (int first = port; goesOn(); first += ROUNDS_OF_A_CONNECTION) {
+        for (int first = port; continues(); first += ROUNDS_OF_A_CONNECTION) {
             List<RespClient> connections = new ArrayList<>();
             try {
                 while (connections.size() < CONNECTIONS) {
                     connections.add(new RespClient("127.0.0.1", port, TIMEOUT_MILLIS));
                 }
-                for (int round = first; round < first + ROUNDS_OF_A_CONNECTION && goesOn(); round++) {
+                for (int round = first; round < first + ROUNDS_OF_A_CONNECTION && continues(); round++) {
                     ask(connections, round);
                 }
             } catch (IOException notYet) {

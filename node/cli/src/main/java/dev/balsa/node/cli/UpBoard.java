@@ -27,7 +27,7 @@ final class UpBoard {
     private final Map<Integer, Lead> leads = new HashMap<>();
     private final Map<Integer, Long> terms = new HashMap<>();
     private final Set<Integer> up = new HashSet<>();
-    private boolean telling;
+    private boolean reporting;
 
     /** @param names the names of the nodes, in the order of their directories */
     UpBoard(PrintWriter out, int groups, List<String> names) {
@@ -54,17 +54,17 @@ final class UpBoard {
 
     /** Starts printing individual changes, which are suppressed during startup. */
     synchronized void startReporting() {
-        telling = true;
+        reporting = true;
     }
 
     /** Returns whether startup is complete. */
-    synchronized boolean calm() {
-        return telling;
+    synchronized boolean hasStarted() {
+        return reporting;
     }
 
     /** Called with each status reply of node {@code number}. */
     synchronized void onReport(int number, NodeStatus report) {
-        if (up.add(number) && telling) {
+        if (up.add(number) && reporting) {
             say(name(number) + " is up");
         }
         groups.remove(0);
@@ -83,14 +83,14 @@ final class UpBoard {
             return;
         }
         leads.put(group, new Lead(number, term));
-        if (telling) {
+        if (reporting) {
             say(name(number) + " leads group " + group + " (term " + term + ")");
         }
     }
 
     /** Called when node {@code number} does not respond. */
     synchronized void down(int number) {
-        if (up.remove(number) && telling) {
+        if (up.remove(number) && reporting) {
             say(name(number) + " is down");
         }
     }

@@ -84,7 +84,7 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
         try (Up up = new Up(UpFiles.open(options), out)) {
             // On Ctrl-C and SIGTERM, the hook returns after all nodes have stopped.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(up), "stop"));
-            StopSignals.endWell();
+            StopSignals.exitCleanly();
             up.start();
             up.awaitStop();
         }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class UpStart {
     private static final long PERIOD_MILLIS = 50;
-    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** This much CPU time counts as progress. A node that only waits for others uses less in a minute. */
     private static final long STEP_SECONDS = 5;
@@ -42,7 +42,7 @@ final class UpStart {
      */
     boolean awaitReady(long stillMaxMillis) throws InterruptedException {
         long moved = nanos.getAsLong();
-        long told = moved;
+        long reported = moved;
         long steps = steps();
         while (!missing().isEmpty()) {
             TimeUnit.MILLISECONDS.sleep(PERIOD_MILLIS);
@@ -56,8 +56,8 @@ final class UpStart {
                     || nodes.stream().anyMatch(node -> !board.isUp(node.number()) && node.starts() > STARTS_MAX)) {
                 return false;
             }
-            if (now - told > TELL_NANOS) {
-                told = now;
+            if (now - reported > REPORT_NANOS) {
+                reported = now;
                 board.say("still waiting: " + missing());
             }
         }

@@ -73,7 +73,7 @@ class FailureTest {
     }
 
     @Test
-    void what_ends_a_start_is_one_sentence() throws IOException {
+    void a_startup_failure_is_one_sentence() throws IOException {
         String notDirectory = file("file", "");
         String port = Integer.toString(Ports.free());
         assertOneSentence("file cannot be created: ", "server", "--port", port, "--dir", notDirectory);

@@ -120,7 +120,7 @@ class LauncherTest {
     }
 
     @Test
-    void what_java_has_learned_by_train_is_used_by_servers_of_that_build() throws Exception {
+    void servers_use_the_training_cache_of_their_build() throws Exception {
         assertThat(shell(
                         Map.of(),
                         "at=balsa-1\n" + INSTALL + "\"$at/balsa\" train; \"$at/balsa\" node; ls $at/node/target"))

@@ -142,7 +142,7 @@ class LogCommandTest {
     }
 
     @Test
-    void what_is_random_or_unknown_to_redis_is_exported_as_what_it_left() throws Exception {
+    void random_commands_and_those_unknown_to_redis_are_exported_as_their_effects() throws Exception {
         RedisServer.require();
         log(
                 entry(
@@ -167,7 +167,7 @@ class LogCommandTest {
     }
 
     @Test
-    void what_a_consumer_took_over_is_exported_as_that_and_not_as_the_whole_stream() throws Exception {
+    void claimed_entries_are_exported_without_the_whole_stream() throws Exception {
         RedisServer.require();
         log(
                 entry(
@@ -328,7 +328,7 @@ class LogCommandTest {
     }
 
     @Test
-    void what_waited_is_exported_as_what_it_did_when_it_did_it() throws IOException {
+    void a_blocked_command_is_exported_as_its_effect_at_the_time_it_was_served() throws IOException {
         EntryWriter writer = new EntryWriter();
         writer.reset();
         for (String command : List.of(

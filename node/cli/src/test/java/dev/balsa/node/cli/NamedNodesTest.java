@@ -152,16 +152,16 @@ final class NamedNodesTest {
             start(i);
         }
         AtomicBoolean end = new AtomicBoolean();
-        AtomicReference<String> trouble = new AtomicReference<>("");
+        AtomicReference<String> error = new AtomicReference<>("");
         try (RespClient client = connect(2);
                 RespClient other = connect(2)) {
             Thread load = Thread.ofPlatform().start(() -> {
-                for (long expected = 1; !end.get() && trouble.get().isEmpty(); expected++) {
+                for (long expected = 1; !end.get() && error.get().isEmpty(); expected++) {
                     try {
                         String reply = client.ask("INCR", "counter").toString();
-                        trouble.set(reply.equals("(integer) " + expected) ? "" : reply + " and not " + expected);
+                        error.set(reply.equals("(integer) " + expected) ? "" : reply + " and not " + expected);
                     } catch (IOException | UserError e) {
-                        trouble.set(e.toString());
+                        error.set(e.toString());
                     }
                 }
             });
@@ -179,7 +179,7 @@ final class NamedNodesTest {
             }
             end.set(true);
             load.join();
-            assertThat(trouble.get()).isEmpty();
+            assertThat(error.get()).isEmpty();
             assertThat(other.ask("GET", "counter").toString()).isNotEqualTo("\"0\"");
         }
     }

@@ -41,7 +41,7 @@ class ServiceNoticesTest {
     }
 
     @Test
-    void a_socket_that_nobody_reads_stops_no_start() throws Exception {
+    void an_unread_socket_does_not_block_the_start() throws Exception {
         assertThat(ServiceNotices.follow(
                         serving -> {
                             serving.run();

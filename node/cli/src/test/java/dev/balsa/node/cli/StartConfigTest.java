@@ -78,7 +78,7 @@ class StartConfigTest {
     }
 
     @Test
-    void what_is_misspelt_is_named_without_its_value() {
+    void a_misspelled_variable_is_named_without_its_value() {
         assertThatThrownBy(() -> node(Map.of("BALSA_REQUIREPAS", "secret")))
                 .isInstanceOf(ConfigFile.ConfigException.class)
                 .hasMessageContainingAll("BALSA_REQUIREPAS", "did you mean 'requirepass'")

@@ -30,7 +30,7 @@ class UpStartTest {
     }
 
     @Test
-    void who_stands_still_is_given_up_and_named() throws InterruptedException {
+    void a_stalled_node_times_out_and_is_named() throws InterruptedException {
         UpStart start = start(() -> TimeUnit.SECONDS.toNanos(++seconds));
         assertThat(start.awaitReady(STILL_MILLIS)).isFalse();
         assertThat(start.missing()).isEqualTo("db1 is not responding, group 0 has no leader");
@@ -39,7 +39,7 @@ class UpStartTest {
     }
 
     @Test
-    void who_gets_on_is_waited_for_however_long_it_takes() throws InterruptedException {
+    void a_node_that_makes_progress_is_awaited_without_limit() throws InterruptedException {
         UpStart start = start(() -> {
             board.onReport(1, report(++seconds < TERMS ? "follower" : "leader", seconds));
             return TimeUnit.SECONDS.toNanos(seconds);

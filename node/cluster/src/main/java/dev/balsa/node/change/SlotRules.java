@@ -144,7 +144,7 @@ record SlotRules(Attempt attempt) {
         ClusterMap map = attempt.reportIfAble(ABILITY).map();
         List<String> lines = new ArrayList<>();
         if (!spec.isDone()) {
-            attempt.store(spec.givenUp());
+            attempt.store(spec.canceled());
             lines.add((spec.desired() == 0 ? "the new group" : "the change to " + Phrases.groupCount(spec.desired()))
                     + " would be canceled");
         }

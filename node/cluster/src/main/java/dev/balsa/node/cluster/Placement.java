@@ -57,16 +57,16 @@ public final class Placement {
     }
 
     /** Returns each node's zone. A node without a known zone uses its host as the zone. */
-    public static Map<String, String> zones(ClusterMap map, Map<String, String> told) {
-        return zones(map, told, _ -> true);
+    public static Map<String, String> zones(ClusterMap map, Map<String, String> reported) {
+        return zones(map, reported, _ -> true);
     }
 
     /** Returns the zones of only those nodes that may hold replicas. */
-    public static Map<String, String> zones(ClusterMap map, Map<String, String> told, Predicate<String> may) {
+    public static Map<String, String> zones(ClusterMap map, Map<String, String> reported, Predicate<String> may) {
         Map<String, String> zones = new TreeMap<>();
         for (ClusterMap.Node node : map.nodes()) {
             if (may.test(node.id())) {
-                String zone = told.getOrDefault(node.id(), "");
+                String zone = reported.getOrDefault(node.id(), "");
                 zones.put(node.id(), zone.isEmpty() ? "host " + node.host() : zone);
             }
         }
@@ -232,9 +232,9 @@ public final class Placement {
 
     /** Returns the map without a node, whose replicas are reassigned to other nodes. */
     public static ClusterMap left(
-            ClusterMap map, String node, PlacementPolicy.Spread desired, Map<String, String> told) {
+            ClusterMap map, String node, PlacementPolicy.Spread desired, Map<String, String> reported) {
         ClusterMap left = map.without(node);
-        return left.withGroups(of(left, desired, zones(left, told, _ -> true)));
+        return left.withGroups(of(left, desired, zones(left, reported, _ -> true)));
     }
 
     /** Returns the map in which one node has replaced another. */

@@ -136,7 +136,7 @@ public final class GroupController implements Controller {
                             + " request the groups again when all nodes are up",
                     spec.bootstrapping().keySet());
             rounds = 0;
-            change(spec.givenUp());
+            change(spec.canceled());
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * thread.
  */
 final class PieceQueue {
-    private static final int ON_THEIR_WAY = 2;
+    private static final int IN_FLIGHT_MAX = 2;
     /** A larger piece may go through the log in parts, and the next piece could overtake it. */
     private static final int IN_ORDER_MAX_BYTES = 512 << 10;
     /** The maximum unused time that the rate limiter credits to later pieces. */
@@ -83,7 +83,7 @@ final class PieceQueue {
         dueNanos = now
                 + Math.max(dueNanos - now, -SAVED_NANOS_MAX)
                 + TimeUnit.SECONDS.toNanos(bytes) / source.limits().bytesPerSecond();
-        await(ON_THEIR_WAY - 1);
+        await(IN_FLIGHT_MAX - 1);
         source.rest(Math.max(0, dueNanos - source.nanos()));
     }
 

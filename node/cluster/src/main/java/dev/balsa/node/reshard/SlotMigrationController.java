@@ -29,7 +29,7 @@ public final class SlotMigrationController implements Controller {
      * The idle rounds before the map is updated. A request's next batch starts sooner, so the map changes once per
      * request.
      */
-    private static final int CALM_ROUNDS = 2;
+    private static final int IDLE_ROUNDS = 2;
 
     private final ReplicaRegistry hosted;
     private final MetadataStore metadata;
@@ -42,7 +42,7 @@ public final class SlotMigrationController implements Controller {
         private final SlotMigration sender;
         private long progress;
         private int roundsWithoutProgress;
-        private int calmRounds;
+        private int idleRounds;
 
         Watch(SlotMigration sender) {
             this.sender = sender;
@@ -103,10 +103,10 @@ public final class SlotMigrationController implements Controller {
     private void step(Replica group, Watch watch) throws IOException, InterruptedException {
         Seen seen = cluster.await(group.newest(now -> Seen.of(now.slots())));
         if (seen.sends) {
-            watch.calmRounds = 0;
+            watch.idleRounds = 0;
             watch.sender.run();
         } else if (!seen.arriving.isEmpty()) {
-            watch.calmRounds = 0;
+            watch.idleRounds = 0;
             watch.sender.rest();
             awaitArrival(group, watch, seen);
         } else {
@@ -149,8 +149,8 @@ public final class SlotMigrationController implements Controller {
             wrong = (BitSet) seen.held.clone();
             wrong.andNot(row.slotSet());
         }
-        watch.calmRounds = row == null || wrong.isEmpty() ? 0 : watch.calmRounds + 1;
-        if (watch.calmRounds < CALM_ROUNDS) {
+        watch.idleRounds = row == null || wrong.isEmpty() ? 0 : watch.idleRounds + 1;
+        if (watch.idleRounds < IDLE_ROUNDS) {
             return;
         }
         ClusterMap map = metadata.map(metadata.read());
@@ -159,6 +159,6 @@ public final class SlotMigrationController implements Controller {
             // After a conflict, the next round retries.
             var _ = metadata.compareAndSetMap(corrected);
         }
-        watch.calmRounds = 0;
+        watch.idleRounds = 0;
     }
 }

@@ -22,7 +22,7 @@ final class QuorumTest {
     }
 
     @Test
-    void a_group_that_one_node_alone_has_is_not_left_to_nobody() {
+    void the_only_replica_of_a_group_must_not_stop() {
         ClusterReport all = report(3, 0, 0);
         ClusterMap.Group alone =
                 new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
@@ -60,7 +60,7 @@ final class QuorumTest {
     }
 
     @Test
-    void else_the_answer_names_the_group_and_who_is_missing() {
+    void an_objection_names_the_group_and_the_missing_member() {
         assertThat(Quorum.objection(report(3, 0, 41_000), NODES.get(1)))
                 .isEqualTo("group 2 would lose its quorum: db3 is 41,000 entries behind");
         assertThat(Quorum.objection(report(3, -1, 0), NODES.get(0)))

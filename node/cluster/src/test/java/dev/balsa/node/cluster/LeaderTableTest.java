@@ -16,14 +16,14 @@ class LeaderTableTest {
 
     @Test
     void only_news_is_reported_and_only_leaders_are_counted() {
-        List<Long> told = new ArrayList<>();
-        leaders.listen((_, _, term) -> told.add(term));
+        List<Long> reported = new ArrayList<>();
+        leaders.listen((_, _, term) -> reported.add(term));
         leaders.onLeader(7, 1, "127.0.0.1:3");
         leaders.onLeader(7, 1, "127.0.0.1:3");
         leaders.onLeader(7, 2, null);
         leaders.onLeader(7, 2, "127.0.0.1:6");
         leaders.onLeader(7, 1, "127.0.0.1:3");
-        assertThat(told).containsExactly(1L, 2L, 2L);
+        assertThat(reported).containsExactly(1L, 2L, 2L);
         assertThat(leaders.leaderChanges(7)).isEqualTo(2);
         assertThat(leaders.leader(7))
                 .isNotNull()

@@ -34,10 +34,10 @@ final class PlacementTest {
         return new ClusterMap(map.epoch(), map.nodes(), Placement.of(map, desired, zones));
     }
 
-    private static Map<String, String> zones(ClusterMap map, String... told) {
+    private static Map<String, String> zones(ClusterMap map, String... reported) {
         Map<String, String> zones = new TreeMap<>();
-        for (int i = 0; i < told.length; i++) {
-            zones.put("n" + i, told[i]);
+        for (int i = 0; i < reported.length; i++) {
+            zones.put("n" + i, reported[i]);
         }
         return Placement.zones(map, zones, _ -> true);
     }
@@ -74,7 +74,7 @@ final class PlacementTest {
     }
 
     @Test
-    void a_node_that_comes_gets_its_share_and_what_one_had_that_is_gone_goes_to_others() {
+    void a_new_node_gets_its_share_and_the_replicas_of_a_lost_node_are_reassigned() {
         ClusterMap placed = place(map(4, 9), THREE, zones(map(4, 9)));
         ClusterMap joined = Placement.joined(placed, new ClusterMap.Node("n4", "host4", 1, 2, 3), THREE);
         assertThat(counts(joined).get("n4")).isZero();
@@ -90,7 +90,7 @@ final class PlacementTest {
     }
 
     @Test
-    void nobody_gets_more_than_fits() {
+    void no_node_gets_more_replicas_than_fit() {
         ClusterMap few = place(map(4, 3), THREE, zones(map(4, 3)));
         List<ClusterMap.Group> all = Placement.of(few, PlacementPolicy.Spread.ALL, Map.of());
         Map<String, Long> room = new TreeMap<>(Map.of("n0", 10L, "n1", 10L, "n2", 10L, "n3", 10L));
@@ -111,15 +111,15 @@ final class PlacementTest {
     }
 
     @Test
-    void whatever_happens_it_comes_to_rest_and_each_group_has_its_members() {
+    void placement_always_converges_and_each_group_has_its_members() {
         Random random = new Random(Seed.of(PlacementTest.class));
         for (int round = 0; round < 2_000; round++) {
             ClusterMap map = map(1 + random.nextInt(9), 1 + random.nextInt(12));
-            String[] told = new String[map.nodes().size()];
-            for (int i = 0; i < told.length; i++) {
-                told[i] = "z" + random.nextInt(4);
+            String[] reported = new String[map.nodes().size()];
+            for (int i = 0; i < reported.length; i++) {
+                reported[i] = "z" + random.nextInt(4);
             }
-            Map<String, String> zones = zones(map, told);
+            Map<String, String> zones = zones(map, reported);
             PlacementPolicy.Spread desired = new PlacementPolicy.Spread(
                     1 + 2 * random.nextInt(3), random.nextBoolean() ? "" : "n" + random.nextInt(9));
             ClusterMap placed = place(map, desired, zones);

@@ -106,7 +106,7 @@ class LeaderBalancerTest {
     }
 
     @Test
-    void what_is_desired_is_done_at_once_and_tried_again_soon() {
+    void a_requested_transfer_starts_at_once_and_is_retried_soon() {
         after = 0;
         second.leads = false;
         first.desired = true;
@@ -118,7 +118,7 @@ class LeaderBalancerTest {
     }
 
     @Test
-    void a_drained_node_leads_nothing_and_a_desired_one_what_it_is_to() {
+    void a_drained_node_leads_nothing_and_a_preferred_leader_leads_its_group() {
         ClusterMap map = map(List.of("c", "a", "b"));
         PlacementPolicy policy =
                 PlacementPolicy.NONE.drain("a", true).lead(1, "b").lead(2, "a");

@@ -257,10 +257,10 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
      * Initializes the state with the slots that the group was bootstrapped with, unless a migration has already done
      * so. Must precede all other changes.
      */
-    public void begin(BitSet founded) {
+    public void begin(BitSet initial) {
         if (version == 0) {
             version = 1;
-            held = (BitSet) founded.clone();
+            held = (BitSet) initial.clone();
             epochs = new int[Slots.COUNT];
         }
     }

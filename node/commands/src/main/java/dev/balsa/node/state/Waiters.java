@@ -187,14 +187,14 @@ public final class Waiters {
     }
 
     /** Adds a waiter at the end of its queues and returns its ID, which is never reused. */
-    public long add(int database, BlockRequest wish) {
-        Topic topic = new Topic(wish.kind(), ByteBuffer.wrap(wish.group()));
-        List<Key> keys = new ArrayList<>(wish.keys().size());
-        for (byte[] key : wish.keys()) {
+    public long add(int database, BlockRequest request) {
+        Topic topic = new Topic(request.kind(), ByteBuffer.wrap(request.group()));
+        List<Key> keys = new ArrayList<>(request.keys().size());
+        for (byte[] key : request.keys()) {
             keys.add(new Key(database, ByteBuffer.wrap(key)));
         }
         long id = nextId++;
-        place(new Waiter(id, database, topic, wish.deadlineMillis(), keys, wish.command()));
+        place(new Waiter(id, database, topic, request.deadlineMillis(), keys, request.command()));
         return id;
     }
 

@@ -67,7 +67,7 @@ class BadInputTest {
     private final Differences differences = new Differences();
 
     @Test
-    void what_is_wrong_gets_the_error_of_redis_and_changes_nothing() throws IOException {
+    void invalid_input_gets_the_error_of_redis_and_changes_nothing() throws IOException {
         RedisServer.require();
         List<Transcript> transcripts = TranscriptTest.transcripts()
                 .filter(transcript -> !transcript.toString().matches("(balsa-|debug-).*"))

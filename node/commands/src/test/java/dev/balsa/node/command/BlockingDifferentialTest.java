@@ -79,7 +79,7 @@ class BlockingDifferentialTest {
         "SET s v, WRONGTYPE",
         "RENAME list s, WRONGTYPE"
     })
-    void who_waits_for_a_group_that_ends_learns_why(String end, String why) {
+    void a_client_blocked_on_a_deleted_consumer_group_learns_the_cause(String end, String why) {
         String error = why.equals("NOGROUP")
                 ? "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option"
                 : "WRONGTYPE Operation against a key holding the wrong kind of value";

@@ -77,7 +77,7 @@ class HostileScriptsTest {
                 "return redis.call('balsa', 'exec', '0')",
                 "return redis.call('shutdown')"
             })
-    void what_no_script_may_do_is_an_error_on_half_a_loops_stack(String script) throws IOException {
+    void forbidden_script_operations_are_errors_on_half_a_loops_stack(String script) throws IOException {
         String first = ended(script);
         assertThat(ended(script)).isEqualTo(first);
     }

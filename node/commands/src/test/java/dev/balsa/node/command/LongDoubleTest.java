@@ -28,7 +28,7 @@ class LongDoubleTest {
     }
 
     @Test
-    void what_strtold_does_not_take_whole_is_no_float() {
+    void text_that_strtold_does_not_consume_entirely_is_no_float() {
         for (String text : List.of(
                 "", " 1", "1 ", "abc", ".", "1e", "1e+", "0x", "0x.p1", "nan", "1\0", "--1", "1e5000", "1e-5000")) {
             assertThat(parse(text)).as(Reply.quoted(text)).isNull();

@@ -174,7 +174,7 @@ class SlicedReplyTest {
     }
 
     @Test
-    void a_value_that_nobody_reads_any_more_is_changed_in_place_again() {
+    void a_value_without_readers_is_changed_in_place_again() {
         fill();
         List<Reading> readings = new ArrayList<>();
         begin("LRANGE list 0 -1", readings);

@@ -40,7 +40,7 @@ class SyntaxTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"[a", "a]", "x=(a", "x=(a | b c)", "|", "a )", "x=[a]", "[]"})
-    void what_is_no_line_is_refused_with_its_place(String line) {
+    void an_invalid_line_is_refused_with_its_position(String line) {
         assertThatThrownBy(() -> Syntax.parse(line))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("of '" + line + "'");

@@ -203,8 +203,8 @@ class SlotStatesTest {
         }
         all.add(sent(now, message(waiting, 0, NOTHING, 3)));
         for (Outcome outcome : new Outcome[] {Outcome.OWNED, Outcome.REFUSED}) {
-            boolean told = (now.heard >>> bit(waiting, 4 + outcome.ordinal()) & 1) == 1;
-            if (told || mistake == Mistake.RESUMES_BY_A_TIMEOUT && outcome == Outcome.REFUSED) {
+            boolean reported = (now.heard >>> bit(waiting, 4 + outcome.ordinal()) & 1) == 1;
+            if (reported || mistake == Mistake.RESUMES_BY_A_TIMEOUT && outcome == Outcome.REFUSED) {
                 all.add(source(
                         now,
                         ask(

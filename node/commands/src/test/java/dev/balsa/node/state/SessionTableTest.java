@@ -113,7 +113,7 @@ class SessionTableTest {
     }
 
     @Test
-    void who_says_nothing_for_long_is_forgotten_when_another_begins() {
+    void an_idle_session_expires_when_another_begins() {
         senders.open(1, 2, 0);
         senders.open(2, 2, 0);
         ran(senders, 2, 1, "+OK", 9 * MINUTE);

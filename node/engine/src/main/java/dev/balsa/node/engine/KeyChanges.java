@@ -13,7 +13,7 @@ public final class KeyChanges {
     private final Map<Name, Change> changed = new LinkedHashMap<>();
     private final Map<Name, Change> missed = new LinkedHashMap<>();
     /** Keys changed by completed commands, pending invalidation for client-side caching. */
-    private final List<byte[]> told = new ArrayList<>();
+    private final List<byte[]> reported = new ArrayList<>();
     /** The command's events that do not follow from its name, in order. */
     private final List<Side> sides = new ArrayList<>();
 
@@ -71,20 +71,20 @@ public final class KeyChanges {
     /** Called at the end of a command; the next {@link #publish} reports the keys that it changed. */
     public void endCommand() {
         if (tracked) {
-            changed.values().forEach(change -> told.add(change.key()));
+            changed.values().forEach(change -> reported.add(change.key()));
         }
     }
 
     /** Reports the keys changed since the last call, for client-side caching; false if there are none. */
     public boolean publish(long origin) {
-        boolean any = emptied || !told.isEmpty();
+        boolean any = emptied || !reported.isEmpty();
         if (emptied) {
             sink.allChanged();
         } else if (any) {
-            sink.changed(new ArrayList<>(told), origin);
+            sink.changed(new ArrayList<>(reported), origin);
         }
         emptied = false;
-        told.clear();
+        reported.clear();
         return any;
     }
 

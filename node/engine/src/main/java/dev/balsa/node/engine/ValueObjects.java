@@ -56,9 +56,9 @@ final class ValueObjects {
     /** Preserves the current value for a slow reader, until {@link Held#close}. */
     Held hold(int id) {
         LargeValue value = get(id);
-        LargeValue goesOn = value.held();
-        set(id, goesOn);
-        return goesOn::released;
+        LargeValue retained = value.held();
+        set(id, retained);
+        return retained::released;
     }
 
     int add(LargeValue value) {

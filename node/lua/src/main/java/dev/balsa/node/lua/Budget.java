@@ -31,11 +31,11 @@ public final class Budget {
     public void step(long count) {
         instructions -= count;
         if (instructions < 0) {
-            goOn();
+            resume();
         }
     }
 
-    private void goOn() {
+    private void resume() {
         if (later + instructions < 0) {
             instructions = 0;
             later = 0;

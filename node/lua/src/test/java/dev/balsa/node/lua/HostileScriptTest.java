@@ -63,7 +63,7 @@ class HostileScriptTest {
                 "dofile('/etc/passwd')",
                 "require('x')"
             })
-    void what_no_script_may_do_is_an_error(String script) {
+    void forbidden_script_operations_are_errors(String script) {
         assertThat(always(script)).startsWith("error: ");
     }
 

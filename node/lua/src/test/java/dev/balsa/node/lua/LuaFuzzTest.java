@@ -88,7 +88,7 @@ class LuaFuzzTest {
     };
 
     @Test
-    void whatever_is_given_to_it_it_ends_as_it_should_and_the_same_way_compiled() {
+    void any_input_ends_cleanly_and_identically_when_compiled() {
         long until = cpuNanos() + SECONDS * 1_000_000_000L;
         long done = 0;
         while (cpuNanos() < until) {

@@ -18,7 +18,7 @@ public final class GroupTimes implements StepTimes {
      * @param left the time at which it was submitted to Raft
      * @param agreed the time at which it was committed or confirmed
      */
-    record Way(long left, long syncBegan, long syncEnded, long agreed) {}
+    record Timeline(long left, long syncBegan, long syncEnded, long agreed) {}
 
     private record Span(long from, long to) {}
 
@@ -27,11 +27,11 @@ public final class GroupTimes implements StepTimes {
     private final LatencyBuckets readRounds = new LatencyBuckets();
     private final ReadCounts reads = new ReadCounts();
     private volatile Span sync = new Span(0, 0);
-    private volatile @Nullable Way round;
+    private volatile @Nullable Timeline round;
     /** Timestamps of the last entry committed here. Owned by the Raft thread, which passes them to the loop. */
-    private @Nullable Way committed;
+    private @Nullable Timeline committed;
     /** Timestamps of the entry that is being applied. Owned by the group's loop. */
-    private @Nullable Way applied;
+    private @Nullable Timeline applied;
 
     /** Returns the fsync latencies of the local log. */
     public LatencyBuckets syncs() {
@@ -64,38 +64,38 @@ public final class GroupTimes implements StepTimes {
         commits.record(nanos);
         long now = System.nanoTime();
         Span last = sync;
-        committed = new Way(now - nanos, last.from, last.to, now);
+        committed = new Timeline(now - nanos, last.from, last.to, now);
     }
 
     @Override
     public void confirmed(long nanos) {
         readRounds.record(nanos);
         long now = System.nanoTime();
-        round = new Way(now - nanos, 0, 0, now);
+        round = new Timeline(now - nanos, 0, 0, now);
     }
 
     /** Returns the timestamps from the last call of {@link #committed}. Must be called on the same thread. */
     @Nullable
-    Way committedWay() {
+    Timeline committedTimeline() {
         return committed;
     }
 
     /** Sets the timestamps of the entry being applied; null if it was not proposed here. Called on the group's loop. */
-    void applies(@Nullable Way way) {
-        applied = way;
+    void applies(@Nullable Timeline timeline) {
+        applied = timeline;
     }
 
     /** Returns the latency breakdown of the current request. Called on the group's loop. */
     public Steps steps(long arrivedNanos, long beganNanos) {
-        Way way = applied == null ? round : applied;
-        if (way == null || way.agreed - arrivedNanos <= 0) {
+        Timeline timeline = applied == null ? round : applied;
+        if (timeline == null || timeline.agreed - arrivedNanos <= 0) {
             // The request waited only in the queue.
             return new Steps(Math.max(0, beganNanos - arrivedNanos), 0, 0, 0, 0);
         }
-        long left = Math.max(0, way.left - arrivedNanos);
-        long agreed = Math.max(left, way.agreed - arrivedNanos);
-        long syncBegan = Math.clamp(way.syncBegan - arrivedNanos, left, agreed);
-        long syncEnded = Math.clamp(way.syncEnded - arrivedNanos, syncBegan, agreed);
+        long left = Math.max(0, timeline.left - arrivedNanos);
+        long agreed = Math.max(left, timeline.agreed - arrivedNanos);
+        long syncBegan = Math.clamp(timeline.syncBegan - arrivedNanos, left, agreed);
+        long syncEnded = Math.clamp(timeline.syncEnded - arrivedNanos, syncBegan, agreed);
         return new Steps(
                 left,
                 syncBegan - left,

@@ -49,7 +49,7 @@ final class InFlightProposals {
         private final RaftGroup log;
         private final long term;
         /** True if the entry may take effect without being delivered to this replica. */
-        private boolean outOfSight;
+        private boolean abandoned;
 
         private boolean deposed;
         private boolean asking;
@@ -128,8 +128,8 @@ final class InFlightProposals {
     }
 
     /** Called when entries will not be delivered individually: a snapshot replaced them, or the group has closed. */
-    void loseSight() {
-        inFlight.forEach(entry -> entry.outOfSight = true);
+    void failInFlight() {
+        inFlight.forEach(entry -> entry.abandoned = true);
         List.copyOf(undecided).forEach(this::giveUp);
     }
 
@@ -137,7 +137,7 @@ final class InFlightProposals {
         if (!inFlight.remove(entry)) {
             return;
         }
-        boolean mayLearn = failure instanceof RaftFailure.OutcomeUnknown && !entry.outOfSight;
+        boolean mayLearn = failure instanceof RaftFailure.OutcomeUnknown && !entry.abandoned;
         long timeout = mayLearn ? entry.batch.outcomeTimeoutMillis() : 0;
         onAbandoned.accept(failure);
         entry.readsBefore = List.of();

@@ -76,7 +76,7 @@ final class LongWrites {
                     finished(write);
                     group.runner.state().longCommand().share(0, null);
                     group.refusals.one(write.request, write.args, failure);
-                    goOn();
+                    resume();
                 }
             });
         }
@@ -109,7 +109,7 @@ final class LongWrites {
         }
         heldBytes += bytes;
         waiting.add(new Write(request, args.keep(), group.seeds.next() >>> 1 | 1));
-        goOn();
+        resume();
     }
 
     /** Returns whether an entry is in flight that {@link InFlightProposals} does not track. */
@@ -119,7 +119,7 @@ final class LongWrites {
     }
 
     /** Takes the next step, if one is possible. */
-    void goOn() {
+    void resume() {
         proposals.signalIfIdle(); // A part may have just completed.
         RaftGroup log = proposals.mayPropose() ? group.raft : null;
         for (Write write = next(); log != null && write != null; write = next()) {
@@ -159,7 +159,7 @@ final class LongWrites {
     private void resume(Write write) {
         if (write == current) {
             write.busy = false;
-            goOn();
+            resume();
         }
     }
 
@@ -195,7 +195,7 @@ final class LongWrites {
     void ended(Write write) {
         if (write == current) {
             finished(write);
-            goOn();
+            resume();
         }
     }
 

@@ -266,7 +266,7 @@ final class ProposalQueue {
 
     void resume() {
         paused = null;
-        longWrites.goOn();
+        longWrites.resume();
         scheduleFlushIfNeeded();
     }
 
@@ -288,8 +288,8 @@ final class ProposalQueue {
         longWrites.stop(why);
     }
 
-    /** See {@link InFlightProposals#loseSight}. */
-    void loseSight() {
-        inFlight.loseSight();
+    /** See {@link InFlightProposals#failInFlight}. */
+    void failInFlight() {
+        inFlight.failInFlight();
     }
 }

@@ -44,7 +44,7 @@ public final class Replica implements AutoCloseable {
     private static final long QUIET_MAX_MILLIS = 500;
 
     private final ClusterMap.Group spec;
-    private final SlotGroup slots;
+    private final SlotGroup backend;
     private final SlotGroupStateMachine machine;
     private final SlotGroupStateMachine.Views views = new SlotGroupStateMachine.Views();
     private final ExecutorService background;
@@ -98,12 +98,12 @@ public final class Replica implements AutoCloseable {
         ScriptReach reach = new ScriptReach(spec.slots(), shared.environment().messages());
         this.load = new GroupLoad(loop, shared.observer());
         EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, shared.environment()::nanos, reach);
-        this.slots = new SlotGroup(name(spec.id()), config, loop, shared.environment(), runner, seed);
+        this.backend = new SlotGroup(name(spec.id()), config, loop, shared.environment(), runner, seed);
         shared.environment().listeners(spec.id()).forEach(runner.listeners()::add);
         this.stats = GroupStats.of(runner);
-        slots.onChange(this::publish);
+        backend.onChange(this::publish);
         this.machine = new SlotGroupStateMachine(
-                slots,
+                backend,
                 config,
                 new SlotGroupStateMachine.Parts(
                         () -> newState(config),
@@ -120,7 +120,10 @@ public final class Replica implements AutoCloseable {
                         self,
                         shared.onFailure()));
         this.census = new KeyCensus(
-                loop, slots::keyspace, slots::leads, () -> !slots.scripts().isRunning());
+                loop,
+                backend::keyspace,
+                backend::leads,
+                () -> !backend.scripts().isRunning());
     }
 
     /** Returns the state machine with which the log of this replica must be started. */
@@ -131,7 +134,7 @@ public final class Replica implements AutoCloseable {
     /** Connects the replica to its log, before any other use. */
     public void open(RaftGroup log) {
         raft = log;
-        loop().execute(() -> slots.open(log));
+        loop().execute(() -> backend.open(log));
     }
 
     private ReplicaState newState(SlotGroupConfig config) {
@@ -153,12 +156,12 @@ public final class Replica implements AutoCloseable {
     }
 
     public EventLoop loop() {
-        return slots.loop();
+        return backend.loop();
     }
 
     /** Returns the request path. */
     public SlotGroup backend() {
-        return slots;
+        return backend;
     }
 
     public boolean isLeader() {
@@ -167,34 +170,34 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the state; only on the group's loop. */
     public ReplicaState state() {
-        return slots.state();
+        return backend.state();
     }
 
     /** Returns the index of the last applied entry; only on the group's loop. */
     public long appliedIndex() {
-        return slots.runner().appliedIndex();
+        return backend.runner().appliedIndex();
     }
 
     /** Returns the log time of the last applied entry; only on the group's loop. */
     public long logMillis() {
-        return slots.runner().logMillis();
+        return backend.runner().logMillis();
     }
 
     public ApplyListeners listeners() {
-        return slots.runner().listeners();
+        return backend.runner().listeners();
     }
 
     /** Tells the listeners of a leader the index that it has reached, which entries without commands also advance. */
     public void reportApplied() {
         if (isLeader()) {
             long index = raft.status().appliedIndex();
-            slots.applied().execute(() -> {
-                if (slots.runner().reportApplied(0) < index) {
+            backend.applied().execute(() -> {
+                if (backend.runner().reportApplied(0) < index) {
                     // The status may run ahead of the entries in the queue. A read barrier does not.
                     raft.readIndex(new RaftGroup.ReadDone() {
                         @Override
                         public void ready(long committed) {
-                            slots.applied().execute(() -> slots.runner().reportApplied(committed));
+                            backend.applied().execute(() -> backend.runner().reportApplied(committed));
                         }
 
                         @Override
@@ -208,7 +211,7 @@ public final class Replica implements AutoCloseable {
     }
 
     public void pauseCommits(boolean paused) {
-        loop().execute(() -> slots.locks().commitsWait(paused));
+        loop().execute(() -> backend.locks().commitsWait(paused));
     }
 
     public RaftGroup raft() {
@@ -220,12 +223,12 @@ public final class Replica implements AutoCloseable {
     }
 
     public GroupTimes times() {
-        return slots.runner().times;
+        return backend.runner().times;
     }
 
     /** Returns the statistics. They are current on the group's loop, and up to 100 ms old on other threads. */
     public GroupStats stats() {
-        return loop().inEventLoop() ? GroupStats.of(slots.runner()) : stats;
+        return loop().inEventLoop() ? GroupStats.of(backend.runner()) : stats;
     }
 
     /** Returns the bytes used by keys, values and tables. Slightly stale off the group's loop. */
@@ -241,7 +244,7 @@ public final class Replica implements AutoCloseable {
     /** Returns {@link #usedBytes} without the memory that is about to be freed. */
     public long neededBytes() {
         if (loop().inEventLoop()) {
-            return state().usedBytes() - slots.keyspace().leavingBytes();
+            return state().usedBytes() - backend.keyspace().leavingBytes();
         }
         GroupStats seen = stats;
         return seen.usedBytes() - seen.leavingBytes();
@@ -254,25 +257,25 @@ public final class Replica implements AutoCloseable {
 
     /** Called when the eviction settings may have changed. */
     public void evictionChanged() {
-        loop().execute(slots::evictionChanged);
+        loop().execute(backend::evictionChanged);
     }
 
     /** Sets whether expired keys are removed from memory without being accessed. No reply depends on this. */
     public void expiry(Expiry when) {
-        loop().execute(() -> slots.housekeeping().expiry(when));
+        loop().execute(() -> backend.housekeeping().expiry(when));
     }
 
     private void publish() {
-        stats = GroupStats.of(slots.runner());
+        stats = GroupStats.of(backend.runner());
         if (heldVersion != stats.slotsVersion()) {
             heldVersion = stats.slotsVersion();
             held = state().slots().held();
         }
         census.changed();
         boolean waited = waitsForSnapshot;
-        waitsForSnapshot = slots.context().isShortOfMemory();
+        waitsForSnapshot = backend.context().isShortOfMemory();
         if (waitsForSnapshot && !waited) {
-            LOG.warn("group {}: writes wait for a snapshot that retains too much memory", slots.name());
+            LOG.warn("group {}: writes wait for a snapshot that retains too much memory", backend.name());
         }
         publishMetadata();
     }
@@ -330,7 +333,7 @@ public final class Replica implements AutoCloseable {
     }
 
     private <T> void inspect(Function<ReplicaState, T> read, CompletableFuture<T> answer) {
-        slots.applied().execute(() -> {
+        backend.applied().execute(() -> {
             try {
                 answer.complete(read.apply(state()));
             } catch (RuntimeException bug) {
@@ -390,7 +393,7 @@ public final class Replica implements AutoCloseable {
                 .thenCompose(done -> raft.transferLeadership(raftAddress))
                 .whenCompleteAsync(
                         (moved, failure) -> {
-                            slots.release();
+                            backend.release();
                             raft.localReads().resumeLeases();
                             transferringLeadership.set(false);
                         },
@@ -409,13 +412,13 @@ public final class Replica implements AutoCloseable {
     /** Queues new writes. The future completes when the outcome of all earlier writes is known. */
     public CompletableFuture<Void> pauseWrites() {
         CompletableFuture<Void> quiet = new CompletableFuture<>();
-        loop().execute(() -> slots.quiesce(quiet));
+        loop().execute(() -> backend.quiesce(quiet));
         return quiet;
     }
 
     /** Ends {@link #pauseWrites}. */
     public void resumeWrites() {
-        loop().execute(slots::release);
+        loop().execute(backend::release);
     }
 
     // -- snapshots ------------------------------------------------------------------------------------------------
@@ -432,7 +435,7 @@ public final class Replica implements AutoCloseable {
         }
         CompletableFuture<Void> unused = save().whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.warn("group {}: snapshot failed: {}", slots.name(), failure.toString());
+                LOG.warn("group {}: snapshot failed: {}", backend.name(), failure.toString());
                 loop().execute(machine::snapshotFailed);
             }
         });
@@ -440,14 +443,14 @@ public final class Replica implements AutoCloseable {
 
     /** Called when this node's settings have changed. */
     public void shareSettings() {
-        loop().execute(slots::shareSettings);
+        loop().execute(backend::shareSettings);
     }
 
     /** Implements CONFIG RESETSTAT. */
     public void resetCounts() {
         loop().execute(() -> {
-            slots.runner().resetCounts();
-            slots.housekeeping().changed();
+            backend.runner().resetCounts();
+            backend.housekeeping().changed();
         });
     }
 
@@ -462,12 +465,12 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<Digest> digest() {
         CompletableFuture<Digest> result = new CompletableFuture<>();
         loop().execute(() -> {
-            if (slots.scripts().isRunning() || !views.tryOpen()) {
+            if (backend.scripts().isRunning() || !views.tryOpen()) {
                 result.completeExceptionally(
                         new IllegalStateException("a script or a snapshot is in progress: try again"));
                 return;
             }
-            long index = slots.runner().appliedIndex();
+            long index = backend.runner().appliedIndex();
             StateSnapshot view = state().snapshot();
             background.execute(() -> digest(view, index, result));
         });
@@ -492,13 +495,13 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<View> view(Runnable moment) {
         CompletableFuture<View> result = new CompletableFuture<>();
         loop().execute(() -> {
-            if (slots.scripts().isRunning() || !views.tryOpen()) {
+            if (backend.scripts().isRunning() || !views.tryOpen()) {
                 result.completeExceptionally(new IllegalStateException("a script or a snapshot is in progress"));
                 return;
             }
             StateSnapshot data = state().snapshot();
             moment.run();
-            BooleanSupplier urgent = slots.context().environment::holdsTooMuch;
+            BooleanSupplier urgent = backend.context().environment::holdsTooMuch;
             result.complete(new View(spec.id(), data, state().usedBytes(), urgent, () -> machine.release(data)));
         });
         return result;
@@ -534,14 +537,14 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the number of keys of a slot in database 0. */
     public CompletableFuture<Long> countKeysInSlot(int slot) {
-        return onLoop(() -> (long) slots.keyspace().database(0).sizeOfSlot(slot));
+        return onLoop(() -> (long) backend.keyspace().database(0).sizeOfSlot(slot));
     }
 
     /** Returns at most {@code count} keys of a slot in database 0. */
     public CompletableFuture<List<byte[]>> keysInSlot(int slot, int count) {
         return onLoop(() -> {
             List<byte[]> keys = new ArrayList<>();
-            var database = slots.keyspace().database(0);
+            var database = backend.keyspace().database(0);
             database.scanSlot(slot, count, ref -> {
                 if (keys.size() < count) {
                     keys.add(database.key(ref));
@@ -560,7 +563,7 @@ public final class Replica implements AutoCloseable {
 
     /** Closes a replica whose group was removed. Pending requests are refused, so that they are routed again. */
     public void end() {
-        loop().submit(slots::leaderStop).syncUninterruptibly();
+        loop().submit(backend::leaderStop).syncUninterruptibly();
         close();
     }
 
@@ -568,7 +571,7 @@ public final class Replica implements AutoCloseable {
     public void close() {
         loop().submit(() -> {
                     census.close();
-                    slots.close();
+                    backend.close();
                 })
                 .syncUninterruptibly();
         raft.close();

@@ -32,7 +32,7 @@ public final class SavedState {
             long count) {}
 
     public synchronized View view() {
-        long sinceMillis = runningSinceMillis == 0 && isUnderWay() ? requestedMillis : runningSinceMillis;
+        long sinceMillis = runningSinceMillis == 0 && isInProgress() ? requestedMillis : runningSinceMillis;
         return new View(lastMillis, lastOk, lastTookMillis, sinceMillis, writesAtLast, count);
     }
 
@@ -48,7 +48,7 @@ public final class SavedState {
     }
 
     /** Returns whether a snapshot is being written or is not yet installed. */
-    public synchronized boolean isUnderWay() {
+    public synchronized boolean isInProgress() {
         return running != null && !running.isDone();
     }
 

@@ -106,13 +106,13 @@ final class ScriptReach implements Scripting.Surroundings {
     }
 
     @Override
-    public void goesOn(RunningScript script) {
+    public void onProgress(RunningScript script) {
         if (watch != null) {
             deposed |= followsLeader && watch.isBusyAlone() && !watch.leads();
             if (deposed) {
                 throw new LimitExceeded("the leader has changed");
             }
-            watch.goesOn(script);
+            watch.onProgress(script);
         }
     }
 

@@ -196,7 +196,7 @@ final class ScriptWatch {
         kill.reply(ok.array(), 0, ok.length());
     }
 
-    void goesOn(RunningScript running) {
+    void onProgress(RunningScript running) {
         long now = System.nanoTime();
         if (beganNanos == 0) {
             beganNanos = now;
@@ -285,14 +285,14 @@ final class ScriptWatch {
             return own.get();
         }
         saidNanos = 0;
-        byte[] told = verdicts.answer(running.id(), call);
-        while (told == null) {
+        byte[] reported = verdicts.answer(running.id(), call);
+        while (reported == null) {
             say(() -> ScriptVerdicts.answer(running.id(), call, own.get(), clock.nowMillis(), seeds.next()));
             awaitVerdict(running, call);
-            told = verdicts.answer(running.id(), call);
+            reported = verdicts.answer(running.id(), call);
         }
         saidNanos = 0;
-        return told;
+        return reported;
     }
 
     /** Returns whether memory request number {@code times} of a script is granted. The leader's free heap decides. */

@@ -23,20 +23,20 @@ final class SharedSettings {
     private SharedSettings() {}
 
     /** Tracks the settings entries that a leader has proposed and not yet applied. Owned by the group's loop. */
-    static final class OnTheWay {
+    static final class PendingSettings {
         private final AtomicInteger entries = new AtomicInteger();
         private final GroupContext group;
 
-        OnTheWay(GroupContext group) {
+        PendingSettings(GroupContext group) {
             this.group = group;
         }
 
         /** The proposal of a settings entry. */
-        private final class News implements Proposal {
+        private final class SettingsEntry implements Proposal {
             @Override
             public void failed(RaftFailure failure) {
                 entries.decrementAndGet();
-                group.applied.execute(() -> group.retry(OnTheWay.this::send));
+                group.applied.execute(() -> group.retry(PendingSettings.this::send));
             }
         }
 
@@ -44,13 +44,16 @@ final class SharedSettings {
         void send() {
             if (entries.get() > 0 || differ(group.environment, group.runner.state())) {
                 entries.incrementAndGet();
-                group.log().propose(entry(group.environment, group.clock.nowMillis(), group.seeds.next()), new News());
+                group.log()
+                        .propose(
+                                entry(group.environment, group.clock.nowMillis(), group.seeds.next()),
+                                new SettingsEntry());
             }
         }
 
         /** Called when an entry has been applied. {@code proposal} is null unless this replica proposed it. */
         void applied(@Nullable Proposal proposal) {
-            if (proposal instanceof News) {
+            if (proposal instanceof SettingsEntry) {
                 entries.decrementAndGet();
             }
         }

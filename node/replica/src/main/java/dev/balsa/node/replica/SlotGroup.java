@@ -34,7 +34,7 @@ public final class SlotGroup implements Backend {
     private final Housekeeping housekeeping;
     private final Admission admission;
     private final ReplicaQuorum quorum = new ReplicaQuorum();
-    private final SharedSettings.OnTheWay settings;
+    private final SharedSettings.PendingSettings settings;
 
     /** @param seed the start of this process's sequence of entry seeds */
     public SlotGroup(
@@ -48,7 +48,7 @@ public final class SlotGroup implements Backend {
         this.runner = runner;
         group = new GroupContext(name, config, loop, environment, runner, seed);
         features = new FeatureGate(runner, group.applied, environment);
-        settings = new SharedSettings.OnTheWay(group);
+        settings = new SharedSettings.PendingSettings(group);
         proposals = new ProposalQueue(group, features);
         blocked = new WaitingClients(group, proposals);
         eviction = new Eviction(group, proposals);
@@ -227,7 +227,7 @@ public final class SlotGroup implements Backend {
 
     /** Called when the state has been replaced by a snapshot. */
     void restored() {
-        proposals.loseSight();
+        proposals.failInFlight();
         proposals.reads().onApplied();
         evictionChanged();
     }
@@ -267,7 +267,7 @@ public final class SlotGroup implements Backend {
         housekeeping.close();
         blocked.close();
         proposals.reader().refusePostponed(new RaftFailure.NotLeader(null));
-        proposals.loseSight();
+        proposals.failInFlight();
         locks().refuseAll();
         runner.listeners().closed();
     }

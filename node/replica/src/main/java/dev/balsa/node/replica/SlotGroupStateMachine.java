@@ -125,7 +125,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         private final ByteBuffer data;
         private final @Nullable Proposal proposal;
         private final int bytes;
-        private final GroupTimes.@Nullable Way way;
+        private final GroupTimes.@Nullable Timeline timeline;
         private boolean applied;
 
         EntryTask(long index, long entryTerm, ByteBuffer data, @Nullable Proposal proposal) {
@@ -134,7 +134,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             this.data = data;
             this.proposal = proposal;
             bytes = data.remaining();
-            way = proposal == null ? null : group.runner().times.committedWay();
+            timeline = proposal == null ? null : group.runner().times.committedTimeline();
         }
 
         @Override
@@ -158,7 +158,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             applied = true;
             long began = System.nanoTime();
             GroupTimes times = group.runner().times;
-            times.applies(way);
+            times.applies(timeline);
             guarded(() -> {
                 guard.beginEntry(index, data);
                 lookahead.entry(group.keyspace(), data);

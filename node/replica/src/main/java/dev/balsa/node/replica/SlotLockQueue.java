@@ -36,7 +36,7 @@ final class SlotLockQueue {
     private final BiConsumer<Request, Args> admit;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     /** The prepares that are proposed but not applied. */
-    private final IdentityHashMap<Request, Needs> underWay = new IdentityHashMap<>();
+    private final IdentityHashMap<Request, Needs> inProgress = new IdentityHashMap<>();
     /** The slots that queued commands and proposed prepares need. */
     private final BitSet taken = new BitSet();
     /** The connections of the queued commands. */
@@ -92,10 +92,10 @@ final class SlotLockQueue {
                 && !commitsWait
                 && group.runner.state().transactions().isEmpty()
                 && waiting.isEmpty()
-                && underWay.isEmpty()) {
+                && inProgress.isEmpty()) {
             return false;
         }
-        if (underWay.containsKey(request)) {
+        if (inProgress.containsKey(request)) {
             return false;
         }
         Needs needs = new Needs();
@@ -114,14 +114,14 @@ final class SlotLockQueue {
     /** Reserves the slots, so that no command that needs them enters the log behind the prepare. */
     private void prepare(Request request, Args args, Needs needs) {
         Request tracked = InternalRequest.intercepting(request, response -> {
-            underWay.values().remove(needs);
+            inProgress.values().remove(needs);
             readmit();
             if (!waiting.isEmpty()) {
-                group.loop.execute(this::goOn); // Runs after the entry, when the state shows the locks.
+                group.loop.execute(this::resume); // Runs after the entry, when the state shows the locks.
             }
             response.sendTo(request);
         });
-        underWay.put(tracked, needs);
+        inProgress.put(tracked, needs);
         take(needs);
         admit.accept(tracked, args);
     }
@@ -132,7 +132,7 @@ final class SlotLockQueue {
             return true;
         }
         if (needs.all) {
-            return !now.isEmpty() || !waiting.isEmpty() || !underWay.isEmpty();
+            return !now.isEmpty() || !waiting.isEmpty() || !inProgress.isEmpty();
         }
         for (int i = 0; i < needs.count; i++) {
             if (allTaken || taken.get(needs.slots[i]) || now.isLocked(needs.slots[i])) {
@@ -166,7 +166,7 @@ final class SlotLockQueue {
     private void readmit() {
         allTaken = false;
         taken.clear();
-        underWay.values().forEach(this::take);
+        inProgress.values().forEach(this::take);
         waiting.forEach(one -> take(one.needs));
     }
 
@@ -187,7 +187,7 @@ final class SlotLockQueue {
             var _ = group.loop.schedule(
                     () -> {
                         timed = false;
-                        goOn();
+                        resume();
                     },
                     POLL_MILLIS,
                     TimeUnit.MILLISECONDS);
@@ -197,7 +197,7 @@ final class SlotLockQueue {
     /** Pauses or resumes cross-group commits. Shortly after a pause, no transaction is partly committed. */
     void commitsWait(boolean wanted) {
         commitsWait = wanted;
-        goOn();
+        resume();
     }
 
     /** Called after each entry, which may have released slot locks. */
@@ -205,11 +205,11 @@ final class SlotLockQueue {
         long now = group.runner.state().transactions().changes();
         if (changes != now) {
             changes = now;
-            goOn();
+            resume();
         }
     }
 
-    private void goOn() {
+    private void resume() {
         if (waiting.isEmpty()) {
             return;
         }

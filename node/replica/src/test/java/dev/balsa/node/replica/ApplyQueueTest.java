@@ -138,7 +138,7 @@ class ApplyQueueTest {
     }
 
     @Test
-    void after_the_loops_end_nobody_waits_for_space() throws Exception {
+    void no_thread_waits_for_space_after_the_loop_has_ended() throws Exception {
         ApplyQueue queue = new ApplyQueue(loop, 1024, System::nanoTime);
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         for (int i = 0; i < ENTRIES; i++) {

@@ -35,20 +35,20 @@ final class ClusterSpecTest {
     }
 
     @Test
-    void of_two_who_change_it_at_once_one_has_to_look_again_and_a_restart_keeps_it() throws IOException {
+    void one_of_two_concurrent_changes_must_retry_and_the_result_survives_a_restart() throws IOException {
         ClusterSpec first = ClusterSpec.NONE.withGroupCount(3, List.of(0));
         set(first);
         set(ClusterSpec.NONE.withGroupCount(5, List.of(0)));
         assertThat(inForce()).isEqualTo(first);
-        ClusterSpec founding = first.bootstrap(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
-        set(founding);
+        ClusterSpec bootstrapping = first.bootstrap(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
+        set(bootstrapping);
         log.restart(directory);
-        assertThat(inForce()).isEqualTo(founding);
-        assertThat(founding.bootstrapping().keySet()).containsExactly(1, 2);
+        assertThat(inForce()).isEqualTo(bootstrapping);
+        assertThat(bootstrapping.bootstrapping().keySet()).containsExactly(1, 2);
     }
 
     @Test
-    void what_is_desired_of_nodes_stays_until_they_are_gone() throws IOException {
+    void preferences_for_nodes_persist_until_their_removal() throws IOException {
         PlacementPolicy policy = PlacementPolicy.NONE
                 .drain("a", true)
                 .lead(1, "b")
@@ -74,9 +74,9 @@ final class ClusterSpecTest {
         ClusterSpec fewer = ClusterSpec.NONE.withGroupCount(1, List.of(0, 1, 2)).withGroupCount(0, List.of(0));
         List<List<String>> two = List.of(List.of("a"), List.of("a"));
         assertThat(fewer.bootstrap(List.of(0), two).bootstrapping().keySet()).containsExactly(3, 4);
-        ClusterSpec givenUp = fewer.bootstrap(List.of(0), two).givenUp();
-        assertThat(givenUp.isDone()).isTrue();
-        assertThat(givenUp.bootstrap(List.of(0), two.subList(0, 1))
+        ClusterSpec canceled = fewer.bootstrap(List.of(0), two).canceled();
+        assertThat(canceled.isDone()).isTrue();
+        assertThat(canceled.bootstrap(List.of(0), two.subList(0, 1))
                         .bootstrapping()
                         .keySet())
                 .containsExactly(5);

@@ -57,7 +57,7 @@ class EvictionPoolTest {
     }
 
     @Test
-    void what_expires_next_goes_first() {
+    void the_key_that_expires_next_is_evicted_first() {
         fill(EvictionPolicy.VOLATILE_TTL);
         // Keys with an odd number expire after i hours.
         List<Integer> gone = evict(EvictionPolicy.VOLATILE_TTL, 100);

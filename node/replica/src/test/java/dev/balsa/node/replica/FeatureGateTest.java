@@ -97,7 +97,7 @@ class FeatureGateTest extends LoopSteps {
     }
 
     @Test
-    void who_does_not_answer_counts_once_all_have_understood() {
+    void a_silent_member_counts_once_all_have_reported_support() {
         raft.formats = NEW;
         lead(group);
         assertThat(stored()).isEqualTo("0.1");

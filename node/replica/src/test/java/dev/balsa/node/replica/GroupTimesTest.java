@@ -19,7 +19,7 @@ class GroupTimesTest {
         long now = System.nanoTime();
         times.synced(3 * MILLI);
         times.committed(10 * MILLI);
-        times.applies(times.committedWay());
+        times.applies(times.committedTimeline());
         GroupTimes.Steps steps = times.steps(now - 12 * MILLI, now + 5 * MILLI);
         assertThat(sum(steps)).isEqualTo(17 * MILLI);
         assertThat(steps.sync()).isEqualTo(3 * MILLI);
@@ -28,7 +28,7 @@ class GroupTimesTest {
     }
 
     @Test
-    void a_read_waits_for_its_round_and_who_came_after_it_for_nothing_but_its_turn() {
+    void a_read_waits_for_its_round_and_later_requests_only_for_their_turn() {
         long now = System.nanoTime();
         times.confirmed(4 * MILLI);
         GroupTimes.Steps steps = times.steps(now - 6 * MILLI, now + MILLI);

@@ -61,7 +61,7 @@ class HousekeepingTimerTest {
     }
 
     @Test
-    void a_change_does_not_wait_for_what_was_asked_for() {
+    void a_change_does_not_wait_for_the_scheduled_run() {
         again = 5_000;
         timer.changed();
         pass(100);

@@ -54,7 +54,7 @@ class LogClockTest {
     }
 
     @Test
-    void a_slow_clock_goes_on_from_what_another_leader_has_said() {
+    void a_slow_clock_continues_from_the_log_time_of_the_previous_leader() {
         clock.applied(5_000);
         pass(1_000);
         assertThat(clock.nowMillis())

@@ -88,7 +88,7 @@ class LongWritesTest extends LoopSteps {
     }
 
     @Test
-    void what_a_leader_has_not_finished_ends_with_its_term_and_is_given_back() {
+    void unfinished_work_of_a_leader_is_refused_when_its_term_ends() {
         lead(group);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
@@ -138,7 +138,7 @@ class LongWritesTest extends LoopSteps {
     }
 
     @Test
-    void who_does_not_answer_counts_once_parts_were_used() {
+    void a_silent_member_counts_once_parts_were_used() {
         raft.formats = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
         lead(group);
         onLoop(() -> write("SET", "long", LONG));

@@ -36,7 +36,7 @@ class ScriptWatchTest extends LoopSteps {
     private static final String WRITES =
             "redis.call('SET', 'k', 'v') while true do" + " if redis.call('GET', 'k') == 'x' then return end end";
 
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<String> reported = new CopyOnWriteArrayList<>();
     private volatile long busyMillis = 1;
     private final SlotGroupConfig config = new SlotGroupConfig(
             16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
@@ -63,15 +63,15 @@ class ScriptWatchTest extends LoopSteps {
         ByteBuffer entry = run(WITHOUT_END);
         await().until(leader::isBusy);
         ask("GET", "k");
-        await().until(() -> !told.isEmpty());
-        assertThat(told.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
         ask("FUNCTION", "KILL");
-        await().until(() -> !told.isEmpty());
-        assertThat(told.removeFirst()).startsWith("-BUSY ");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported.removeFirst()).startsWith("-BUSY ");
         ask("SCRIPT", "KILL");
         ByteBuffer verdict = verdict();
-        await().until(() -> told.size() == 2);
-        assertThat(told).contains("+OK").anyMatch(line -> line.contains("killed by user"));
+        await().until(() -> reported.size() == 2);
+        assertThat(reported).contains("+OK").anyMatch(line -> line.contains("killed by user"));
         follow(entry, verdict);
         assertThat(has(leader)).isFalse();
         assertThat(has(follower)).isFalse();
@@ -81,8 +81,8 @@ class ScriptWatchTest extends LoopSteps {
     void one_that_writes_late_writes_on_every_replica() {
         ByteBuffer entry = run(LATE);
         ByteBuffer verdict = verdict();
-        await().until(() -> !told.isEmpty());
-        assertThat(told).containsExactly("+OK");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported).containsExactly("+OK");
         follow(entry, verdict);
         assertThat(has(leader)).isTrue();
         assertThat(has(follower)).isTrue();
@@ -93,8 +93,8 @@ class ScriptWatchTest extends LoopSteps {
         ByteBuffer entry = run(WRITES);
         await().until(leader::isBusy);
         ask("SCRIPT", "KILL");
-        await().until(() -> !told.isEmpty());
-        assertThat(told).singleElement().asString().startsWith("-UNKILLABLE ");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported).singleElement().asString().startsWith("-UNKILLABLE ");
         assertThat(EntryReader.isVerdict(entry)).isFalse();
         // Only shutting down the node stops this script.
         leader.scripts().close();
@@ -111,20 +111,20 @@ class ScriptWatchTest extends LoopSteps {
                 .isTrue();
         ask("SCRIPT", "KILL");
         verdict();
-        await().until(() -> told.size() == 2);
+        await().until(() -> reported.size() == 2);
     }
 
     @Test
-    void who_came_before_others_receive_busy_receives_it_too_and_is_not_served_afterwards() {
+    void a_request_queued_before_busy_begins_also_gets_busy_and_is_not_served_later() {
         busyMillis = 600_000;
         run(WITHOUT_END);
         ask("SET", "k", "early");
         onLoop(() -> busyMillis = 1);
-        await().until(() -> !told.isEmpty());
-        assertThat(told.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
         ask("SCRIPT", "KILL");
         verdict();
-        await().until(() -> told.size() == 2);
+        await().until(() -> reported.size() == 2);
         ask("SET", "k", "late");
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         assertThat(StandardCharsets.ISO_8859_1
@@ -143,11 +143,11 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     @Test
-    void what_it_asks_about_the_node_is_the_same_on_every_replica() {
+    void its_queries_about_the_node_are_the_same_on_every_replica() {
         ByteBuffer entry = run("return redis.call('SET', 'k', redis.call('INFO', 'server'))");
         ByteBuffer answer = verdict();
-        await().until(() -> !told.isEmpty());
-        assertThat(told).containsExactly("+OK");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported).containsExactly("+OK");
         follow(entry, answer);
         assertThat(value(leader)).startsWith("INFO server ").isEqualTo(value(follower));
     }
@@ -158,7 +158,7 @@ class ScriptWatchTest extends LoopSteps {
         ByteBuffer entry = run("redis.call('SET', KEYS[1], 'v')"
                 + " return redis.call('SET', KEYS[1], redis.call('OBJECT', 'IDLETIME', KEYS[1]))");
         ByteBuffer answer = verdict();
-        await().until(() -> !told.isEmpty());
+        await().until(() -> !reported.isEmpty());
 
         onLoop(() -> follower.keyspace().accessPolicy(AccessPolicy.FREQUENCY));
         follow(entry, answer);
@@ -175,7 +175,7 @@ class ScriptWatchTest extends LoopSteps {
         onLoop(() -> assertThatThrownBy(() -> leader.apply(1, term, entry.entry(), entry.proposal()))
                 .isInstanceOf(ScriptWatch.Abandoned.class));
 
-        assertThat(told).containsExactly("unknown");
+        assertThat(reported).containsExactly("unknown");
         assertThat(leader.scripts().isRunning()).isFalse();
     }
 
@@ -188,19 +188,20 @@ class ScriptWatchTest extends LoopSteps {
         machine.save(Path.of("unused"), new StateMachine.SnapshotDone() {
             @Override
             public void saved(List<String> fileNames) {
-                told.add("saved");
+                reported.add("saved");
             }
 
             @Override
             public void failed(Throwable cause) {
-                told.add(cause.toString());
+                reported.add(cause.toString());
             }
         });
 
-        await().until(() -> !told.isEmpty());
+        await().until(() -> !reported.isEmpty());
         verdict();
-        await().until(() -> told.size() == 2);
-        assertThat(told).containsExactly("java.io.IOException: a script is waiting for the leader: try again", "+OK");
+        await().until(() -> reported.size() == 2);
+        assertThat(reported)
+                .containsExactly("java.io.IOException: a script is waiting for the leader: try again", "+OK");
     }
 
     /** The leader of the other group could be suspended in the same way, inside a script that waits for this one. */
@@ -218,7 +219,7 @@ class ScriptWatchTest extends LoopSteps {
                 .put(waiting.duplicate())
                 .flip();
         ByteBuffer answer = verdict();
-        await().until(() -> told.size() == 2);
+        await().until(() -> reported.size() == 2);
 
         run(WITHOUT_END);
         await().until(leader::isBusy);
@@ -228,7 +229,7 @@ class ScriptWatchTest extends LoopSteps {
         await().until(() -> has(follower));
         ask("SCRIPT", "KILL");
         verdict();
-        await().until(() -> told.size() == 4);
+        await().until(() -> reported.size() == 4);
 
         other.apply(3, term, answer, null);
         await().until(() -> value(follower).startsWith("INFO server "));
@@ -247,7 +248,7 @@ class ScriptWatchTest extends LoopSteps {
 
         ask("SCRIPT", "KILL");
 
-        await().until(() -> told.contains("*-1"));
+        await().until(() -> reported.contains("*-1"));
     }
 
     /** The client would wait for the end of the script, and could not send another kill. */
@@ -257,8 +258,8 @@ class ScriptWatchTest extends LoopSteps {
         ask("SCRIPT", "KILL");
         ask("FUNCTION", "KILL");
 
-        await().until(() -> told.size() == 2);
-        assertThat(told).allMatch(line -> line.startsWith("-NOTBUSY "));
+        await().until(() -> reported.size() == 2);
+        assertThat(reported).allMatch(line -> line.startsWith("-NOTBUSY "));
     }
 
     /** The script of another group may start in that iteration, and the killed one cannot end before it. */
@@ -271,14 +272,14 @@ class ScriptWatchTest extends LoopSteps {
 
         assertThat(loop.submit(() -> {
                             ask("SCRIPT", "KILL");
-                            return List.copyOf(told);
+                            return List.copyOf(reported);
                         })
                         .syncUninterruptibly()
                         .getNow())
                 .containsExactly("+OK");
 
-        await().until(() -> told.size() == 2);
-        assertThat(told.getLast()).contains("killed by user");
+        await().until(() -> reported.size() == 2);
+        assertThat(reported.getLast()).contains("killed by user");
     }
 
     @Test
@@ -290,8 +291,8 @@ class ScriptWatchTest extends LoopSteps {
 
         onLoop(leader::close);
 
-        await().until(() -> !told.isEmpty());
-        assertThat(told).containsExactly("not executed");
+        await().until(() -> !reported.isEmpty());
+        assertThat(reported).containsExactly("not executed");
     }
 
     @Test
@@ -312,7 +313,7 @@ class ScriptWatchTest extends LoopSteps {
             if (next != null) {
                 leader.apply(++index, term, next.entry(), next.proposal());
             }
-            return told.size() == 4;
+            return reported.size() == 4;
         });
 
         assertThat(value(leader)).isEqualTo("second");
@@ -332,7 +333,7 @@ class ScriptWatchTest extends LoopSteps {
                         new SavedState(),
                         (_, _) -> {},
                         "self",
-                        failure -> told.add(failure.toString())));
+                        failure -> reported.add(failure.toString())));
     }
 
     private SlotGroup group(String name) {
@@ -419,7 +420,7 @@ class ScriptWatchTest extends LoopSteps {
 
                     @Override
                     protected void ended(String outcome) {
-                        told.add(outcome);
+                        reported.add(outcome);
                     }
                 },
                 args);

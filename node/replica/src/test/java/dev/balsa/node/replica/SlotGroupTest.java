@@ -74,7 +74,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void what_arrives_while_an_entry_is_on_its_way_becomes_the_next_entry() {
+    void commands_that_arrive_during_a_proposal_form_the_next_entry() {
         onLoop(() -> write("SET", "a", "1"));
         onLoop(() -> write("INCR", "a"));
         onLoop(() -> write("INCR", "a"));
@@ -358,7 +358,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void while_quiesced_writes_wait_and_what_was_in_flight_gets_its_outcome() {
+    void writes_wait_while_quiesced_and_those_in_flight_get_their_outcomes() {
         CompletableFuture<Void> quiet = new CompletableFuture<>();
         onLoop(() -> write("SET", "a", "1"));
         onLoop(() -> group.quiesce(quiet));
@@ -376,7 +376,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void a_leader_that_handed_over_gives_back_what_waited_as_not_executed() {
+    void a_leader_refuses_waiting_requests_as_not_executed_after_a_transfer() {
         onLoop(() -> group.quiesce(new CompletableFuture<>()));
         onLoop(() -> write("SET", "a", "1"));
         onLoop(group::leaderStop);
@@ -418,7 +418,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void a_leader_that_steps_down_gives_back_what_had_not_left() {
+    void a_leader_that_steps_down_refuses_its_unproposed_requests() {
         onLoop(() -> write("SET", "a", "1"));
         onLoop(() -> write("SET", "b", "1"));
         onLoop(group::leaderStop);
@@ -441,7 +441,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void more_waiting_bytes_than_allowed_are_refused_as_busy_and_cost_nobody_else() {
+    void waiting_bytes_over_the_limit_are_refused_as_busy_without_affecting_other_clients() {
         String half = "x".repeat(600_000);
         onLoop(() -> write("SET", "first", "1"));
         onLoop(() -> {

@@ -144,7 +144,7 @@ final class SlotMigrationStateTest {
     }
 
     @Test
-    void what_comes_behind_the_fence_is_left_out_whoever_took_it_before() {
+    void commands_after_the_fence_are_skipped_even_if_they_were_admitted_earlier() {
         copy();
         int before = source.state.slots().version();
         source.apply("BALSA SLOTS FENCE 7 1 " + SLOT, "SET a 3", "SET b 3");
@@ -172,7 +172,7 @@ final class SlotMigrationStateTest {
     }
 
     @Test
-    void a_flush_voids_what_is_coming() {
+    void a_flush_aborts_incoming_migrations() {
         copy();
         target.apply("FLUSHALL", "BALSA SLOTS OWN 0 7 2 5 1000");
         assertThat(target.state.slots().held().isEmpty()).isTrue();

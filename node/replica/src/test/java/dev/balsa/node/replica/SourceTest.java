@@ -40,7 +40,7 @@ final class SourceTest {
     }
 
     @Test
-    void what_was_taken_is_passed_over_and_what_would_leave_a_gap_is_refused() {
+    void applied_offsets_are_skipped_and_a_gap_is_refused() {
         apply(1_000, "SET old 1", "BALSA FOLLOW k BEGIN - " + ID);
         assertThat(find(log.keyspace().database(0), "old")).isEqualTo(Keyspace.MISSING);
         String first = "BALSA APPLY k " + ID + " 0 10 0 2 INCR n 20 1 2 INCR n";
@@ -66,7 +66,7 @@ final class SourceTest {
     }
 
     @Test
-    void what_is_due_is_gone_for_clients_and_there_for_the_source_also_after_a_restart() throws IOException {
+    void expired_keys_are_hidden_from_clients_but_not_from_the_source_also_after_a_restart() throws IOException {
         apply(1_000, "BALSA FOLLOW k BEGIN - " + ID);
         apply(1_001, "BALSA APPLY k " + ID + " 0 10 0 5 SET s 1 PXAT 2000 20 0 5 SET t 1 PXAT 500");
         apply(9_000);
@@ -81,7 +81,7 @@ final class SourceTest {
     }
 
     @Test
-    void clients_write_nothing_meanwhile_and_nobody_begins_in_between() {
+    void clients_cannot_write_meanwhile_and_no_other_copy_can_begin() {
         apply(
                 1_000,
                 "BALSA FOLLOW k BEGIN - " + ID,

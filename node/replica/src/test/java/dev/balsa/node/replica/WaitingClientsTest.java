@@ -66,7 +66,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void a_push_serves_who_came_first_within_its_entry_and_the_pusher_is_answered_before() {
+    void a_push_serves_the_first_blocked_client_within_its_entry_after_its_own_reply() {
         ask("first", "BLPOP", "k", "0");
         ask("second", "BRPOP", "other", "k", "0");
         commit();
@@ -99,7 +99,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void log_time_ends_the_waiting_in_the_order_of_deadlines_and_nobody_is_served_too_late() {
+    void log_time_ends_waits_in_the_order_of_their_timeouts_and_serves_no_client_late() {
         ask("third", "BLPOP", "k", "0.5");
         ask("first", "BLMOVE", "k", "l", "LEFT", "LEFT", "0.125");
         ask("second", "BZPOPMIN", "z", "0.25");
@@ -113,7 +113,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void a_timeout_moves_log_time_without_anybody_writing() {
+    void a_timeout_advances_log_time_without_writes() {
         ask("waits", "BLPOP", "k", "0.02");
         commit();
         assertThat(raft.proposed).isEmpty();
@@ -151,7 +151,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void who_is_unblocked_or_gone_is_out_of_the_log_before_what_comes_later() {
+    void an_unblocked_or_closed_client_leaves_the_log_before_later_commands() {
         Asked error = ask("error", "BLPOP", "k", "0");
         Asked timeout = ask("timeout", "BLPOP", "k", "0");
         Asked gone = ask("gone", "BLPOP", "k", "0");
@@ -170,7 +170,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void who_is_gone_before_it_waits_does_not_wait() {
+    void a_client_that_disconnects_early_does_not_block() {
         Asked gone = ask("gone", "BLPOP", "k", "0");
         onLoop(() -> gone.unblock(Request.Unblock.GONE));
         commit();
@@ -209,7 +209,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void a_restored_replica_knows_who_waits_and_serves_alike() throws IOException {
+    void a_restored_replica_serves_the_same_blocked_clients() throws IOException {
         ask("a", "XGROUP", "CREATE", "s", "g", "$", "MKSTREAM");
         ask("b", "XREADGROUP", "GROUP", "g", "one", "BLOCK", "0", "STREAMS", "s", ">");
         ask("c", "BLPOP", "k", "l", "7");
@@ -237,7 +237,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void the_digest_reports_who_waits() {
+    void the_digest_includes_blocked_clients() {
         DataDigest before = digest(state);
         ask("waits", "BLPOP", "k", "0");
         commit();

@@ -42,7 +42,7 @@ record BackupCommands(NodeState node) {
         reply.entry("place", now.place());
         reply.entry("log-millis", now.logMillis());
         reply.entry("copying", now.copying() ? 1 : 0);
-        reply.entry("trouble", now.trouble());
+        reply.entry("trouble", now.error());
         reply.bulk("backups");
         List<Backup> newest =
                 now.backups().reversed().stream().limit(Math.max(0, count)).toList();

@@ -144,11 +144,11 @@ final class MigrationTasks {
         // No other group can be added before this one is bootstrapped.
         int id = metadata.readRetrying().groups().next() - 1;
         for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
-            ClusterMap.Group founded = cluster.leaders().map().group(id);
+            ClusterMap.Group added = cluster.leaders().map().group(id);
             ClusterSpec now = metadata.readRetrying().groups();
-            if (founded != null && now.isDone() && cluster.leaders().leader(id) != null) {
+            if (added != null && now.isDone() && cluster.leaders().leader(id) != null) {
                 apply(new Change.PreferLeader(List.of(id), node));
-                return founded;
+                return added;
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }

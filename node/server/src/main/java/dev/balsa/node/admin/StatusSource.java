@@ -30,7 +30,7 @@ record StatusSource(NodeState node, Settings settings) {
         int version = node.level().number();
         int desiredGroups = node.desiredGroups();
         String policy = node.policy().text();
-        String backupError = node.backups().trouble();
+        String backupError = node.backups().error();
         return new NodeStatus(
                 node.nodeId(),
                 map.name(node.nodeId()),

@@ -59,13 +59,13 @@ public final class InitialMap {
      * @throws ConfigFile.ConfigException if keys in {@code directory} would not be found with that map
      */
     public static InitialMap check(Path directory, ClusterMap desired, SlotsSeen seen) throws IOException {
-        InitialMap founded = new InitialMap(directory, desired, seen);
+        InitialMap initial = new InitialMap(directory, desired, seen);
         if (Files.exists(directory.resolve(MapFile.NAME))) {
-            founded.compare(MapFile.read(directory).groups());
+            initial.compare(MapFile.read(directory).groups());
         } else {
-            founded.derive();
+            initial.derive();
         }
-        return founded;
+        return initial;
     }
 
     /**
@@ -84,13 +84,13 @@ public final class InitialMap {
         }
     }
 
-    private void compare(List<ClusterMap.Group> founded) {
-        String before = slots(founded);
+    private void compare(List<ClusterMap.Group> initial) {
+        String before = slots(initial);
         String now = slots(desired.groups());
         if (!before.equals(now)) {
             throw differs(
-                    founded.size(),
-                    founded.size() == desired.groups().size()
+                    initial.size(),
+                    initial.size() == desired.groups().size()
                             ? "slots " + before + ", but this release assigns " + now
                             : null);
         }

@@ -39,8 +39,8 @@ public final class StartMap {
 
     /** Returns the node's own entry. Its configured ports and address may have changed since the map was saved. */
     private static ClusterMap.Node own(NodeConfig config, ClusterMap.Node kept) {
-        boolean founder = config.given().contains("cluster-node") || config.membersByName();
-        if (founder) {
+        boolean initialMember = config.given().contains("cluster-node") || config.membersByName();
+        if (initialMember) {
             return config.members().stream()
                     .filter(node -> node.id().equals(kept.id()))
                     .findFirst()

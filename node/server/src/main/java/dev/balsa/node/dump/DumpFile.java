@@ -122,7 +122,7 @@ public final class DumpFile {
 
     /** Returns a snapshot whose view is taken after this call. */
     private static CompletableFuture<Void> fresh(Replica group) {
-        boolean taken = group.saved().isUnderWay();
+        boolean taken = group.saved().isInProgress();
         // Composed, so that a failure to start also fails the future.
         CompletableFuture<Void> snapshot =
                 CompletableFuture.<Void>completedFuture(null).thenCompose(_ -> group.save());

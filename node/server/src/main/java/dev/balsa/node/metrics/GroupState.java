@@ -38,7 +38,7 @@ public record GroupState(
     }
 
     /** Returns whether the replica can append entries. */
-    boolean isWell() {
+    boolean isHealthy() {
         return raft.problem() == null;
     }
 

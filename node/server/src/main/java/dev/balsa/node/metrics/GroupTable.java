@@ -22,8 +22,8 @@ public final class GroupTable {
                     group -> group.leader() != null),
             gauge("balsa_group_is_leader", "1 if this node is the leader of the group.", GroupState::leads),
             gauge("balsa_group_leads", "Alias of balsa_group_is_leader.", GroupState::leads),
-            gauge("balsa_group_healthy", "1 if the local replica can append log entries.", GroupState::isWell),
-            gauge("balsa_group_well", "Alias of balsa_group_healthy.", GroupState::isWell),
+            gauge("balsa_group_healthy", "1 if the local replica can append log entries.", GroupState::isHealthy),
+            gauge("balsa_group_well", "Alias of balsa_group_healthy.", GroupState::isHealthy),
             info("slots").text(GroupState::slots),
             info("role").text(group -> group.raft().role()),
             info("term")

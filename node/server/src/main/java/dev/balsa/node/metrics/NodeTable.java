@@ -210,7 +210,7 @@ public final class NodeTable {
                     .word("ok", "err", now -> now.snapshots().allOk())
                     .gauge("redis_aof_last_bgrewrite_status", "1 if the last Raft snapshot of every group succeeded."),
             persistence("aof_last_write_status")
-                    .word("ok", "err", now -> now.groups().stream().allMatch(GroupState::isWell))
+                    .word("ok", "err", now -> now.groups().stream().allMatch(GroupState::isHealthy))
                     .gauge("redis_aof_last_write_status", "1 if the Raft logs of all local replicas are writable."),
             persistence("aof_current_size")
                     .number(now -> now.groups().stream()
@@ -391,7 +391,7 @@ public final class NodeTable {
             gauge(
                     "balsa_backup_failing",
                     "1 if the last attempt to write a backup, archive changes or delete old backups failed.",
-                    now -> now.node().backups().trouble().isEmpty() ? 0 : 1),
+                    now -> now.node().backups().error().isEmpty() ? 0 : 1),
             gauge(
                     "balsa_backup_configured",
                     "1 if backup-to is set on this node.",

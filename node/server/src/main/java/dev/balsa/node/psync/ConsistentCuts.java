@@ -151,19 +151,19 @@ public final class ConsistentCuts {
                     .join();
         }
         Map<Object, Long> last = new HashMap<>();
-        TreeMap<Integer, Long> told = new TreeMap<>();
+        TreeMap<Integer, Long> reported = new TreeMap<>();
         for (GroupEffects group : effects) {
             long index = before.getOrDefault(group.id(), 0L);
             last.put(group, index);
-            told.put(group.id(), index);
+            reported.put(group.id(), index);
         }
-        return hasAllGroups() ? stream.mark(last, what(millis, told)) : -1;
+        return hasAllGroups() ? stream.mark(last, what(millis, reported)) : -1;
     }
 
     private static boolean isTorn(List<WriteHold.Position> stands) {
-        Set<Long> lent =
+        Set<Long> prepared =
                 stands.stream().flatMap(stand -> stand.prepared().stream()).collect(Collectors.toSet());
-        return stands.stream().anyMatch(stand -> !Collections.disjoint(lent, stand.committed()));
+        return stands.stream().anyMatch(stand -> !Collections.disjoint(prepared, stand.committed()));
     }
 
     /** Queries the leaders for the position of each group. */

@@ -101,12 +101,12 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     }
 
     @Override
-    public void goOn(String id) {
+    public void resume(String id) {
         begun.complete(id);
     }
 
     @Override
-    public void putOff(String why) {
+    public void defer(String why) {
         begun.completeExceptionally(new IOException(why));
     }
 
@@ -114,7 +114,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     public void cut(String why) {
         end = why;
         // A reader that is cut while it waits is never served.
-        putOff(why);
+        defer(why);
     }
 
     @Override

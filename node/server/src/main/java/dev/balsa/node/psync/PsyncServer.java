@@ -190,7 +190,7 @@ public final class PsyncServer {
 
             @Override
             public Origin.@Nullable Changes after(Map<Integer, Long> last) throws IOException {
-                return goOn(last);
+                return resume(last);
             }
         };
     }
@@ -219,7 +219,7 @@ public final class PsyncServer {
     }
 
     /** Returns all changes after these log indexes, or null if some are no longer retained. */
-    private Origin.@Nullable Changes goOn(Map<Integer, Long> last) throws IOException {
+    private Origin.@Nullable Changes resume(Map<Integer, Long> last) throws IOException {
         synchronized (cuts) {
             Map<Object, Long> behind = new HashMap<>();
             for (GroupEffects group : effects) {
@@ -353,8 +353,8 @@ public final class PsyncServer {
     // -- readers --------------------------------------------------------------------------------------------------
 
     private synchronized void take(StreamReader follower, String id, long offset) {
-        if (writes && stream.goesOn(follower, id, offset - 1)) {
-            follower.goOn(id);
+        if (writes && stream.tryResume(follower, id, offset - 1)) {
+            follower.resume(id);
             return;
         }
         waiting.add(follower);
@@ -414,7 +414,7 @@ public final class PsyncServer {
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.warn("failed to write a full copy for PSYNC or a backup", e);
-                those.forEach(follower -> follower.putOff(String.valueOf(e.getMessage())));
+                those.forEach(follower -> follower.defer(String.valueOf(e.getMessage())));
             }
             attempts = 0;
             synchronized (this) {
@@ -432,7 +432,7 @@ public final class PsyncServer {
         String id = stream.id();
         List<StreamReader> copied = new ArrayList<>(those);
         copied.removeIf(StreamReader::takesChanges);
-        those.stream().filter(StreamReader::takesChanges).forEach(follower -> follower.goOn(id));
+        those.stream().filter(StreamReader::takesChanges).forEach(follower -> follower.resume(id));
         List<StreamReader> still =
                 copied.stream().filter(StreamReader::needsSnapshotOnly).toList();
         byte[] changes = {};
@@ -443,7 +443,7 @@ public final class PsyncServer {
             if (to >= 0 && id.equals(stream.id())) {
                 changes = stream.copy(from, to);
             } else {
-                still.forEach(reader -> reader.putOff("no consistent cut across groups: every group needs a leader,"
+                still.forEach(reader -> reader.defer("no consistent cut across groups: every group needs a leader,"
                         + " and every node must run this release"));
                 copied.removeAll(still);
             }

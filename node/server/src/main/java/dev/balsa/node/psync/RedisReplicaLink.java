@@ -212,7 +212,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     }
 
     @Override
-    public void goOn(String id) {
+    public void resume(String id) {
         String place = greeting.keeps ? " " + position : "";
         channel.eventLoop().execute(() -> begin("+CONTINUE " + id + place + "\r\n"));
     }
@@ -245,7 +245,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     }
 
     @Override
-    public void putOff(String why) {
+    public void defer(String why) {
         LOG.warn("cannot serve {} now, it must retry: {}", this, why);
         var _ = channel.writeAndFlush(line("-NOMASTERLINK " + why + "\r\n")).addListener(ChannelFutureListener.CLOSE);
     }

@@ -361,7 +361,7 @@ final class ReplicationBacklog {
     }
 
     /** Attempts a partial resynchronization. Returns false if the offset is not retained or the ID differs. */
-    synchronized boolean goesOn(StreamReader follower, String of, long place) {
+    synchronized boolean tryResume(StreamReader follower, String of, long place) {
         boolean here = of.equals(id)
                 && place >= (follower.takesChanges() ? first : Math.max(first, redisFrom))
                 && place <= end;

@@ -69,10 +69,10 @@ final class StandBy implements StreamReader {
     }
 
     @Override
-    public void goOn(String id) {}
+    public void resume(String id) {}
 
     @Override
-    public void putOff(String why) {
+    public void defer(String why) {
         open = false;
     }
 

@@ -26,10 +26,10 @@ interface StreamReader {
     void begin(FullCopy of, String id);
 
     /** Starts the stream at the reader's offset, without a copy. */
-    void goOn(String id);
+    void resume(String id);
 
     /** Rejects the reader because it cannot be served now. */
-    void putOff(String why);
+    void defer(String why);
 
     void cut(String why);
 

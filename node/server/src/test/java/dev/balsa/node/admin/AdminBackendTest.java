@@ -20,7 +20,7 @@ class AdminBackendTest {
             new AdminBackend(List.of(), new CommandStats(new SlowLog(() -> 0, id -> null), new LatencyEvents(() -> 0)));
 
     @Test
-    void what_has_a_body_but_no_key_is_help_and_is_answered() {
+    void a_command_with_a_body_but_no_key_is_help_and_is_answered() {
         List<String> containers = new ArrayList<>();
         for (Command command : Commands.TABLE.all()) {
             for (Command sub : command.subcommands()) {
@@ -43,7 +43,7 @@ class AdminBackendTest {
     }
 
     @Test
-    void a_subcommand_that_nobody_has_is_refused() {
+    void an_unknown_subcommand_is_refused() {
         CommandSpec spec = Commands.TABLE.all().getFirst().spec();
         assertThat(answer(spec, "object", "foo")).isEqualTo("-ERR unknown command 'object'");
     }

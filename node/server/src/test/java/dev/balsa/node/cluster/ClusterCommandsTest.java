@@ -106,7 +106,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void who_leads_anything_is_nobody_s_replica() {
+    void a_leader_of_any_group_is_not_listed_as_a_replica() {
         for (int group = 0; group < 3; group++) {
             leaders.onLeader(group, 3, "10.0.0." + (group + 1) + ":16379");
         }
@@ -180,7 +180,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void replicas_of_who_leads_nothing_are_an_error() {
+    void listing_the_replicas_of_a_follower_is_an_error() {
         leaders.onLeader(0, 3, "10.0.0.1:16379");
         assertThat(reply(2, out -> commands.replicas(out, B)).toString())
                 .contains("The specified node is not a master");

@@ -127,7 +127,7 @@ class TrackingDifferentialTest {
         for (int i = 0; i < 4; i++) {
             compare(i, List.of(List.of("HELLO", "3")));
         }
-        int told = 0;
+        int reported = 0;
         // Balsa forgets the keys that were read when no client is tracking, so one client tracks throughout.
         compare(0, one("CLIENT TRACKING ON"));
         for (int step = 0; step < STEPS; step++) {
@@ -135,10 +135,10 @@ class TrackingDifferentialTest {
             List<List<String>> requests = step(connection);
             boolean ends =
                     requests.getFirst().contains("OFF") || requests.getFirst().contains("RESET");
-            told += connection == 0 && ends ? 0 : compare(connection, requests);
+            reported += connection == 0 && ends ? 0 : compare(connection, requests);
         }
-        System.out.println(told + " invalidations in " + STEPS + " steps");
-        assertThat(told).isGreaterThan(STEPS / 60);
+        System.out.println(reported + " invalidations in " + STEPS + " steps");
+        assertThat(reported).isGreaterThan(STEPS / 60);
     }
 
     @Test
@@ -179,8 +179,8 @@ class TrackingDifferentialTest {
                 server.get(0).call("SET", key, "v", "PX", "" + millis);
                 read = beyondMessages(reader, List.of("GET", key));
             }
-            String told = invalidated(key);
-            assertThat(reader.receive().toString()).isEqualTo(told);
+            String reported = invalidated(key);
+            assertThat(reader.receive().toString()).isEqualTo(reported);
         }
     }
 
@@ -206,7 +206,7 @@ class TrackingDifferentialTest {
     }
 
     @Test
-    void who_sends_many_requests_at_once_learns_of_a_change_after_the_reply_that_it_makes_void() throws Exception {
+    void a_pipelining_client_gets_an_invalidation_after_the_reply_that_it_concerns() throws Exception {
         RespConnection reader = ours.get(1);
         reader.call("HELLO", "3");
         reader.call("CLIENT", "TRACKING", "ON");
@@ -232,7 +232,7 @@ class TrackingDifferentialTest {
     }
 
     @Test
-    void what_a_transaction_reads_behind_its_own_tracking_is_void_at_once() throws Exception {
+    void a_read_after_tracking_is_enabled_in_a_transaction_is_invalidated_at_once() throws Exception {
         RespConnection reader = ours.get(1);
         reader.call("HELLO", "3");
         for (String line : List.of("MULTI", "GET a", "CLIENT TRACKING ON", "GET b", "EXEC", "PING end")) {
@@ -336,7 +336,7 @@ class TrackingDifferentialTest {
             ours.get(connection).send(withIds(request, firstOfOurs));
             theirs.get(connection).send(withIds(request, firstOfTheirs));
         }
-        int told = 0;
+        int reported = 0;
         for (int i = 0; i < CONNECTIONS; i++) {
             // Start with the sender: after its reply, all invalidations have been sent.
             int at = (connection + i) % CONNECTIONS;
@@ -351,10 +351,10 @@ class TrackingDifferentialTest {
                     .as(() -> "connection " + at + " after\n"
                             + String.join("\n", history.subList(Math.max(0, history.size() - 60), history.size())))
                     .isEqualTo(expected);
-            told += (int)
+            reported += (int)
                     got.stream().filter(text -> text.contains("invalidate")).count();
         }
-        return told;
+        return reported;
     }
 
     /** @param own whether this client sent the requests; BCAST invalidations may then follow the next reply */

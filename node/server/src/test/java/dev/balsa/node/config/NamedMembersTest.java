@@ -81,7 +81,7 @@ final class NamedMembersTest {
     }
 
     @Test
-    void what_is_wrong_is_said_in_one_sentence_with_the_way_out() {
+    void an_error_is_one_sentence_with_its_remedy() {
         assertThatThrownBy(() -> load("--cluster-members", LINE, "--node-name", "db1"))
                 .hasMessageContaining("node-name is db1, which is not among the cluster-members balsa-0.balsa:6379, ")
                 .hasMessageContaining("set node-name to one of them");

@@ -42,7 +42,7 @@ class NodeConfigTest {
 
     /** For compatibility, an explicit non-loopback bind address turns protected mode off. */
     @Test
-    void a_bind_line_decides_who_may_connect_unless_protected_mode_is_said() {
+    void a_bind_line_decides_on_remote_clients_unless_protected_mode_is_set() {
         assertThat(of("bind 127.0.0.1 -::1").value("protected-mode")).isEqualTo("yes");
         assertThat(of("bind 10.0.0.1 127.0.0.1").value("protected-mode")).isEqualTo("no");
         assertThat(of("bind *").value("protected-mode")).isEqualTo("no");
@@ -90,7 +90,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void what_would_break_a_promise_is_refused_with_what_to_do() {
+    void a_setting_that_would_break_a_guarantee_is_refused_with_a_remedy() {
         assertThatThrownBy(() -> of("replicaof 10.0.0.1 6379")).hasMessageContaining("cluster-members");
         assertThatThrownBy(() -> of("cluster-enabled yes")).hasMessageContaining("cluster-members");
         assertThatThrownBy(() -> of("maxmemory-policy lru")).hasMessageContaining("allkeys-lru");
@@ -109,14 +109,14 @@ class NodeConfigTest {
     }
 
     @Test
-    void what_does_no_harm_is_accepted_with_a_warning() {
+    void harmless_directives_are_accepted_with_a_warning() {
         NodeConfig config = of("rdbchecksum yes\ntcp-backlog 511\nslave-priority 64\n");
         assertThat(config.warnings()).singleElement().asString().contains("rdbchecksum (", "slave-priority (");
         assertThat(config.value("replica-priority")).isEqualTo("64");
     }
 
     @Test
-    void all_that_is_wrong_is_said_at_once_and_what_a_later_line_takes_back_is_not() {
+    void all_errors_are_reported_together_except_those_of_overridden_lines() {
         assertThatThrownBy(() -> of("""
                 rename-command FLUSHALL ""
                 cluster-enabled yes

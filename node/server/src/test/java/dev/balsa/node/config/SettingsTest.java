@@ -21,7 +21,7 @@ class SettingsTest {
     private final Settings settings = NodeConfig.load(null, List.of()).settings();
 
     @Test
-    void several_are_set_together_and_received_by_those_who_act_on_them() {
+    void several_settings_change_together_and_reach_their_listeners() {
         List<String> heard = new ArrayList<>();
         settings.onChange("timeout", value -> {
             heard.add(value);
@@ -67,7 +67,7 @@ class SettingsTest {
     }
 
     @Test
-    void what_has_no_effect_is_taken_where_redis_takes_it() {
+    void directives_without_effect_are_accepted_where_redis_accepts_them() {
         assertThat(settings.set(List.of(new Change("rdbchecksum", "yes")))).isNull();
         assertThat(settings.set(List.of(new Change("hz", "20"), new Change("appendonly", "no"))))
                 .isNull();
@@ -78,7 +78,7 @@ class SettingsTest {
     }
 
     @Test
-    void what_is_shown_is_taken_back() {
+    void every_displayed_value_is_accepted_as_input() {
         settings.matching(List.of("*"))
                 .forEach((name, value) -> assertThat(settings.set(List.of(new Change(name, value))))
                         .as(name)
@@ -90,7 +90,7 @@ class SettingsTest {
     }
 
     @Test
-    void what_is_changed_wins_over_files_that_are_included(@TempDir Path directory) throws Exception {
+    void changed_settings_override_included_files(@TempDir Path directory) throws Exception {
         Path other = Files.writeString(directory.resolve("other.conf"), "timeout 6\n");
         byte[] text = ("# Gr\u00F6\u00DFe\ntimeout 5\ninclude " + other + "\n").getBytes(StandardCharsets.ISO_8859_1);
         Path file = Files.write(directory.resolve("node.conf"), text);

@@ -29,7 +29,7 @@ class HistoryTest {
     }
 
     @Test
-    void what_only_grows_becomes_a_rate_and_what_was_missed_stays_open() {
+    void counters_become_rates_and_missed_samples_stay_empty() {
         take(1_000, 50, 1);
         take(1_005, 150, 2);
         take(1_010, 40, 3);

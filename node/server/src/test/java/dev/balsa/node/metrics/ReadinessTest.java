@@ -87,7 +87,7 @@ class ReadinessTest {
     }
 
     @Test
-    void who_lacks_much_of_what_the_leader_has_is_not_ready() {
+    void a_node_far_behind_its_leader_is_not_ready() {
         leaders.onLeader(2, 1, "b..invalid:6");
         assertThat(unready((leader, _) -> committed(leader, APPLIED + 81_000)))
                 .isEqualTo("group 2 is 81,000 entries behind");
@@ -95,14 +95,14 @@ class ReadinessTest {
     }
 
     @Test
-    void a_leader_that_does_not_answer_serves_nobody_here() {
+    void an_unresponsive_leader_serves_no_request_here() {
         leaders.onLeader(2, 1, "b..invalid:6");
         assertThat(unready((_, _) -> CompletableFuture.failedFuture(new IOException("no"))))
                 .isEqualTo("group 2 is led by b..invalid:5, which is not responding");
     }
 
     @Test
-    void without_a_leader_members_are_named_that_nobody_finds() {
+    void unresolvable_members_are_named_while_there_is_no_leader() {
         assertThat(unready((leader, _) -> committed(leader, 0)))
                 .isEqualTo("group 2 has no leader: b..invalid does not resolve; see 'balsa status'");
         problem = "the disk is full";

@@ -43,7 +43,7 @@ class SlowRequestsTest {
     }
 
     @Test
-    void what_is_slow_from_arrival_to_reply_is_reported_with_its_steps() {
+    void a_slow_request_is_reported_with_its_steps() {
         slow.thresholdMillis(10);
         ran("quick", 1_000, 1_009);
         ran("slow", 1_000, 1_030);

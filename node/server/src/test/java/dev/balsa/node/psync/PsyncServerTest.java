@@ -111,7 +111,7 @@ class PsyncServerTest {
     }
 
     @Test
-    void who_may_not_read_everything_gets_nothing() throws Exception {
+    void a_user_without_full_read_access_gets_nothing() throws Exception {
         LocalNode node = LocalNode.start(directory);
         try (RespClient balsa = connect(node.port());
                 RespClient half = connect(node.port())) {

@@ -26,7 +26,7 @@ class ReplicationBacklogTest {
             channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.REDIS_8_8, stream::remove);
 
     @Test
-    void what_a_group_writes_behind_its_view_comes_behind_the_place_of_the_copy() {
+    void writes_after_a_groups_view_follow_the_offset_of_the_copy() {
         write("a", "before;");
         stream.hold("a");
         write("a", "a behind;");
@@ -88,31 +88,31 @@ class ReplicationBacklogTest {
 
         assertThat(stream.release(List.of(follower), stream.generation())).isNegative();
         assertThat(stream.followers()).isEmpty();
-        assertThat(stream.goesOn(follower, stream.id(), beforeMarker)).isFalse();
+        assertThat(stream.tryResume(follower, stream.id(), beforeMarker)).isFalse();
 
         stream.hold("a");
         assertThat(stream.release(List.of(follower), stream.generation())).isEqualTo(stream.end());
     }
 
     @Test
-    void who_was_away_goes_on_as_long_as_the_ring_has_what_he_missed() {
+    void a_returning_replica_resumes_while_the_backlog_covers_its_offset() {
         stream.keep(MIB);
         write("a", "x".repeat(MIB / 2));
         long place = stream.end();
         String id = stream.id();
         write("a", "y".repeat(MIB / 2));
         assertThat(stream.has(place)).isTrue();
-        assertThat(stream.goesOn(follower, id, place)).isTrue();
+        assertThat(stream.tryResume(follower, id, place)).isTrue();
         stream.remove(follower);
-        assertThat(stream.goesOn(follower, "another", place)).isFalse();
+        assertThat(stream.tryResume(follower, "another", place)).isFalse();
         write("a", "z".repeat(MIB));
         assertThat(stream.has(place)).isFalse();
-        assertThat(stream.goesOn(follower, id, place)).isFalse();
-        assertThat(stream.goesOn(follower, id, stream.end() + 1)).isFalse();
+        assertThat(stream.tryResume(follower, id, place)).isFalse();
+        assertThat(stream.tryResume(follower, id, stream.end() + 1)).isFalse();
     }
 
     @Test
-    void who_leaves_more_unread_than_he_may_is_cut_and_his_changes_are_forgotten() {
+    void a_client_over_its_output_limit_is_disconnected_and_its_changes_are_discarded() {
         stream.keep(1);
         follower.limit(new OutputLimit(MIB, 0, 0));
         stream.release(List.of(follower), stream.generation());

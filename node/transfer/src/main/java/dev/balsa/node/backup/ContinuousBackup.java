@@ -39,10 +39,10 @@ public final class ContinuousBackup {
     private volatile List<Backup> backups = List.of();
     private volatile Instant logged = Instant.EPOCH;
     /** Each activity clears only its own error. */
-    private volatile String logTrouble = "";
+    private volatile String logError = "";
 
-    private volatile String copyTrouble = "";
-    private volatile String pruneTrouble = "";
+    private volatile String copyError = "";
+    private volatile String pruneError = "";
     /** The users last written to the destination; null until they have been read. */
     private @Nullable List<String> users;
 
@@ -68,9 +68,9 @@ public final class ContinuousBackup {
      * @param backups the existing backups, oldest first
      * @param logMillis the last archived recovery point, in milliseconds since the epoch; 0 = none
      * @param copying whether a backup is in progress
-     * @param trouble the error of the last write attempt; empty if it succeeded
+     * @param error the error of the last write attempt; empty if it succeeded
      */
-    public record Stats(String place, List<Backup> backups, long logMillis, boolean copying, String trouble) {
+    public record Stats(String place, List<Backup> backups, long logMillis, boolean copying, String error) {
         public static final Stats NONE = new Stats("", List.of(), 0, false, "");
 
         /** Returns the recovery point of the newest backup in milliseconds since the epoch, or 0 if there is none. */
@@ -97,7 +97,7 @@ public final class ContinuousBackup {
         if (!backups.isEmpty()) {
             next = backups.getLast().recoveryPoint().plus(plan.every());
         }
-        String told = "";
+        String reported = "";
         while (!Thread.currentThread().isInterrupted()) {
             try {
                 if (plan.log()) {
@@ -105,14 +105,14 @@ public final class ContinuousBackup {
                 } else {
                     copyIfDue();
                 }
-                told = "";
+                reported = "";
             } catch (IOException | UserError e) {
                 String what = reason(e);
-                logTrouble = what;
-                if (!what.equals(told)) {
+                logError = what;
+                if (!what.equals(reported)) {
                     out.accept("broken     " + what + "; will retry");
                 }
-                told = what;
+                reported = what;
             }
             Thread.sleep(AGAIN_MILLIS);
         }
@@ -125,10 +125,10 @@ public final class ContinuousBackup {
     }
 
     public Stats stats() {
-        String trouble = Stream.of(copyTrouble, logTrouble, pruneTrouble)
+        String error = Stream.of(copyError, logError, pruneError)
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
-        return new Stats(archive.toString(), backups, logged.toEpochMilli(), copying.get(), trouble);
+        return new Stats(archive.toString(), backups, logged.toEpochMilli(), copying.get(), error);
     }
 
     /** Starts the next backup immediately. Returns false if one is in progress. */
@@ -148,7 +148,7 @@ public final class ContinuousBackup {
                 next = Instant.MIN;
                 joint = null;
             }
-            logTrouble = "";
+            logError = "";
             stream = changes.stream();
             place = changes.from();
             try (Spool spool = new Spool(plan.spool(), place)) {
@@ -240,7 +240,7 @@ public final class ContinuousBackup {
     }
 
     private void put(PieceWriter pieces) throws InterruptedException {
-        boolean told = false;
+        boolean reported = false;
         while (true) {
             try {
                 place = pieces.put(archive.store());
@@ -251,14 +251,14 @@ public final class ContinuousBackup {
                 }
                 putUsers(pieces.recoveryPoint());
                 logged = pieces.recoveryPoint();
-                logTrouble = "";
+                logError = "";
                 return;
             } catch (IOException | UserError e) {
-                if (!told) {
+                if (!reported) {
                     out.accept("waiting    " + archive + " is not accepting writes: " + reason(e));
                 }
-                told = true;
-                logTrouble = reason(e);
+                reported = true;
+                logError = reason(e);
                 Thread.sleep(AGAIN_MILLIS);
             }
         }
@@ -285,11 +285,11 @@ public final class ContinuousBackup {
         try {
             Backup backup = BackupRun.run(origin, archive, _ -> {});
             backups = Stream.concat(backups.stream(), Stream.of(backup)).toList();
-            copyTrouble = "";
+            copyError = "";
             out.accept("written    " + backup.id() + ", " + backup.bytes() + " bytes");
             prune();
         } catch (IOException | RuntimeException | Error e) {
-            copyTrouble = reason(e);
+            copyError = reason(e);
             // A quick failure, such as during a slot migration, is cheap and often transient, so it is retried sooner.
             long pause = Math.clamp(
                     2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN, AGAIN_SECONDS_MAX);
@@ -309,10 +309,10 @@ public final class ContinuousBackup {
                 backups = archive.backups();
                 out.accept("deleted    " + (gone == 1 ? "1 old backup" : gone + " old backups"));
             }
-            pruneTrouble = "";
+            pruneError = "";
         } catch (IOException | RuntimeException e) {
-            pruneTrouble = "old backups cannot be pruned: " + reason(e);
-            out.accept("failed     " + pruneTrouble);
+            pruneError = "old backups cannot be pruned: " + reason(e);
+            out.accept("failed     " + pruneError);
         }
     }
 }

@@ -60,13 +60,13 @@ public final class Restoration {
             @Nullable EntryTimes times,
             List<String> problems) {}
 
-    public static Result fetch(Archive archive, RestoreTarget wish, Path directory) throws IOException {
+    public static Result fetch(Archive archive, RestoreTarget target, Path directory) throws IOException {
         Restoration restoration = new Restoration(archive, directory);
-        if (!wish.id().isEmpty()) {
-            Backup backup = archive.backup(wish.id());
+        if (!target.id().isEmpty()) {
+            Backup backup = archive.backup(target.id());
             return restoration.at(backup, backup.recoveryPoint(), List.of());
         }
-        return wish.before().isEmpty() ? restoration.until(wish.until()) : restoration.before(wish);
+        return target.before().isEmpty() ? restoration.until(target.until()) : restoration.before(target);
     }
 
     private Result until(Instant until) throws IOException {
@@ -101,17 +101,17 @@ public final class Restoration {
         return result;
     }
 
-    private Result before(RestoreTarget wish) throws IOException {
+    private Result before(RestoreTarget target) throws IOException {
         for (Backup base : catalog.backups().reversed()) {
-            Result found = base.recoveryPoint().isBefore(wish.until())
-                    ? cut(base, catalog.log().after(base), wish.until(), wish.before())
+            Result found = base.recoveryPoint().isBefore(target.until())
+                    ? cut(base, catalog.log().after(base), target.until(), target.before())
                     : null;
             if (found != null) {
                 return found;
             }
         }
-        throw new UserError(
-                "there is no '" + wish.before() + "' in the log in " + archive + ": search it with 'balsa backup log'");
+        throw new UserError("there is no '" + target.before() + "' in the log in " + archive
+                + ": search it with 'balsa backup log'");
     }
 
     /** Fetches a backup and its log up to the target. Returns null if the log does not contain the target. */

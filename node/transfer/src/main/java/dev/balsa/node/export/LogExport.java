@@ -328,8 +328,8 @@ public final class LogExport {
 
         @Override
         public void ask(RunningScript script, long call, Args asked, RespWriter reply) {
-            byte[] told = loggedReply(script, call);
-            reply.raw(told, 0, told.length);
+            byte[] reported = loggedReply(script, call);
+            reply.raw(reported, 0, reported.length);
         }
 
         @Override
@@ -338,10 +338,10 @@ public final class LogExport {
         }
 
         private byte[] loggedReply(RunningScript script, long call) {
-            byte[] told = verdicts.answer(script.id(), call);
+            byte[] reported = verdicts.answer(script.id(), call);
             // The log ends before the answer, so the rest of the script cannot be replayed.
-            ScriptVerdicts.endUnless(told != null);
-            return Objects.requireNonNull(told);
+            ScriptVerdicts.endUnless(reported != null);
+            return Objects.requireNonNull(reported);
         }
     }
 

@@ -52,8 +52,8 @@ public final class DumpNote {
 
     /** An older release wrote no note, and imported a dump that predates the creation of group 0. */
     private static boolean isOlderThanData(Path file) throws IOException {
-        Path founded = file.resolveSibling("g0").resolve("identity");
-        return Files.exists(founded) && changed(file).compareTo(changed(founded)) <= 0;
+        Path identity = file.resolveSibling("g0").resolve("identity");
+        return Files.exists(identity) && changed(file).compareTo(changed(identity)) <= 0;
     }
 
     /** Returns the inode change time, because a copy can preserve the modification time. */

@@ -100,7 +100,7 @@ final class Changes implements AutoCloseable {
             // The definitions of search indexes are copied at the cutover.
             case String name when name.startsWith("FT.") -> spread.add(offset, database);
             default -> {
-                Args command = OldForms.normalize(word, args, () -> spool.cameMillis(offset));
+                Args command = OldForms.normalize(word, args, () -> spool.arrivalMillis(offset));
                 if (master.isAlone()) {
                     spread.add(offset, database, command);
                 } else {

@@ -28,7 +28,7 @@ final class CopyLoad implements AutoCloseable {
     private static final Pattern SEARCH_DATA =
             Pattern.compile(".*auxiliary data of module (ft_index0|scdtype00|GearsType|Vk-Search).*");
 
-    private static final int TOLD_KEYS = 1 << 18;
+    private static final int REPORT_KEYS = 1 << 18;
 
     private final Path file;
     private final Consumer<String> out;
@@ -104,7 +104,7 @@ final class CopyLoad implements AutoCloseable {
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
-                if (++keys % TOLD_KEYS == 0) {
+                if (++keys % REPORT_KEYS == 0) {
                     out.accept("copy       " + progress.of(keys, all, "keys"));
                 }
             });

@@ -62,7 +62,7 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
                 requirePrimary(sides.getLast());
             }
             if (sides.stream().anyMatch(side -> side.name().isEmpty())) {
-                goOn(sides);
+                resume(sides);
             } else {
                 run(sides);
             }
@@ -99,7 +99,7 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
     }
 
     /** Completes an interrupted cutover. Some groups already accept writes, and the others have all data. */
-    private void goOn(List<Side> sides) throws IOException {
+    private void resume(List<Side> sides) throws IOException {
         if (!target.isFollowing()
                 || !sides.stream().allMatch(side -> side.fence().equals(NEVER))) {
             throw new UserError(target + " has no migration in progress: start one with 'balsa migrate'");

@@ -131,15 +131,15 @@ public record LiveComparison(
         List<MigrationTarget.Group> groups = target.groups();
         Differences differences = new Differences();
         long[][] counts = new long[2][KeyDigest.LIBRARY + 1];
-        PositionListener heard = new PositionListener(out);
-        visit(sides, targets, heard, now, (key, ofSource) -> {
+        PositionListener listener = new PositionListener(out);
+        visit(sides, targets, listener, now, (key, ofSource) -> {
             differences.sum(key, ofSource);
             counts[ofSource ? 0 : 1][key.slot()]++;
         });
         BitSet differing = differences.slots();
         for (MigrationTarget.Group group : groups) {
             String places = sides.stream()
-                    .map(side -> "" + heard.offset(group.id(), side.name()))
+                    .map(side -> "" + listener.offset(group.id(), side.name()))
                     .collect(Collectors.joining(" "));
             boolean same = !differing.intersects(group.slots()) && !differing.get(KeyDigest.LIBRARY);
             out.accept(group.slots().stream().mapToLong(slot -> counts[0][slot]).sum() + " keys at " + source + ", "
@@ -156,22 +156,22 @@ public record LiveComparison(
 
     /** Visits the keys of the target's copy, and then those of the source, which have the flag set. */
     private void visit(
-            List<Side> sides, Path targets, PositionListener heard, long now, BiConsumer<KeyDigest, Boolean> visitor)
+            List<Side> sides, Path targets, PositionListener listener, long now, BiConsumer<KeyDigest, Boolean> visitor)
             throws IOException, InterruptedException {
-        try (Staging staging = Staging.at(RedisData.at(targets), heard, now)) {
+        try (Staging staging = Staging.at(RedisData.at(targets), listener, now)) {
             staging.forEachDigest(now != ROUGH, key -> visitor.accept(key, false));
         }
         for (Side side : sides) {
-            visit(side, heard, now, key -> visitor.accept(key, true));
+            visit(side, listener, now, key -> visitor.accept(key, true));
         }
     }
 
     /** Visits what a master had in the slots of each group, at the offset where the group was. */
-    private void visit(Side side, PositionListener heard, long now, Consumer<KeyDigest> visitor)
+    private void visit(Side side, PositionListener listener, long now, Consumer<KeyDigest> visitor)
             throws IOException, InterruptedException {
         Map<Long, BitSet> slotsByOffset = new TreeMap<>(Comparator.reverseOrder());
         for (MigrationTarget.Group group : target.groups()) {
-            long offset = heard.offset(group.id(), side.name());
+            long offset = listener.offset(group.id(), side.name());
             if (offset < 0) {
                 throw new UserError(
                         target + " no longer follows " + side.master().address());

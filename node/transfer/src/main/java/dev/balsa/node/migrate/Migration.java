@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Replicates a running Redis, with one or more masters, into a Balsa cluster. Used by one thread. */
 public final class Migration {
     private static final int AGAIN_MILLIS = 1_000;
-    private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long BACKOFF_MAX_MILLIS = 60_000;
 
     /** Each copy makes the source fork, so a persistent failure must not be retried forever. */
@@ -40,7 +40,7 @@ public final class Migration {
     /** The appliers, keyed by the slots of their masters. */
     private final Map<String, StreamApplier> takers = new LinkedHashMap<>();
 
-    private long toldNanos;
+    private long reportedNanos;
     private boolean reached;
     private boolean follows;
     private int failedCopies;
@@ -269,8 +269,8 @@ public final class Migration {
     }
 
     private void report(String line) {
-        if (System.nanoTime() - toldNanos > TOLD_NANOS) {
-            toldNanos = System.nanoTime();
+        if (System.nanoTime() - reportedNanos > REPORT_NANOS) {
+            reportedNanos = System.nanoTime();
             out.accept(line);
         }
     }

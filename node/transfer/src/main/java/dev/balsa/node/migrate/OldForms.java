@@ -19,14 +19,14 @@ final class OldForms {
      * Returns the command in a form that Balsa accepts, with absolute times in place of relative ones.
      *
      * @param name the command name, in upper case
-     * @param came the time at which it arrived from the source, in milliseconds since the epoch
+     * @param arrivalMillis the time at which it arrived from the source, in milliseconds since the epoch
      */
-    static Args normalize(String name, Args command, LongSupplier came) {
+    static Args normalize(String name, Args command, LongSupplier arrivalMillis) {
         return switch (name) {
             case "EXPIRE", "PEXPIRE" -> {
                 List<byte[]> words = RequestBytes.words(command);
                 words.set(0, MigrationTarget.word("PEXPIREAT"));
-                words.set(2, absoluteTime(command, 2, name.equals("EXPIRE") ? SECOND : 1, came));
+                words.set(2, absoluteTime(command, 2, name.equals("EXPIRE") ? SECOND : 1, arrivalMillis));
                 yield args(words);
             }
             case "SETEX", "PSETEX" ->
@@ -35,10 +35,10 @@ final class OldForms {
                         command.copy(1),
                         command.copy(3),
                         MigrationTarget.word("PXAT"),
-                        absoluteTime(command, 2, name.equals("SETEX") ? SECOND : 1, came));
-            case "SET" -> option(command, 3, came);
-            case "GETEX" -> option(command, 2, came);
-            case "RESTORE" -> restore(command, came);
+                        absoluteTime(command, 2, name.equals("SETEX") ? SECOND : 1, arrivalMillis));
+            case "SET" -> option(command, 3, arrivalMillis);
+            case "GETEX" -> option(command, 2, arrivalMillis);
+            case "RESTORE" -> restore(command, arrivalMillis);
             case "HGETDEL", "HPERSIST" -> command.is(2, "FIELDS") ? command : withFieldsKeyword(command);
             default -> command;
         };
@@ -51,8 +51,9 @@ final class OldForms {
         return args(words);
     }
 
-    private static byte[] absoluteTime(Args command, int word, long unit, LongSupplier came) {
-        return MigrationTarget.word(Long.toString(came.getAsLong() + Long.parseLong(command.text(word)) * unit));
+    private static byte[] absoluteTime(Args command, int word, long unit, LongSupplier arrivalMillis) {
+        return MigrationTarget.word(
+                Long.toString(arrivalMillis.getAsLong() + Long.parseLong(command.text(word)) * unit));
     }
 
     private static Args args(List<byte[]> words) {
@@ -60,12 +61,12 @@ final class OldForms {
     }
 
     /** Converts an EX or PX option, which follows the key and the value. */
-    private static Args option(Args command, int from, LongSupplier came) {
+    private static Args option(Args command, int from, LongSupplier arrivalMillis) {
         for (int i = from; i + 1 < command.count(); i++) {
             if (command.is(i, "EX") || command.is(i, "PX")) {
                 List<byte[]> words = RequestBytes.words(command);
                 words.set(i, MigrationTarget.word("PXAT"));
-                words.set(i + 1, absoluteTime(command, i + 1, command.is(i, "EX") ? SECOND : 1, came));
+                words.set(i + 1, absoluteTime(command, i + 1, command.is(i, "EX") ? SECOND : 1, arrivalMillis));
                 return args(words);
             }
         }
@@ -73,7 +74,7 @@ final class OldForms {
     }
 
     // RESTORE key ttl payload [REPLACE] [ABSTTL] ...
-    private static Args restore(Args command, LongSupplier came) {
+    private static Args restore(Args command, LongSupplier arrivalMillis) {
         for (int i = 4; i < command.count(); i++) {
             if (command.text(i).toUpperCase(Locale.ROOT).equals("ABSTTL")) {
                 return command;
@@ -81,7 +82,7 @@ final class OldForms {
         }
         List<byte[]> words = RequestBytes.words(command);
         if (!command.text(2).equals("0")) {
-            words.set(2, absoluteTime(command, 2, 1, came));
+            words.set(2, absoluteTime(command, 2, 1, arrivalMillis));
             words.add(MigrationTarget.word("ABSTTL"));
         }
         return args(words);

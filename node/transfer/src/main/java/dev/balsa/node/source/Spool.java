@@ -30,7 +30,7 @@ public final class Spool implements AutoCloseable {
     private long end;
     private @Nullable IOException broken;
     /** Arrival times, as pairs of end offset and milliseconds. The resolution gets coarser as the list grows. */
-    private final ArrayDeque<long[]> came = new ArrayDeque<>();
+    private final ArrayDeque<long[]> arrivals = new ArrayDeque<>();
 
     /** @param offset the stream offset of the first byte */
     public Spool(Path directory, long offset) throws IOException {
@@ -46,8 +46,8 @@ public final class Spool implements AutoCloseable {
      * Returns the arrival time of the data that ends at an offset, in milliseconds since the epoch. Must be called
      * before the next {@link #read}.
      */
-    public synchronized long cameMillis(long offset) {
-        for (long[] mark : came) {
+    public synchronized long arrivalMillis(long offset) {
+        for (long[] mark : arrivals) {
             if (mark[0] >= offset) {
                 return mark[1];
             }
@@ -57,11 +57,11 @@ public final class Spool implements AutoCloseable {
 
     private void mark(long to) {
         long now = System.currentTimeMillis();
-        long[] last = came.peekLast();
-        if (last != null && now - last[1] < came.size()) {
+        long[] last = arrivals.peekLast();
+        if (last != null && now - last[1] < arrivals.size()) {
             last[0] = to;
         } else {
-            came.add(new long[] {to, now});
+            arrivals.add(new long[] {to, now});
         }
     }
 
@@ -101,8 +101,8 @@ public final class Spool implements AutoCloseable {
     @SuppressWarnings("WaitNotInLoop") // The caller retries after an empty read.
     public synchronized int read(long offset, byte[] into, int at, long millis)
             throws IOException, InterruptedException {
-        while (!came.isEmpty() && came.getFirst()[0] <= offset) {
-            came.removeFirst();
+        while (!arrivals.isEmpty() && arrivals.getFirst()[0] <= offset) {
+            arrivals.removeFirst();
         }
         if (offset == end) {
             if (broken != null) {

@@ -93,7 +93,7 @@ class ContinuousBackupTest {
                     s3.store(1 << 20, S3Clients.IDLE_TIMEOUT),
                     () -> s3.faults.addAll(List.of("", "", "", "", "403 AccessDenied")));
             assertThat(figures.backups()).hasSize(1);
-            assertThat(figures.trouble()).startsWith("old backups cannot be pruned");
+            assertThat(figures.error()).startsWith("old backups cannot be pruned");
             assertThat(lines).noneMatch(line -> line.contains("will retry in"));
         }
     }
@@ -104,6 +104,6 @@ class ContinuousBackupTest {
             throw new NoClassDefFoundError("java/net/http/HttpClient");
         });
         assertThat(figures.backups()).isEmpty();
-        assertThat(figures.trouble()).contains("NoClassDefFoundError");
+        assertThat(figures.error()).contains("NoClassDefFoundError");
     }
 }

@@ -20,7 +20,7 @@ class EncryptedStoreTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 65_536, 200_000})
-    void what_was_encrypted_is_opened_by_the_same_key_alone(int length) throws IOException {
+    void encrypted_data_opens_only_with_the_same_key(int length) throws IOException {
         byte[] content = new byte[length];
         Arrays.fill(content, (byte) 'x');
         store("a").put("file", into -> into.write(content));

@@ -138,7 +138,7 @@ class S3StoreTest {
     }
 
     @Test
-    void what_does_not_pass_is_one_sentence() {
+    void a_permanent_failure_is_one_sentence() {
         s3.faults.addAll(List.of("404 NoSuchBucket", "403 SignatureDoesNotMatch", "301 PermanentRedirect"));
         assertThatThrownBy(() -> store.list(""))
                 .isInstanceOf(UserError.class)

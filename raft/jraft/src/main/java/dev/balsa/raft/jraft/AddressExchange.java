@@ -40,7 +40,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     private final Supplier<RpcPort> port;
     private final Executor workers;
     private final AddressBook book;
-    private final Consumer<List<String>> heard;
+    private final Consumer<List<String>> listener;
     private final long since = System.currentTimeMillis();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean asking = new AtomicBoolean();
@@ -50,14 +50,14 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     private volatile String self = "";
     private volatile String id = "";
 
-    /** @param heard called after each exchange, with the names of the members whose address has changed */
-    AddressExchange(Supplier<RpcPort> port, Executor workers, AddressBook book, Consumer<List<String>> heard) {
+    /** @param listener called after each exchange, with the names of the members whose address has changed */
+    AddressExchange(Supplier<RpcPort> port, Executor workers, AddressBook book, Consumer<List<String>> listener) {
         // On the transport's control lane, which may block.
         super(null, ChangePeersResponse.getDefaultInstance());
         this.port = port;
         this.workers = workers;
         this.book = book;
-        this.heard = heard;
+        this.listener = listener;
     }
 
     /**
@@ -112,7 +112,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
 
     private void publish(List<String> news) {
         news.forEach(name -> LOG.info("raft: member {} moved to address {}", name, book.addressOf(name)));
-        heard.accept(news);
+        listener.accept(news);
     }
 
     @Override

@@ -36,8 +36,8 @@ final class DiskSpaceMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
     private static final int CHECK_TICKS = 2;
-    private static final int TELL_TICKS = 10;
-    private static final int TELL_MILLIS_MAX = 300;
+    private static final int REPORT_TICKS = 10;
+    private static final int REPORT_MILLIS_MAX = 300;
     /** Tolerates three lost messages. */
     private static final int FORGET_TICKS = 40;
 
@@ -49,13 +49,13 @@ final class DiskSpaceMonitor {
     /** The other members with a full disk, and the tick of their last report. */
     private final Map<String, Long> others = new ConcurrentHashMap<>();
 
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final AtomicBoolean reporting = new AtomicBoolean();
     private volatile @Nullable String full;
     private volatile @Nullable String majorityFull;
     private volatile long now;
     private @Nullable FileStore store;
-    private boolean toldFull;
-    private long tellTicks;
+    private boolean reportedFull;
+    private long reportTicks;
     private long transferTicks;
 
     /** The means by which a leader with a full disk steps down. */
@@ -108,8 +108,8 @@ final class DiskSpaceMonitor {
         others.values().removeIf(heardTicks -> ticks - heardTicks > FORGET_TICKS);
         boolean leads = group.leadership().isLeader();
         majorityFull = leads && !others.isEmpty() ? missingMajority() : null;
-        if (full != null ? ticks >= tellTicks : toldFull) {
-            tellTicks = ticks + TELL_TICKS;
+        if (full != null ? ticks >= reportTicks : reportedFull) {
+            reportTicks = ticks + REPORT_TICKS;
             publish();
         }
         if (full != null && leads && majorityFull == null && ticks >= transferTicks) {
@@ -132,7 +132,7 @@ final class DiskSpaceMonitor {
                 full = "disk full: " + (free >> 20) + " MiB free in " + config.directory() + ", " + (min >> 20)
                         + " MiB needed";
                 LOG.error("group {} refuses writes: {}", config.group(), full);
-                tellTicks = now;
+                reportTicks = now;
                 // Leave time for the other members' reports to arrive.
                 transferTicks = now + 2 * CHECK_TICKS;
             } else if (free >= min + min / 4 && full != null) {
@@ -159,11 +159,11 @@ final class DiskSpaceMonitor {
     }
 
     private void publish() {
-        if (!telling.compareAndSet(false, true)) {
+        if (!reporting.compareAndSet(false, true)) {
             return;
         }
         boolean isFull = full != null;
-        toldFull = isFull;
+        reportedFull = isFull;
         List<String> members = group.members();
         List<String> to = new ArrayList<>(members.isEmpty() ? config.initialPeers() : members);
         to.remove(config.self());
@@ -171,7 +171,7 @@ final class DiskSpaceMonitor {
             try {
                 to.forEach(peer -> publish(peer, isFull));
             } finally {
-                telling.set(false);
+                reporting.set(false);
             }
         });
     }
@@ -184,7 +184,7 @@ final class DiskSpaceMonitor {
                 .setPeerId(isFull ? "" : HAS_ROOM)
                 .build();
         try {
-            host.port().ask(Endpoints.parse(peer), message, TELL_MILLIS_MAX);
+            host.port().ask(Endpoints.parse(peer), message, REPORT_MILLIS_MAX);
         } catch (RemotingException e) {
             LOG.debug("group {}: cannot send the disk status to {}: {}", config.group(), peer, e.getMessage());
         } catch (InterruptedException e) {

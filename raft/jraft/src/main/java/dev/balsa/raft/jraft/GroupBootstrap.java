@@ -32,11 +32,12 @@ import org.slf4j.LoggerFactory;
 final class GroupBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(GroupBootstrap.class);
     private static final int ASK_MILLIS_MAX = 500;
-    private static final int TELL_ROUNDS = 30;
+    private static final int REPORT_ROUNDS = 30;
     /** The suffix on the id of a replica that was admitted but has no contact with a leader. */
     static final String OUTSIDE = "/outside";
 
     /** A peer's response to a new replica. */
+    // The names are sent to other members, also of older releases.
     enum Verdict {
         /** The responder is also new. */
         NEW,
@@ -56,7 +57,7 @@ final class GroupBootstrap {
     /** The address of the leader that a peer has named, if it is not a configured peer. */
     private @Nullable String otherLeader;
 
-    private boolean told;
+    private boolean reported;
     private int incomplete;
     private volatile @Nullable String disagreement;
 
@@ -116,7 +117,7 @@ final class GroupBootstrap {
             LOG.error(differs);
         }
         disagreement = differs;
-        if (differs == null && ids.size() < config.initialPeers().size() && ++incomplete % TELL_ROUNDS == 0) {
+        if (differs == null && ids.size() < config.initialPeers().size() && ++incomplete % REPORT_ROUNDS == 0) {
             LOG.warn(
                     "group {}: bootstrap is waiting for all of {}, only {} have responded",
                     config.group(),
@@ -177,8 +178,8 @@ final class GroupBootstrap {
     }
 
     private void logOnce(String peer) {
-        if (!told) {
-            told = true;
+        if (!reported) {
+            reported = true;
             LOG.warn(
                     "group {} already exists, and {} knows a different replica at this address: the data in {} is"
                             + " lost. Waiting for the leader to remove this replica and add it again",
@@ -222,9 +223,9 @@ final class GroupBootstrap {
 
     private static Map<String, String> initialMembers(GetPeersResponse answer) {
         var initialMembers = new TreeMap<String, String>();
-        for (String founder : answer.getLearnersList()) {
-            int slash = founder.indexOf('/');
-            initialMembers.put(founder.substring(0, slash), founder.substring(slash + 1));
+        for (String initialMember : answer.getLearnersList()) {
+            int slash = initialMember.indexOf('/');
+            initialMembers.put(initialMember.substring(0, slash), initialMember.substring(slash + 1));
         }
         return initialMembers;
     }
@@ -245,7 +246,9 @@ final class GroupBootstrap {
             answer.addPeers(Verdict.NEW.name()).addAllLearners(configured);
         } else if (identity.isInitialMember(address, id)) {
             answer.addPeers(Verdict.FOUNDER.name());
-            identity.initialMembers().forEach((founder, founderId) -> answer.addLearners(founder + "/" + founderId));
+            identity.initialMembers()
+                    .forEach((initialMember, initialMemberId) ->
+                            answer.addLearners(initialMember + "/" + initialMemberId));
         } else {
             answer.addPeers((identity.initialMembers().isEmpty() ? Verdict.UNKNOWN : Verdict.STRANGER).name());
             if (leader != null) {

@@ -350,7 +350,7 @@ final class JRaftGroup
     @Override
     public void leads(long term) {
         replica.leads();
-        believe(new Leadership(term, names.self(), true), config.self());
+        setLeadership(new Leadership(term, names.self(), true), config.self());
         alone = isAlone(configuration());
         onVotersKnown(term);
         membership.leaderIs(config.self());
@@ -381,7 +381,7 @@ final class JRaftGroup
     @Override
     public String follows(String leader, long term) {
         String address = names.addressOf(leader);
-        believe(new Leadership(term, address, false), leader);
+        setLeadership(new Leadership(term, address, false), leader);
         localReads.leases().follows(leader, term);
         membership.leaderIs(leader);
         return address;
@@ -406,11 +406,11 @@ final class JRaftGroup
 
     @Override
     public void onLeaderLost(long term) {
-        believe(new Leadership(term, null, false), "");
+        setLeadership(new Leadership(term, null, false), "");
         localReads.leases().follows(null, term);
     }
 
-    private synchronized void believe(Leadership now, String name) {
+    private synchronized void setLeadership(Leadership now, String name) {
         leadership = now;
         leaderName = name;
     }

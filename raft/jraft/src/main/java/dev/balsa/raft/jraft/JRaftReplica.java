@@ -66,7 +66,7 @@ final class JRaftReplica {
     private volatile @Nullable AbandonedTransfers abandoned;
     private volatile @Nullable Storages storages;
     private volatile @Nullable ReplicaIdentity identity;
-    private volatile @Nullable GroupBootstrap founding;
+    private volatile @Nullable GroupBootstrap bootstrapping;
     private volatile @Nullable Node brokenNode;
     private volatile boolean opening;
     private volatile boolean forced;
@@ -117,7 +117,7 @@ final class JRaftReplica {
     /** The bootstrap conflict or snapshot transfer that keeps the replica from serving; null if there is none. */
     @Nullable
     String obstacle() {
-        GroupBootstrap asking = founding;
+        GroupBootstrap asking = bootstrapping;
         GroupStatus.Download download = download();
         return asking != null ? asking.disagreement() : download == null ? null : download.describe();
     }
@@ -171,7 +171,7 @@ final class JRaftReplica {
                             config.self(),
                             config.initialPeers());
                 }
-                founding = new GroupBootstrap(host.port(), host.book(), config, known);
+                bootstrapping = new GroupBootstrap(host.port(), host.book(), config, known);
             }
         } catch (IOException e) {
             releaseThreads();
@@ -187,7 +187,7 @@ final class JRaftReplica {
         VoteStorage.create(Storages.votesDirectory(config));
         member.write(config.directory());
         identity = member;
-        founding = null;
+        bootstrapping = null;
         open(member);
     }
 
@@ -290,9 +290,9 @@ final class JRaftReplica {
 
     /** See {@link NodeRings#stuck}. */
     @Nullable
-    String stuck(int looksMax) {
+    String stuck(int checksMax) {
         NodeRings open = rings;
-        return open == null || node == null ? null : open.stuck(looksMax);
+        return open == null || node == null ? null : open.stuck(checksMax);
     }
 
     private String reason(Storages files, @Nullable Throwable thrown) {
@@ -379,13 +379,13 @@ final class JRaftReplica {
             ledTicks = now;
             outsideRequests.set(0);
         }
-        boolean idle = founding == null && brokenNode == null && !isOutside();
+        boolean idle = bootstrapping == null && brokenNode == null && !isOutside();
         if (idle || ticks < nextTicks || !busy.compareAndSet(false, true)) {
             return;
         }
         host.workers().execute(() -> {
             try {
-                if (founding != null) {
+                if (bootstrapping != null) {
                     bootstrap();
                 } else if (brokenNode != null) {
                     reopen();
@@ -399,7 +399,7 @@ final class JRaftReplica {
     }
 
     private void bootstrap() {
-        GroupBootstrap asking = host.mayBootstrap().getAsBoolean() ? founding : null;
+        GroupBootstrap asking = host.mayBootstrap().getAsBoolean() ? bootstrapping : null;
         Map<String, String> initialMembers = asking == null ? null : asking.round();
         if (asking != null && initialMembers == null && asking.isAlmostDone()) {
             initialMembers = asking.round();
@@ -508,7 +508,7 @@ final class JRaftReplica {
         Node open;
         synchronized (this) {
             closed = true;
-            founding = null;
+            bootstrapping = null;
             open = node == null && storages != null ? brokenNode : node;
             node = null;
             brokenNode = null;

@@ -136,9 +136,9 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
             out.writeUTF(self);
             out.writeBoolean(member);
             out.writeInt(initialMembers.size());
-            for (var founder : new TreeMap<>(initialMembers).entrySet()) {
-                out.writeUTF(founder.getKey());
-                out.writeUTF(founder.getValue());
+            for (var initialMember : new TreeMap<>(initialMembers).entrySet()) {
+                out.writeUTF(initialMember.getKey());
+                out.writeUTF(initialMember.getValue());
             }
         }
         SafeFile.write(directory.resolve(FILE_NAME), MAGIC, bytes.toByteArray());

@@ -51,7 +51,7 @@ final class DesiredMembersTest {
     }
 
     @Test
-    void nobody_leaves_whom_the_others_need() throws Exception {
+    void a_member_that_the_quorum_needs_is_not_removed() throws Exception {
         try (var cluster = TestCluster.calm(root, "needed", 3)) {
             cluster.write(1);
             Member leader = cluster.leader();
@@ -99,7 +99,7 @@ final class DesiredMembersTest {
     }
 
     @Test
-    void whoever_is_not_desired_stays_out_although_it_is_configured() throws Exception {
+    void an_undesired_member_stays_out_although_it_is_configured() throws Exception {
         try (var cluster = TestCluster.calm(root, "out", 3)) {
             cluster.write(1);
             Member gone = cluster.follower();

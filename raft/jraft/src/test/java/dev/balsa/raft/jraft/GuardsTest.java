@@ -170,7 +170,7 @@ final class GuardsTest {
     }
 
     @Test
-    void what_is_answered_is_read_after_every_change_of_the_leader() throws Exception {
+    void acknowledged_writes_are_readable_after_every_leader_change() throws Exception {
         try (var cluster = TestCluster.started(root, "linear", 3)) {
             for (long value = 1; value <= 12; value++) {
                 Member leader = cluster.leader();

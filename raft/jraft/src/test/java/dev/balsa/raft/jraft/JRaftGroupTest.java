@@ -88,7 +88,7 @@ final class JRaftGroupTest {
     }
 
     @Test
-    void a_leader_learns_which_entries_all_members_read_and_who_does_not_answer() throws Exception {
+    void a_leader_learns_the_common_entry_format_and_which_members_are_silent() throws Exception {
         try (var cluster = TestCluster.calm(root, "formats", 3)) {
             Member leader = cluster.leader();
             // A slow member counts as unresponsive, so retry.

@@ -141,7 +141,7 @@ final class MovedMembersTest {
     }
 
     @Test
-    void members_with_different_lists_found_nothing_and_say_what_differs() throws Exception {
+    void members_with_different_lists_do_not_bootstrap_and_report_the_difference() throws Exception {
         try (var cluster = new TestCluster(root, "lists", 4, c -> c)) {
             List<String> all = cluster.addresses();
             List<String> first = List.of(all.get(0), all.get(1), all.get(2));

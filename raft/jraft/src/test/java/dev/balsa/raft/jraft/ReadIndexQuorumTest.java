@@ -62,7 +62,7 @@ final class ReadIndexQuorumTest {
     }
 
     @Test
-    void who_says_no_does_not_count_and_the_others_are_asked() {
+    void a_member_that_declines_does_not_count_and_the_others_are_asked() {
         var round = new Round(List.of(A, B), 0, 1);
         round.start();
         round.answer(A, false);
@@ -73,7 +73,7 @@ final class ReadIndexQuorumTest {
     }
 
     @Test
-    void who_cannot_be_reached_is_replaced_by_the_next() {
+    void an_unreachable_member_is_replaced_by_the_next() {
         var round = new Round(List.of(A, B), 0, 1);
         round.unreachable.add(A);
         round.start();
@@ -83,7 +83,7 @@ final class ReadIndexQuorumTest {
     }
 
     @Test
-    void a_round_that_reaches_nobody_is_hopeless_at_once() {
+    void a_round_that_reaches_no_member_fails_at_once() {
         var round = new Round(List.of(A, B), 0, 1);
         round.unreachable.addAll(List.of(A, B));
         round.start();
@@ -91,7 +91,7 @@ final class ReadIndexQuorumTest {
     }
 
     @Test
-    void of_five_members_two_others_have_to_say_yes_and_nobody_counts_twice() {
+    void five_members_need_two_other_confirmations_and_none_counts_twice() {
         var round = new Round(List.of(A, B, C, D), 3, 2);
         round.start();
         assertThat(round.asked).containsExactly(D, A);

@@ -155,7 +155,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void who_lacks_memory_for_a_snapshot_is_not_asked_to_move_it_away() throws Exception {
+    void a_lack_of_memory_is_not_reported_as_a_damaged_snapshot() throws Exception {
         try (var cluster = TestCluster.started(root, "small", 1)) {
             Member member = cluster.leader();
             cluster.write(1);

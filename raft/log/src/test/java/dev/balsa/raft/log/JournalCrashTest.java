@@ -280,7 +280,7 @@ final class JournalCrashTest {
     }
 
     @Test
-    void what_was_acknowledged_survives_in_the_log_or_in_the_journal() throws IOException {
+    void acknowledged_entries_survive_in_the_log_or_in_the_journal() throws IOException {
         long seed = Seed.of(JournalCrashTest.class);
         for (int i = 0; i < HISTORIES; i++) {
             long historySeed = seed + i;

@@ -54,7 +54,7 @@ final class JournalTest {
     }
 
     @Test
-    void what_a_log_lost_is_read_from_the_journal_and_brought_back_when_it_opens() throws IOException {
+    void entries_that_a_log_has_lost_are_restored_from_the_journal_at_open() throws IOException {
         Path left = afterPowerFailure();
         List<TestBatch.Entry> read = new ArrayList<>();
         try (SegmentLogReader reader = SegmentLogReader.open(left.resolve("g1/log"))) {

@@ -40,7 +40,7 @@ final class SegmentLogKillTest {
     }
 
     @Test
-    void what_a_killed_process_had_acknowledged_is_there() throws Exception {
+    void acknowledged_entries_survive_a_killed_process() throws Exception {
         Path log = directory.resolve("log");
         for (int round = 0; round < 2; round++) {
             Process writer = new ProcessBuilder(

@@ -89,7 +89,7 @@ final class SegmentLogStepTest {
                 }
                 finished = !halted;
                 MemoryDisk next = seed % 2 == 0 ? disk.afterKill() : disk.afterPowerFailure();
-                State found = goOn(next);
+                State found = resume(next);
                 if (halted && appends) {
                     assertThat(after.entries.subList(0, found.entries.size())).isEqualTo(found.entries);
                     assertThat(found.entries)
@@ -108,7 +108,7 @@ final class SegmentLogStepTest {
      * Opens the log, appends, and simulates another power failure. The recovered and the appended entries must survive.
      * Returns the recovered state.
      */
-    private static State goOn(MemoryDisk disk) throws IOException {
+    private static State resume(MemoryDisk disk) throws IOException {
         SegmentLog log = open(disk);
         State found = State.of(log);
         log.append(TestBatch.of(log.nextIndex(), 1, 9, 900));

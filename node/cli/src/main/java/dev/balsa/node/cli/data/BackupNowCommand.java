@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /** {@code balsa backup now}. */
 @Command(name = "now", description = "Take one consistent full backup while the cluster keeps serving writes.")
 final class BackupNowCommand extends Subcommand implements Callable<Integer> {
-    private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Mixin
     private final BackupDestination place = new BackupDestination();
@@ -32,7 +32,7 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
                     + " time within this period, for example 7d or 12h (default: delete nothing).")
     private @Nullable Duration keep;
 
-    private long toldNanos = System.nanoTime();
+    private long reportedNanos = System.nanoTime();
 
     @Override
     public Integer call() throws IOException {
@@ -52,8 +52,8 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     }
 
     private void report(long bytes) {
-        if (System.nanoTime() - toldNanos > TOLD_NANOS) {
-            toldNanos = System.nanoTime();
+        if (System.nanoTime() - reportedNanos > REPORT_NANOS) {
+            reportedNanos = System.nanoTime();
             say("  " + Length.size(bytes));
         }
     }

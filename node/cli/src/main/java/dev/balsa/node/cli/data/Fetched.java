@@ -24,11 +24,11 @@ final class Fetched implements AutoCloseable {
         this.out = out;
     }
 
-    static Fetched of(Archive archive, Restoration.RestoreTarget wish, Path spool, Consumer<String> out)
+    static Fetched of(Archive archive, Restoration.RestoreTarget target, Path spool, Consumer<String> out)
             throws IOException {
         Scratch scratch = Scratch.in(spool);
         try {
-            return new Fetched(scratch, Restoration.fetch(archive, wish, scratch.directory()), out);
+            return new Fetched(scratch, Restoration.fetch(archive, target, scratch.directory()), out);
         } catch (IOException | RuntimeException e) {
             scratch.close();
             throw e;

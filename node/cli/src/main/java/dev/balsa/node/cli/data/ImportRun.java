@@ -36,7 +36,7 @@ final class ImportRun {
     private int database;
     private long restored;
     private long existed;
-    private long toldNanos = System.nanoTime();
+    private long reportedNanos = System.nanoTime();
 
     /**
      * @param replace whether existing keys are overwritten
@@ -127,8 +127,8 @@ final class ImportRun {
                 sendTogether();
                 count(new LargeKeyImport(link, entry, key, later, fields, manner.replace).run());
             }
-            if (System.nanoTime() - toldNanos > PROGRESS_NANOS) {
-                toldNanos = System.nanoTime();
+            if (System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
+                reportedNanos = System.nanoTime();
                 out.accept("  " + (restored + existed) + " of " + total + " keys");
             }
         } catch (IOException e) {

@@ -86,14 +86,14 @@ public final class Failure {
 
     /** Returns an error message if an argument or the working directory cannot be decoded, otherwise null. */
     public static @Nullable String unreadable(String... arguments) {
-        String way = " in this machine's encoding (" + System.getProperty("sun.jnu.encoding")
+        String remedy = " in this machine's encoding (" + System.getProperty("sun.jnu.encoding")
                 + "): start Balsa with LC_ALL=C.UTF-8, and use UTF-8 file names";
         if (System.getProperty("user.dir", "").indexOf(UNREADABLE) >= 0) {
-            return "the name of the working directory is invalid" + way;
+            return "the name of the working directory is invalid" + remedy;
         }
         for (int i = 0; i < arguments.length; i++) {
             if (arguments[i].indexOf(UNREADABLE) >= 0) {
-                return "argument " + (i + 1) + " of the command line is invalid" + way;
+                return "argument " + (i + 1) + " of the command line is invalid" + remedy;
             }
         }
         return null;

@@ -53,12 +53,12 @@ public final class AnyNode {
     }
 
     public ClusterReport report(List<List<String>> questions) {
-        ConnectOptions who = access();
+        ConnectOptions options = access();
         ClusterReport before = last;
         try {
-            last = StatusQuery.ask(endpoint().address(), who, questions);
+            last = StatusQuery.ask(endpoint().address(), options, questions);
         } catch (UserError gone) {
-            last = before == null ? null : another(before, who, questions);
+            last = before == null ? null : another(before, options, questions);
             if (last == null) {
                 last = before;
                 throw gone;
@@ -68,10 +68,10 @@ public final class AnyNode {
     }
 
     private static @Nullable ClusterReport another(
-            ClusterReport known, ConnectOptions who, List<List<String>> questions) {
+            ClusterReport known, ConnectOptions options, List<List<String>> questions) {
         for (ClusterMap.Node node : known.map().nodes()) {
             try {
-                return StatusQuery.ask(ClusterReport.addressOf(node), who, questions);
+                return StatusQuery.ask(ClusterReport.addressOf(node), options, questions);
             } catch (UserError _) {
                 // Try the next node.
             }

@@ -117,7 +117,7 @@ class BackupCommandTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void what_was_flushed_comes_back_as_it_was_a_instant_before(int groups) throws Exception {
+    void flushed_data_is_restored_to_the_instant_before_the_flush(int groups) throws Exception {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
         String address = "127.0.0.1:" + node.port();

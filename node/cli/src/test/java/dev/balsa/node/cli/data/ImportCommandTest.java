@@ -85,7 +85,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void what_exists_is_left_alone_and_too_many_databases_change_nothing() throws IOException {
+    void existing_keys_are_kept_and_too_many_databases_change_nothing() throws IOException {
         String address = "127.0.0.1:" + port;
         try (RespClient client = connect(port)) {
             assertThat(run("import", resource("32-databases.rdb"), "--addr", address))

@@ -110,9 +110,9 @@ public final class LoadBalancer implements Controller {
         Map<Integer, Load> loads = Load.between(before, now);
         before = now;
         loads.keySet().retainAll(map.groups().stream().map(ClusterMap.Group::id).toList());
-        String unrest = plan.isDone() ? unrest(map, now) : "the number of groups is changing";
-        if (!unrest.isEmpty()) {
-            return waits(unrest);
+        String obstacle = plan.isDone() ? obstacle(map, now) : "the number of groups is changing";
+        if (!obstacle.isEmpty()) {
+            return waits(obstacle);
         }
         if (loads.size() < map.groups().size() || plan.policy().balance() == PlacementPolicy.Balance.OFF) {
             timeout.interrupted();
@@ -141,7 +141,7 @@ public final class LoadBalancer implements Controller {
     }
 
     /** Returns the reason why nothing may be moved now, or an empty string. */
-    private static String unrest(ClusterMap map, Map<String, NodeStatus> now) {
+    private static String obstacle(ClusterMap map, Map<String, NodeStatus> now) {
         for (ClusterMap.Node node : map.nodes()) {
             NodeStatus status = now.get(node.id());
             String name = map.name(node.id());

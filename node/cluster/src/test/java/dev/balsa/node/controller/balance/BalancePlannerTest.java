@@ -55,7 +55,7 @@ class BalancePlannerTest {
     }
 
     @Test
-    void what_operators_request_comes_first() {
+    void requests_of_operators_take_precedence() {
         group("abc", 0.5, 0);
         group("abc", 0.4, 0);
         policy = policy.lead(1, "a").drain("b", true);
@@ -70,7 +70,7 @@ class BalancePlannerTest {
     }
 
     @Test
-    void nothing_moves_where_nobody_gains() {
+    void nothing_moves_without_a_gain() {
         group("abc", 0.3, GIB);
         group("abc", 0.2, 0);
         assertThat(remedy().why()).startsWith("nothing to do");
@@ -119,7 +119,7 @@ class BalancePlannerTest {
     }
 
     @Test
-    void what_has_not_helped_waits_twice_as_long_and_leaders_wait_least() {
+    void an_ineffective_remedy_doubles_its_delay_and_leader_transfers_wait_least() {
         ImbalanceTimer timeout = new ImbalanceTimer();
         Remedy shed = new Remedy.Shed("", 0, 1, 0.5);
         assertThat(timeout.left(new Remedy.Lead("", 0, "a"), 0, 600)).isEqualTo(60);

@@ -133,7 +133,7 @@ public final class KeyspaceEvents {
     }
 
     /** Returns whether one of the words is among the arguments from {@code from} on. */
-    public boolean says(int from, String... words) {
+    public boolean hasOption(int from, String... words) {
         for (int i = from; i < call.args().count(); i++) {
             for (String word : words) {
                 if (call.args().is(i, word)) {
@@ -145,7 +145,7 @@ public final class KeyspaceEvents {
     }
 
     /** Returns whether the word follows the keys, whose count is in argument {@code countAt}. */
-    public boolean saysBehindKeys(int countAt, String word) {
+    public boolean hasOptionAfterKeys(int countAt, String word) {
         return call.args().is(countAt + Integer.parseInt(call.args().text(countAt)) + 1, word);
     }
 

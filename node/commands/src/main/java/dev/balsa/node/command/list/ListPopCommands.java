@@ -276,6 +276,6 @@ public final class ListPopCommands {
     }
 
     private static void announcePopped(KeyspaceEvents events, int countAt) {
-        events.each(KeyspaceEvents.LIST, events.saysBehindKeys(countAt, "LEFT") ? "lpop" : "rpop");
+        events.each(KeyspaceEvents.LIST, events.hasOptionAfterKeys(countAt, "LEFT") ? "lpop" : "rpop");
     }
 }

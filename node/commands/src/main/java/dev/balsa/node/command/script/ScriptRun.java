@@ -159,7 +159,7 @@ final class ScriptRun implements RunningScript {
         reply.limit(memoryBytes + REPLY_ROOM_BYTES);
         Scripting.Surroundings around = scripting().surroundings();
         budget = x.budget();
-        x.budget().pause(PAUSE_INSTRUCTIONS, () -> around.goesOn(this));
+        x.budget().pause(PAUSE_INSTRUCTIONS, () -> around.onProgress(this));
         grown = 0;
         if (supports(Feature.REDIS_7_2)) {
             x.budget().more(bytes -> around.mayGrow(this, ++grown, bytes));

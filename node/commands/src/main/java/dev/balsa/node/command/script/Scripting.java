@@ -75,7 +75,7 @@ public final class Scripting implements CommandContext {
         default void begins(RunningScript script) {}
 
         /** Called periodically while a script runs. May abort it with a {@link dev.balsa.node.lua.LimitExceeded}. */
-        default void goesOn(RunningScript script) {}
+        default void onProgress(RunningScript script) {}
 
         /** Called before a script's first write. May also abort the script, provided that all replicas do. */
         default void willWrite(RunningScript script) {}

@@ -391,6 +391,6 @@ public final class SortedSetCommands {
     }
 
     private static void announceAdded(KeyspaceEvents events) {
-        events.each(KeyspaceEvents.SORTED_SET, events.says(2, "INCR") ? "zincr" : "zadd");
+        events.each(KeyspaceEvents.SORTED_SET, events.hasOption(2, "INCR") ? "zincr" : "zadd");
     }
 }

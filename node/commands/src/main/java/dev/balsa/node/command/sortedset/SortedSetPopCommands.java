@@ -176,6 +176,6 @@ public final class SortedSetPopCommands {
     }
 
     private static void announcePopped(KeyspaceEvents events, int countAt) {
-        events.each(KeyspaceEvents.SORTED_SET, events.saysBehindKeys(countAt, "MIN") ? "zpopmin" : "zpopmax");
+        events.each(KeyspaceEvents.SORTED_SET, events.hasOptionAfterKeys(countAt, "MIN") ? "zpopmin" : "zpopmax");
     }
 }

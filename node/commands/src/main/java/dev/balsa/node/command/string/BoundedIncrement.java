@@ -51,7 +51,7 @@ final class BoundedIncrement {
     }
 
     static void announce(KeyspaceEvents events) {
-        events.eachOrDel(KeyspaceEvents.STRING, events.says(2, "BYFLOAT") ? "incrbyfloat" : "incrby");
+        events.eachOrDel(KeyspaceEvents.STRING, events.hasOption(2, "BYFLOAT") ? "incrbyfloat" : "incrby");
     }
 
     private boolean readsOptions() {

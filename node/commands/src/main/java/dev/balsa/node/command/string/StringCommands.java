@@ -625,7 +625,7 @@ public final class StringCommands {
 
     private static void announceSet(KeyspaceEvents events, int optionsAt) {
         events.each(KeyspaceEvents.STRING, "set");
-        if (events.says(optionsAt, "EX", "PX", "EXAT", "PXAT")) {
+        if (events.hasOption(optionsAt, "EX", "PX", "EXAT", "PXAT")) {
             events.eachAlso(KeyspaceEvents.GENERIC, "expire");
         }
     }
@@ -636,7 +636,7 @@ public final class StringCommands {
     }
 
     private static void announceGetEx(KeyspaceEvents events) {
-        boolean timed = events.says(2, "EX", "PX", "EXAT", "PXAT");
+        boolean timed = events.hasOption(2, "EX", "PX", "EXAT", "PXAT");
         events.eachOrDel(KeyspaceEvents.GENERIC, timed ? "expire" : "persist");
     }
 }

@@ -57,7 +57,7 @@ public record ClusterSpec(
     }
 
     /** Returns the next spec, in which the pending change of the number of groups is canceled. */
-    public ClusterSpec givenUp() {
+    public ClusterSpec canceled() {
         return new ClusterSpec(version + 1, 0, next, new TreeMap<>(), policy);
     }
 
@@ -87,7 +87,7 @@ public record ClusterSpec(
     public static ClusterSpec of(byte[] bytes) {
         String[] words = new String(bytes, StandardCharsets.US_ASCII).split(" ", -1);
         try {
-            TreeMap<Integer, List<String>> founding = new TreeMap<>();
+            TreeMap<Integer, List<String>> bootstrapping = new TreeMap<>();
             PlacementPolicy policy = PlacementPolicy.NONE;
             for (int i = 3; i < words.length; i++) {
                 PlacementPolicy more = policy.with(words[i]);
@@ -96,10 +96,14 @@ public record ClusterSpec(
                     continue;
                 }
                 String[] group = words[i].split("=", -1);
-                founding.put(Integer.parseInt(group[0]), List.of(group[1].split(",", -1)));
+                bootstrapping.put(Integer.parseInt(group[0]), List.of(group[1].split(",", -1)));
             }
             return new ClusterSpec(
-                    Long.parseLong(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]), founding, policy);
+                    Long.parseLong(words[0]),
+                    Integer.parseInt(words[1]),
+                    Integer.parseInt(words[2]),
+                    bootstrapping,
+                    policy);
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("no plan of groups", e);
         }

@@ -29,7 +29,7 @@ public final class RdbReader {
     private final RdbListener listener;
     private Database database;
     private long keys;
-    private long told;
+    private long reported;
     private @Nullable Runnable slice;
     private long cutAt;
     private long keysCut;
@@ -121,9 +121,9 @@ public final class RdbReader {
             if (slice != null && in.offset() - cutAt >= SLICE_BYTES) {
                 cut(slice);
             }
-            if (in.offset() - told >= PROGRESS_BYTES) {
-                told = in.offset();
-                listener.moved(told, keys);
+            if (in.offset() - reported >= PROGRESS_BYTES) {
+                reported = in.offset();
+                listener.moved(reported, keys);
             }
         }
         if (version >= RdbFormat.CHECKSUM_SINCE_VERSION) {

@@ -126,7 +126,7 @@ class SlabsTest {
     }
 
     @Test
-    void what_was_freed_goes_back_to_the_system_in_steps() throws IOException {
+    void freed_memory_returns_to_the_system_in_steps() throws IOException {
         Assumptions.assumeTrue(Files.exists(SMAPS), "needs /proc");
         try (Slabs slabs = new Slabs(1L << 30, false)) {
             List<Long> refs = new ArrayList<>();

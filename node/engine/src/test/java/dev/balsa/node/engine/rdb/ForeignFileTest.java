@@ -61,7 +61,7 @@ class ForeignFileTest {
     }
 
     @Test
-    void what_modules_wrote_beside_the_keys_is_left_out_and_their_keys_are_refused_by_name() throws IOException {
+    void auxiliary_module_data_is_skipped_and_module_keys_are_refused_by_name() throws IOException {
         Body beside = out -> {
             out.writeByte(RdbFormat.OPCODE_MODULE_AUX);
             module(out);

@@ -46,7 +46,7 @@ class RedisInteropTest {
     }
 
     @Test
-    void what_redis_saved_and_we_saved_again_has_the_same_digest_in_redis() throws Exception {
+    void a_redis_dump_that_is_saved_again_has_the_same_digest_in_redis() throws Exception {
         for (boolean compressed : new boolean[] {true, false}) {
             Path first = Files.createDirectory(directory.resolve("first" + compressed));
             String digest;

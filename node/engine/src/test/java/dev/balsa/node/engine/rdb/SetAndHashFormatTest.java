@@ -62,7 +62,7 @@ class SetAndHashFormatTest {
     }
 
     @Test
-    void what_was_dumped_is_restored_the_same() {
+    void a_dumped_value_is_restored_unchanged() {
         for (byte[] payload : payloads()) {
             assertThat(restore(payload)).isEqualTo(Restored.DONE);
             assertThat(DumpPayload.dump(db, db.find(KEY, 0, 1))).isEqualTo(payload);

@@ -114,7 +114,7 @@ class CountedTreeTest {
     }
 
     @Test
-    void what_is_added_in_order_fills_the_leaves() {
+    void ordered_insertions_fill_the_leaves() {
         for (int direction : new int[] {1, -1}) {
             LargeSortedSet set = new LargeSortedSet(space);
             for (int i = 0; i < 50_000; i++) {

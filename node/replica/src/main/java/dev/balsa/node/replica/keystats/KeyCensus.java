@@ -125,7 +125,7 @@ public final class KeyCensus {
         boolean idle = before == now.changes;
         now.changes = before;
         now.slices++;
-        if (now.goOn(System.nanoTime() + SLICE_NANOS)) {
+        if (now.resume(System.nanoTime() + SLICE_NANOS)) {
             schedule(idle ? IDLE_MILLIS : BUSY_MILLIS);
             return;
         }
@@ -154,7 +154,7 @@ public final class KeyCensus {
         }
 
         /** Scans more keys. Returns false when none are left. */
-        boolean goOn(long untilNanos) {
+        boolean resume(long untilNanos) {
             while (database < keyspace.databases()) {
                 Database keys = keyspace.database(database);
                 cursor = keys.size() == 0 ? 0 : keys.scan(cursor, KEYS_AT_ONCE, ref -> countKey(keys, ref));

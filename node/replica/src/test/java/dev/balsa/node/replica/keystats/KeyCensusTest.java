@@ -79,7 +79,7 @@ class KeyCensusTest {
     }
 
     @Test
-    void who_does_not_lead_knows_nothing() {
+    void a_follower_has_no_counts() {
         fill("a:", 10, 10);
         onLoop(() -> leads = false);
         assertThat(onLoop(() -> census.counts() == null)).isTrue();

@@ -42,7 +42,7 @@ class PrefixTreeTest {
     }
 
     @Test
-    void what_has_very_many_parts_is_whole_and_exact() {
+    void a_prefix_with_very_many_children_is_counted_whole_and_exactly() {
         for (int i = 0; i < 500; i++) {
             add("user:" + i + ":cart", 3);
             add("app:cart:" + i, 4);

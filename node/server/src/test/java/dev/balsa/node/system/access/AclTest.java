@@ -155,7 +155,7 @@ class AclTest {
     }
 
     @Test
-    void what_a_script_is_denied_stands_in_the_log() throws Exception {
+    void a_denied_script_call_appears_in_the_acl_log() throws Exception {
         Pair admin = start();
         Pair user = pair();
         for (String line : List.of("ACL SETUSER alice on >p +@all -incr ~k &news", "SET k v", "SET other v")) {

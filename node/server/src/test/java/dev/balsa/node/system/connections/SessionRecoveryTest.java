@@ -160,7 +160,7 @@ class SessionRecoveryTest {
     }
 
     @Test
-    void a_follower_holds_nobody_back_for_keys_that_are_locked() throws Exception {
+    void a_follower_delays_no_request_for_locked_keys() throws Exception {
         startThree();
         await().atMost(TIMEOUT)
                 .until(() -> leader("BALSA GROUP 0 BALSA LEND 1 1 1000 600000 VALUES 0 a")

@@ -91,7 +91,7 @@ class MigrationCommandsTest {
     }
 
     @Test
-    void what_is_refused_orders_nothing() throws IOException {
+    void a_refused_command_requests_no_migration() throws IOException {
         assertThat(client.call("CLUSTER MIGRATION IMPORT 0 100")).contains("already the owner");
         assertThat(client.call("CLUSTER MIGRATION IMPORT 9000 16384")).isEqualTo("-ERR Invalid or out of range slot");
         assertThat(client.call("CLUSTER MIGRATION IMPORT 9001 9000")).contains("greater than end slot number");

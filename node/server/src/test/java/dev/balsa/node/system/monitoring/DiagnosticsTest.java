@@ -187,7 +187,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void what_scripts_call_is_counted_and_shown_to_monitors_behind_the_script() throws IOException {
+    void script_calls_are_counted_and_shown_to_monitors_after_the_script() throws IOException {
         RawClient monitor = connect();
         monitor.call("MONITOR");
         client.send("EVAL", "redis.call('SET', KEYS[1], 1) return redis.pcall('LPUSH', KEYS[1], 1)", "1", "a");
@@ -200,7 +200,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void what_the_frontend_answers_is_in_the_slow_log_and_the_histograms_without_passwords() throws IOException {
+    void frontend_commands_appear_in_the_slow_log_and_histograms_without_passwords() throws IOException {
         client.call("CONFIG SET slowlog-log-slower-than 0");
         client.call("SLOWLOG RESET");
         client.call("PING");
@@ -220,7 +220,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_has_waited_is_in_the_slow_log_when_it_is_answered() throws IOException {
+    void a_blocked_command_enters_the_slow_log_when_it_is_answered() throws IOException {
         client.call("CONFIG SET slowlog-log-slower-than 0");
         for (String line : List.of("BLPOP a 0", "XREAD BLOCK 0 STREAMS x $")) {
             RawClient waiting = connect();
@@ -268,7 +268,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_reads_without_a_trace_leaves_the_clock_of_a_key_alone() throws IOException {
+    void a_no_touch_read_leaves_the_clock_of_a_key_unchanged() throws IOException {
         client.call("SET a 1");
         String before = clockOf("a");
         client.call("CLIENT NO-TOUCH ON");
@@ -327,7 +327,7 @@ class DiagnosticsTest {
     // -- ACL permissions ----------------------------------------------------------------------------------------
 
     @Test
-    void who_waits_and_loses_the_right_to_it_is_refused() throws IOException {
+    void a_blocked_client_that_loses_its_permission_is_refused() throws IOException {
         client.call("ACL SETUSER joe on nopass +@all ~*");
         RawClient joe = connect();
         joe.call("AUTH joe x");
@@ -346,7 +346,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_listens_is_cut_off_by_rules_that_take_the_channel_away_and_by_no_others() throws IOException {
+    void a_subscriber_is_disconnected_only_by_rules_that_revoke_its_channel() throws IOException {
         client.call("ACL SETUSER joe on nopass +@all resetchannels &other +debug|segfault");
         RawClient listener = connect();
         listener.call("HELLO 3");
@@ -427,7 +427,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_keeps_a_copy_learns_that_its_key_was_evicted_before_its_next_reply() throws IOException {
+    void a_tracking_client_learns_of_an_eviction_before_its_next_reply() throws IOException {
         client.call("HELLO 3");
         client.call("CLIENT TRACKING ON");
         client.call("SET goes 1 EX 10000");
@@ -445,7 +445,7 @@ class DiagnosticsTest {
     // -- cross-protocol requests --------------------------------------------------------------------------------
 
     @Test
-    void what_a_browser_sends_is_cut_off_before_its_body() throws IOException {
+    void a_browser_request_is_cut_off_before_its_body() throws IOException {
         RawClient post = connect();
         post.send("POST / HTTP/1.1\r\nHost: x\r\n\r\nSET a 1\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(post.isClosedByServer()).isTrue();
@@ -472,7 +472,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_waits_learns_of_what_its_own_command_has_changed_after_the_reply() throws IOException {
+    void a_blocked_client_gets_the_invalidation_of_its_own_command_after_the_reply() throws IOException {
         RawClient waiting = connect();
         waiting.call("HELLO 3");
         waiting.call("CLIENT TRACKING ON");
@@ -507,7 +507,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void what_a_transaction_has_written_before_it_read_is_no_news() throws IOException {
+    void a_write_before_a_read_in_one_transaction_sends_no_invalidation() throws IOException {
         client.call("HELLO 3");
         client.call("CLIENT TRACKING ON");
         client.call("GET b");
@@ -525,7 +525,7 @@ class DiagnosticsTest {
     // -- support for third-party test suites --------------------------------------------------------------------
 
     @Test
-    void what_tests_of_clients_ask_debug_for_is_answered() throws IOException {
+    void the_debug_subcommands_of_client_test_suites_are_answered() throws IOException {
         for (String line : List.of(
                 "RELOAD",
                 "LOADAOF",

@@ -26,7 +26,7 @@ class AppliedAgainTest {
     private Path root;
 
     @Test
-    void a_node_whose_log_holds_what_an_older_version_died_of_starts_and_goes_on() throws Exception {
+    void a_node_replays_an_entry_that_crashed_an_older_release() throws Exception {
         String raftPort = "" + Ports.free();
         for (int start = 1; start <= 2; start++) {
             LocalNode node = LocalNode.start(root, "--raft-port", raftPort);

@@ -21,7 +21,7 @@ class LogLengthTest {
     private Path directory;
 
     @Test
-    void a_long_log_is_shortened_though_nobody_asks_for_it() throws Exception {
+    void a_long_log_is_compacted_automatically() throws Exception {
         LocalNode node = LocalNode.start(directory, "--snapshot-log-bytes", "1mb");
         try (RespClient client = node.connect()) {
             assertThat(ask(client, "INFO", "persistence")).contains(NEVER);

@@ -96,7 +96,7 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void nobody_sees_a_key_that_is_locked_until_it_is_back() throws IOException {
+    void a_locked_key_is_invisible_until_its_release() throws IOException {
         timeoutMillis = 60_000;
         assertThat(prepare(1)).startsWith("*4");
         client.send("GET", lent);
@@ -112,7 +112,7 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void what_was_locked_and_never_used_comes_back() throws IOException {
+    void unused_locks_are_released() throws IOException {
         assertThat(prepare(1)).startsWith("*4");
         frontend.close();
         // The participant queries the coordinator, which aborts the transaction.
@@ -128,7 +128,7 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void what_was_settled_takes_effect_though_nobody_returns_it() throws IOException {
+    void committed_transaction_survives_frontend_crash() throws IOException {
         timeoutMillis = 60_000;
         assertThat(prepare(1)).startsWith("*4");
         assertThat(commit(1)).startsWith("*2 +OK");
@@ -138,7 +138,7 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void what_has_become_of_a_command_is_known_until_its_frontend_has_received_it() throws IOException {
+    void the_outcome_of_a_command_is_kept_until_its_frontend_has_received_it() throws IOException {
         timeoutMillis = 60_000;
         assertThat(prepare(1)).startsWith("*4");
         assertThat(commit(1)).startsWith("*2 +OK");
@@ -384,7 +384,7 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void what_could_be_split_is_one_command_if_that_is_wanted() throws IOException {
+    void a_splittable_command_is_atomic_if_so_configured() throws IOException {
         assertThat(client.call("CONFIG SET several-groups atomic")).isEqualTo("+OK");
         timeoutMillis = 60_000;
         assertThat(prepare(1)).startsWith("*4");

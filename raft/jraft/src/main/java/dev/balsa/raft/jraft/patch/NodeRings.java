@@ -119,14 +119,14 @@ public final class NodeRings {
         reads.onApplied(applied.getLastAppliedIndex());
     }
 
-    /** Describes a thread stalled for more than {@code looksMax} checks, or null. Only for the host's stall watch. */
-    public @Nullable String stuck(int looksMax) {
+    /** Describes a thread stalled for more than {@code checksMax} checks, or null. Only for the host's stall watch. */
+    public @Nullable String stuck(int checksMax) {
         if (shared != null) {
             shared.tick();
         }
         // Both are called every time, because each call advances a counter.
-        boolean logStuck = log.stuck() > looksMax;
-        boolean entriesStuck = entries.stuck() > looksMax;
+        boolean logStuck = log.stuck() > checksMax;
+        boolean entriesStuck = entries.stuck() > checksMax;
         if (logStuck) {
             return "the log writer thread has been blocked on disk I/O";
         }

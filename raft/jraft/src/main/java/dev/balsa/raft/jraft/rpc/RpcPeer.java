@@ -71,7 +71,7 @@ final class RpcPeer {
 
     private volatile State state = State.IDLE;
     /** True if a connection attempt is expected to succeed: none has failed since the connection was last up. */
-    private volatile boolean hopeful = true;
+    private volatile boolean expectsToConnect = true;
 
     private volatile long askedNanos = System.nanoTime();
     private volatile @Nullable Channel channel;
@@ -140,10 +140,10 @@ final class RpcPeer {
         askedNanos = System.nanoTime();
         return switch (state) {
             case UP -> !isFull();
-            case CONNECTING -> hopeful && !isFull();
+            case CONNECTING -> expectsToConnect && !isFull();
             case IDLE -> {
                 loop.execute(this::connect);
-                yield hopeful;
+                yield expectsToConnect;
             }
             case WAITING, CLOSED -> false;
         };
@@ -311,7 +311,7 @@ final class RpcPeer {
         failures = 0;
         everUp = true;
         warned = false;
-        hopeful = true;
+        expectsToConnect = true;
         state = State.UP;
         rpc.stats().connects.increment();
         LOG.info("raft connection to {} is up", endpoint);
@@ -338,7 +338,7 @@ final class RpcPeer {
             tooLarge = true;
         }
         large = null;
-        hopeful = false;
+        expectsToConnect = false;
         failures++;
         state = State.WAITING;
         // A peer that has never been up refuses connections, or is slow to answer, while it starts.
@@ -376,7 +376,7 @@ final class RpcPeer {
             return;
         }
         state = after;
-        hopeful = true;
+        expectsToConnect = true;
         failures = 0;
         warned = false;
         failAll();

@@ -112,7 +112,7 @@ public final class RemoteFile {
             }
             try {
                 return chunk.response().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException stillOnItsWay) {
+            } catch (TimeoutException pending) {
                 // Check for cancellation again.
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof TransferException failure && failure.permanent) {

@@ -173,10 +173,10 @@ final class LeaseSimulation {
                 run = new Run(this, clock() - Promise.NANOS_MAX);
             }
             // JRaft reports a change of role later, on another thread.
-            Run told = run;
+            Run reported = run;
             after(random.nextLong(delayMillisMax * MILLI), () -> {
-                if (told.servedTerm < next && told.followedTerm < next) {
-                    told.leases.follows(null, next);
+                if (reported.servedTerm < next && reported.followedTerm < next) {
+                    reported.leases.follows(null, next);
                 }
             });
         }

@@ -32,9 +32,9 @@ class RingGuardTest {
     }
 
     @Test
-    void what_a_thread_of_jraft_throws_is_reported_and_ends_the_waiting_for_it() {
+    void an_exception_in_a_jraft_thread_is_reported_and_ends_the_waits() {
         var ended = new AtomicReference<Status>();
-        var told = new AtomicReference<Throwable>();
+        var reported = new AtomicReference<Throwable>();
         var waiting = new LogManager.StableClosure(null) {
             @Override
             public void run(Status status) {
@@ -48,10 +48,10 @@ class RingGuardTest {
                     throw failure;
                 },
                 event -> event,
-                told::set);
+                reported::set);
         assertThatThrownBy(() -> guard.onEvent(waiting, 1, true)).isSameAs(failure);
         assertThat(ended.get().isOk()).isFalse();
-        assertThat(told.get()).isSameAs(failure);
+        assertThat(reported.get()).isSameAs(failure);
     }
 
     @Test
@@ -76,7 +76,7 @@ class RingGuardTest {
     }
 
     @Test
-    void what_another_thread_has_handled_jrafts_passes_over() throws Exception {
+    void jrafts_thread_skips_events_that_another_thread_has_handled() throws Exception {
         publish(10);
         guard.onEvent(ring.get(0), 0, true);
         publish(11);
@@ -90,7 +90,7 @@ class RingGuardTest {
     }
 
     @Test
-    void nobody_helps_before_jrafts_thread_has_come_by() {
+    void no_thread_handles_events_before_jrafts_thread_has_started() {
         publish(10);
         assertThat(guard.help(event -> true))
                 .as("it may be at an event that it took before there was a guard")
@@ -99,7 +99,7 @@ class RingGuardTest {
     }
 
     @Test
-    void what_another_thread_may_not_handle_waits_for_jrafts_with_all_behind_it() throws Exception {
+    void an_event_reserved_for_jrafts_thread_holds_back_all_later_events() throws Exception {
         publish(10);
         guard.onEvent(ring.get(0), 0, true);
         publish(11);
@@ -110,7 +110,7 @@ class RingGuardTest {
     }
 
     @Test
-    void jrafts_thread_is_woken_for_what_nobody_sees_to_and_before_the_ring_is_full() {
+    void jrafts_thread_is_woken_for_unhandled_events_and_before_the_ring_is_full() {
         var wakes = new AtomicInteger();
         var waiting = new WaitStrategy() {
             @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class RpcThreadsTest {
     @Test
-    void what_jraft_leaves_to_a_thread_wakes_none_of_its_own() throws Exception {
+    void jrafts_rpc_callbacks_wake_none_of_its_own_threads() throws Exception {
         var host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Ports.free()));
         try {
             var ran = new CompletableFuture<Boolean>();

@@ -120,7 +120,7 @@ class BackpressureTest {
     }
 
     @Test
-    void what_waits_for_a_stopped_peer_times_out_and_gives_its_space_back() throws Exception {
+    void requests_to_a_stopped_peer_time_out_and_free_their_space() throws Exception {
         try (RpcPair pair = new RpcPair(CONFIG)) {
             CountDownLatch release = hold(pair);
             int accepted = 0;

@@ -15,7 +15,7 @@ class CandidacyTest {
     }
 
     @Test
-    void who_is_behind_stands_after_three_timeouts_of_each_election_and_others_at_once() {
+    void a_lagging_member_campaigns_after_three_timeouts_of_each_election_and_others_at_once() {
         assertThat(LongStream.of(0, 120, 240, 360, 480, 5_000, 5_150, 5_300).mapToObj(this::stands))
                 .containsExactly(false, false, false, true, true, false, false, true);
         behind = false;

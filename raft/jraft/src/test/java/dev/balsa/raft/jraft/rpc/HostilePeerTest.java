@@ -167,7 +167,7 @@ class HostilePeerTest {
     }
 
     @Test
-    void nothing_is_answered_to_a_stranger() throws Exception {
+    void an_unauthenticated_peer_gets_no_reply() throws Exception {
         List<byte[]> openings = List.of(
                 request(1, RpcPair.append(1, 10)),
                 RawPeer.frame(8, 0, 0, new byte[32]),

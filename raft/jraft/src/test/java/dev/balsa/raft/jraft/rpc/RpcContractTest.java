@@ -353,9 +353,9 @@ class RpcContractTest {
 
     @Test
     void a_closed_connection_is_reported_to_listeners_with_its_address_and_attributes() throws Exception {
-        BlockingQueue<String> told = new LinkedBlockingQueue<>();
+        BlockingQueue<String> reported = new LinkedBlockingQueue<>();
         pair.server.registerConnectionClosedEventListener(
-                (address, connection) -> told.add(address + " " + connection.getAttribute("key")));
+                (address, connection) -> reported.add(address + " " + connection.getAttribute("key")));
         AtomicReference<String> remote = new AtomicReference<>();
         pair.on(AppendEntriesRequest.class, (context, request) -> {
             Connection connection = context.getConnection();
@@ -365,7 +365,7 @@ class RpcContractTest {
         });
         pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS);
         pair.client.closeConnection(pair.endpoint);
-        assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(remote.get() + " value");
+        assertThat(reported.poll(30, TimeUnit.SECONDS)).isEqualTo(remote.get() + " value");
         assertThat(remote.get()).startsWith("127.0.0.1:");
         // The next request reconnects once the client has also noticed that the old connection is closed.
         await().ignoreExceptions()

@@ -36,13 +36,13 @@ class SpareFollowersTest {
     }
 
     @Test
-    void entries_wait_some_round_trips_for_who_answers_behind_the_commit() {
+    void entries_for_a_follower_behind_the_commit_wait_some_round_trips() {
         commit();
         assertThat(entry(NEAR, FAR)).isBetween(3 * TRIP, SpareFollowers.ROUND_TRIPS * TRIP);
     }
 
     @Test
-    void nobody_is_spare_while_both_are_needed_now_and_then() {
+    void no_follower_is_spare_while_both_are_sometimes_needed() {
         for (int i = 0; i < 200; i++) {
             assertThat(i % SpareFollowers.LATE_ANSWERS == 0 ? entry(FAR, NEAR) : entry(NEAR, FAR))
                     .isZero();
@@ -68,7 +68,7 @@ class SpareFollowersTest {
     }
 
     @Test
-    void who_is_spare_gets_another_attempt() {
+    void a_spare_follower_gets_another_attempt() {
         commit();
         int atOnce = 0;
         for (int i = 0; i < SpareFollowers.SPARE_ANSWERS; i++) {
@@ -78,7 +78,7 @@ class SpareFollowersTest {
     }
 
     @Test
-    void what_gathers_leaves_when_its_time_is_over_or_with_what_may_not_wait() throws Exception {
+    void a_batch_is_sent_after_its_delay_or_with_an_urgent_request() throws Exception {
         try (RpcPair pair = new RpcPair(RpcConfig.defaults("test"))) {
             assertThat(send(pair, 1, 0, SpareFollowers.GATHER_NANOS_MAX).get(1, TimeUnit.MINUTES))
                     .isEqualTo(RpcPair.reply(1));

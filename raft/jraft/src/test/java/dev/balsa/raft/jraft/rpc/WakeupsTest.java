@@ -35,7 +35,7 @@ class WakeupsTest {
     }
 
     @Test
-    void what_a_request_wakes_is_woken_behind_it() throws Exception {
+    void threads_are_woken_after_the_request_is_handled() throws Exception {
         try (RpcPair pair = new RpcPair(RpcConfig.defaults("test"))) {
             pair.on(AppendEntriesRequest.class, (context, request) -> {
                 Wakeups.wake(log);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A data directory of an earlier release stays readable by that release until the upgrade is finalized. */
 @Integration
-class LevelTest {
+class FinalizeUpgradeTest {
     /** The only entry flag that the first release knows. */
     private static final int FIRST_FLAGS = 1;
 

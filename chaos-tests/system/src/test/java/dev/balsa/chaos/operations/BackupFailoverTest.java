@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * recovery points.
  */
 @Nightly
-class BackupsGoOnTest {
+class BackupFailoverTest {
     private static final int CLIENTS = 2;
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * requests are kept in the {@link ReplyRing}; {@link RepliesInOrder} maintains the order. Owned by the connection's
  * event loop.
  */
-final class Answers implements Outbox {
-    private static final Logger log = LoggerFactory.getLogger(Answers.class);
+final class ReplyQueue implements Outbox {
+    private static final Logger log = LoggerFactory.getLogger(ReplyQueue.class);
     private static final byte[] DEPOSED = "-UNBLOCKED force".getBytes(StandardCharsets.US_ASCII);
 
     private final Connection client;
@@ -76,7 +76,7 @@ final class Answers implements Outbox {
         }
     }
 
-    Answers(Connection client, CrossGroupRouter crossGroup, OutputBuffer output) {
+    ReplyQueue(Connection client, CrossGroupRouter crossGroup, OutputBuffer output) {
         this.client = client;
         this.frontend = client.frontend();
         this.loop = client.loop();
@@ -145,16 +145,16 @@ final class Answers implements Outbox {
     }
 
     @Override
-    public void unblock(Unblock how, Consumer<Boolean> heard) {
+    public void unblock(Unblock how, Consumer<Boolean> callback) {
         Pending pending = waiting;
         if (pending == null || pending.unblocked() != null) {
-            heard.accept(false);
+            callback.accept(false);
             return;
         }
-        onUnblocked = heard;
+        onUnblocked = callback;
         if (!pending.unblock(how)) {
             onUnblocked = _ -> {};
-            heard.accept(false);
+            callback.accept(false);
         }
     }
 
@@ -164,9 +164,9 @@ final class Answers implements Outbox {
             waitingFor = null;
             lostRight = null;
             frontend.clients().blocked(-1);
-            Consumer<Boolean> heard = onUnblocked;
+            Consumer<Boolean> callback = onUnblocked;
             onUnblocked = _ -> {};
-            heard.accept(unblocked);
+            callback.accept(unblocked);
         }
     }
 
@@ -318,8 +318,8 @@ final class Answers implements Outbox {
     }
 
     /** Continues a long reply if the client has read what was already sent. */
-    void goOn() {
-        replies.goOn();
+    void resume() {
+        replies.resume();
     }
 
     /** Records that a request was answered. Returns false if the client has disconnected. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * non-cluster clients of a node that has to forward every command.
  */
 @Nightly
-class ClientsGoAlongTest {
+class ClientsDuringReshardingTest {
     /** Needs a newer redis-py than Debian's 4.3, which fails internally when a node disappears. */
     private static final boolean RESTARTS = Boolean.getBoolean("balsa.restarts");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replaces a failed node and then removes a leader, while clients write. */
 @Nightly
-class NodesComeAndGoTest extends ThreeNodes {
+class NodeChangesTest extends ThreeNodes {
     @Test
     void a_failed_node_is_replaced_and_a_leader_removed_and_nothing_is_lost() throws Exception {
         try (AcknowledgedWrites writes = new AcknowledgedWrites(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lease that lets one node of the cluster stop at a time. */
-final class StopLeaseTest {
+final class RestartLeaseTest {
     private static final String ONE = "1".repeat(40);
     private static final String TWO = "2".repeat(40);
 
@@ -56,7 +56,7 @@ final class StopLeaseTest {
     }
 
     @Test
-    void what_is_no_node_gets_none() {
+    void a_malformed_request_gets_no_lease() {
         apply(1_000, "BALSA", "LEASE", "x y", "60000");
         apply(1_000, "BALSA", "LEASE", ONE, "soon");
         assertThat(lease()).isEqualTo(RestartLease.NONE);

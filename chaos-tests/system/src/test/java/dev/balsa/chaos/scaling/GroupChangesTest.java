@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reshards a cluster from one group to three and back to two while nodes are killed and clients write. */
 @Nightly
-class GroupsComeAndGoTest {
+class GroupChangesTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
