@@ -11,10 +11,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.testkit.ProductClasses;
@@ -28,6 +29,10 @@ class ArchitectureTest {
     /** The results of these methods of Math may differ between platforms. StrictMath has reproducible ones. */
     private static final String INEXACT_MATH =
             "random|a?(sin|cos|tan)h?|atan2|exp|expm1|log|log10|log1p|pow|cbrt|hypot";
+
+    private static final String[] CONTROL_PLANE = {
+        "..node.change..", "..node.cluster..", "..node.controller..", "..node.reshard..", "..node.status.."
+    };
 
     private static final String HASH_ORDER_AND_THREADS =
             "java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|Random|SplittableRandom|UUID|Date)"
@@ -191,7 +196,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_cluster_module_has_no_thread_and_no_clock = noClasses()
             .that()
-            .resideInAnyPackage("..node.cluster..", "..node.controller..", "..node.reshard..")
+            .resideInAnyPackage(CONTROL_PLANE)
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.lang\\.Thread\\$.*|.*Executors?|io\\.netty\\..*")
@@ -202,14 +207,47 @@ class ArchitectureTest {
                     target(owner(equivalentTo(Thread.class))).and(not(target(nameMatching("currentThread|interrupt")))))
             .because("controllers get both from a Scheduler, so that they run in the simulation");
 
+    /** This rule and the next list the exceptions, so that they also cover a new package. */
     @ArchTest
-    static final ArchRule the_command_line_computes_no_cluster_state = noClasses()
+    static final ArchRule only_the_control_plane_computes_and_stores_cluster_state = noClasses()
             .that()
-            .resideInAPackage("..node.cli..")
+            .resideOutsideOfPackages(CONTROL_PLANE)
+            .and()
+            .resideOutsideOfPackages("..node.membership..", "..node.command..", "..node.state..", "..node.replica..")
+            .and()
+            .doNotHaveSimpleName("LedGroup") // It is the leader balancer's view of a replica.
             .should()
-            .accessTargetWhere(target(owner(equivalentTo(ClusterSpec.class)))
-                    .and(target(nameMatching("<init>|with.*|bootstrap|bootstrapped|givenUp"))))
-            .orShould()
-            .accessTargetWhere(target(nameMatching("SET_SPEC|SET_MAP")))
-            .because("it requests a SpecChange or a MapChange");
+            .accessTargetWhere(member("Placement", "(?!missing).*")
+                    .or(member("SlotSpread|PreferredLeaders", ".*"))
+                    .or(member("ClusterSpec", "<init>|with.*|bootstrap|bootstrapped|canceled"))
+                    .or(member("PlacementPolicy", "<init>|with|drain|lead|choose"))
+                    .or(member("MetadataMessages|MetadataStore", "set.*|compareAndSet.*"))
+                    .or(member("SlotMessages|ClusterClient", "request.*"))
+                    .or(member("InternalCommand", "SET_SPEC|SET_MAP|RESTART_LEASE")))
+            .because("all other code submits a Change to ClusterAdmin");
+
+    @ArchTest
+    static final ArchRule tools_cannot_count_a_quorum = noClasses()
+            .that()
+            .resideOutsideOfPackages(CONTROL_PLANE)
+            .and()
+            .resideOutsideOfPackages(
+                    "dev.balsa.node",
+                    "..node.bootstrap..",
+                    "..node.health..",
+                    "..node.membership..",
+                    "..node.metrics..")
+            .and()
+            .doNotHaveSimpleName("StatusTable") // It prints the followers.
+            .should()
+            .accessTargetWhere(member("ClusterMap.Group|ReplicaStatus", "members|followers?")
+                    .or(member("ClusterReport", "fault")))
+            .because("a rule about the members of a group belongs in ClusterAdmin");
+
+    private static DescribedPredicate<JavaAccess<?>> member(String classes, String names) {
+        return DescribedPredicate.describe(
+                classes + "#" + names,
+                access -> access.getTargetOwner().getName().matches(".*\\.(" + classes + ")")
+                        && access.getName().matches(names));
+    }
 }

@@ -23,6 +23,8 @@ public enum ErrorCode {
     OUTCOME_UNKNOWN("UNKNOWN The command may or may not take effect"),
     /** The node runs a release that does not support the message. */
     UNSUPPORTED("ERR unknown subcommand"),
+    /** The group has left the replication stream that a migration sends. */
+    NOT_FOLLOWING("ERR the group does not follow that"),
     TRY_AGAIN("TRYAGAIN");
 
     private static final Pattern SLOT_MOVING = Pattern.compile(slotMigrating("([0-9]{1,5})"));

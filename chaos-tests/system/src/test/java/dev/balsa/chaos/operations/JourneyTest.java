@@ -9,8 +9,6 @@ import dev.balsa.chaos.run.Runner;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Prerequisites;
 import dev.balsa.testkit.Seed;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,11 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Starts a cluster of the released commit, then upgrades, rolls back, grows, reshards and shrinks it under faults. No
- * client may see an error. The released commit is built from the Git history, so a shallow clone is not enough.
+ * client may see an error.
  */
 @Nightly
 class JourneyTest {
-    private static final String RELEASED = System.getProperty("balsa.released", "90ed52e9");
     private static final int SECONDS = Integer.getInteger("balsa.journey.seconds", 900);
     private static final List<String> WORKLOADS = List.of(
             "register",
@@ -61,7 +58,7 @@ class JourneyTest {
                 "",
                 directory.resolve("run"),
                 SLOW_MACHINE,
-                new Plan.Travel(buildReleased()),
+                new Plan.Travel(ReleasedCommit.build(directory)),
                 null);
         Result result = new Runner(plan, System.out::println).run();
         result.parts()
@@ -71,24 +68,5 @@ class JourneyTest {
         assertThat(result.good())
                 .as("%s; see %s", plan.command(), plan.out().resolve("report.html"))
                 .isTrue();
-    }
-
-    private Path buildReleased() throws IOException, InterruptedException {
-        Path checkout = directory.resolve("released");
-        String git = Prerequisites.program("git");
-        run(git, "clone", "--quiet", "--no-checkout", "../..", checkout.toString());
-        run(git, "-C", checkout.toString(), "checkout", "--quiet", RELEASED);
-        run(checkout.resolve("balsa").toString(), "--version");
-        return checkout.resolve("balsa");
-    }
-
-    private void run(String... command) throws IOException, InterruptedException {
-        Path log = directory.resolve("build.log");
-        int status = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start()
-                .waitFor();
-        assertThat(status).as(Files.readString(log)).isZero();
     }
 }

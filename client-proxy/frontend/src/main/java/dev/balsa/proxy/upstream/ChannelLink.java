@@ -1,5 +1,6 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
@@ -429,7 +430,7 @@ final class ChannelLink {
             switch (reply) {
                 case RespReply.Push(List<RespReply> items) -> message(items);
                 case RespReply.Error(String line)
-                when !subscribes && line.startsWith("ERR unknown subcommand") -> {
+                when !subscribes && ErrorCode.UNSUPPORTED.matches(line) -> {
                     legacy = true;
                     end(line);
                     connect(true);

@@ -2,6 +2,7 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.TableCursor;
+import dev.balsa.proto.slot.Slots;
 
 /** Visits the keys of a table ordered by slot, hash and key. Used for one call; owned by the engine thread. */
 final class KeyOrder {
@@ -54,7 +55,7 @@ final class KeyOrder {
 
     /** Returns the cursor that a scan of an empty database continues with, because another group may have keys. */
     static long afterOwnSlots(SlotFilter slots, long cursor) {
-        int slot = (int) (cursor >>> 33) & (KeyHash.SLOTS - 1);
+        int slot = Slots.ofCursor(cursor);
         return slots.isActive() ? cursorAt(nextSlot(slots, nextSlot(slots, slot, false), true)) : 0;
     }
 

@@ -6,6 +6,7 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Polling;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -190,7 +191,7 @@ final class GroupTarget implements AutoCloseable {
         if (!(reply instanceof RespReply.Error(String line))) {
             return reply;
         }
-        if (line.contains("does not follow that")) {
+        if (ErrorCode.NOT_FOLLOWING.matches(line)) {
             unanswered.clear();
             sent = 0;
             throw new MigrationTarget.LeftException();

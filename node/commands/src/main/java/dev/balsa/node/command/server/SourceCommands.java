@@ -16,6 +16,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.SourcePosition;
 import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -178,7 +179,7 @@ public final class SourceCommands {
         Args args = call.args();
         SourcePosition.Stream source = call.state().source().find(args.text(3));
         if (source == null) {
-            call.reply().error("ERR the group does not follow that");
+            call.reply().error(ErrorCode.NOT_FOLLOWING.line());
             return;
         }
         if (!call.readsInteger(4)) {

@@ -11,7 +11,6 @@ import static dev.balsa.node.command.call.ModuleRows.requireArity;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.engine.module.ModuleException;
@@ -29,39 +28,40 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of Bloom filters. The methods are in the order of the table. */
 public final class BloomCommands {
+    private static final SketchRows ROWS = new SketchRows("bf");
     public static final List<Command> TABLE = Row.table(
-            write("bf.add", 3, BloomCommands::add)
+            ROWS.write("bf.add", 3, BloomCommands::add, CommandFlag.DENYOOM)
                     .syntax("key item")
                     .doc("1.0.0", "O(K), K = hash functions", "Adds an item to a Bloom filter."),
-            read("bf.card", 2, BloomCommands::card)
+            ROWS.read("bf.card", 2, BloomCommands::card, CommandFlag.FAST)
                     .syntax("key")
                     .doc("2.4.4", "O(1)", "Replies with the number of items in a Bloom filter."),
-            read("bf.debug", 2, BloomCommands::debug)
+            ROWS.read("bf.debug", 2, BloomCommands::debug, CommandFlag.FAST)
                     .syntax("key")
                     .doc("1.0.0", "O(L), L = layers", "Describes the layers of a Bloom filter."),
-            read("bf.exists", 3, call -> exists(call, false))
+            ROWS.read("bf.exists", 3, call -> exists(call, false), CommandFlag.FAST)
                     .syntax("key item")
                     .doc("1.0.0", "O(K), K = hash functions", "Tests whether a Bloom filter may have an item."),
-            read("bf.info", -2, BloomCommands::info)
+            ROWS.read("bf.info", -2, BloomCommands::info, CommandFlag.FAST)
                     .syntax("key [field=(CAPACITY | SIZE | FILTERS | ITEMS | EXPANSION)]")
                     .doc("1.0.0", "O(L), L = layers", "Replies with the dimensions of a Bloom filter."),
-            write("bf.insert", -4, BloomCommands::insert)
+            ROWS.write("bf.insert", -4, BloomCommands::insert, CommandFlag.DENYOOM)
                     .syntax("key [CAPACITY capacity:integer] [ERROR error-rate:double] [EXPANSION expansion:integer]"
                             + " [NOCREATE] [NONSCALING] ITEMS item...")
                     .doc("1.0.0", "O(K) for each item", "Adds items to a Bloom filter, which it creates with options."),
-            write("bf.loadchunk", 4, BloomCommands::loadChunk)
+            ROWS.write("bf.loadchunk", 4, BloomCommands::loadChunk, CommandFlag.DENYOOM)
                     .syntax("key iterator:integer data")
                     .doc("1.0.0", "O(N), N = bytes", "Restores a part of a Bloom filter that BF.SCANDUMP has saved."),
-            write("bf.madd", -3, call -> addAll(call, openOrCreate(call), 2))
+            ROWS.write("bf.madd", -3, call -> addAll(call, openOrCreate(call), 2), CommandFlag.DENYOOM)
                     .syntax("key item...")
                     .doc("1.0.0", "O(K) for each item", "Adds items to a Bloom filter."),
-            read("bf.mexists", -3, call -> exists(call, true))
+            ROWS.read("bf.mexists", -3, call -> exists(call, true), CommandFlag.FAST)
                     .syntax("key item...")
                     .doc("1.0.0", "O(K) for each item", "Tests whether a Bloom filter may have each of some items."),
-            write("bf.reserve", -4, BloomCommands::reserve)
+            ROWS.write("bf.reserve", -4, BloomCommands::reserve, CommandFlag.DENYOOM)
                     .syntax("key error-rate:double capacity:integer [EXPANSION expansion:integer] [NONSCALING]")
                     .doc("1.0.0", "O(1)", "Creates an empty Bloom filter."),
-            read("bf.scandump", 3, BloomCommands::scanDump)
+            ROWS.read("bf.scandump", 3, BloomCommands::scanDump, CommandFlag.FAST)
                     .syntax("key iterator:integer")
                     .doc("1.0.0", "O(N), N = bytes", "Replies with the next part of a Bloom filter."));
 
@@ -71,16 +71,6 @@ public final class BloomCommands {
             List.of("Capacity", "Size", "Number of filters", "Number of items inserted", "Expansion rate");
 
     private BloomCommands() {}
-
-    private static Row write(String name, int arity, Command.Body body) {
-        return ModuleRows.write("bf", name, arity, body, CommandFlag.DENYOOM)
-                .key("RW ACCESS UPDATE", 1)
-                .silent();
-    }
-
-    private static Row read(String name, int arity, Command.Body body) {
-        return ModuleRows.read("bf", name, arity, body, CommandFlag.FAST).key("RO ACCESS", 1);
-    }
 
     private static BloomFilter open(Call call) {
         return new BloomFilter(existingKey(call, 1, TYPE, Items.NOT_FOUND));

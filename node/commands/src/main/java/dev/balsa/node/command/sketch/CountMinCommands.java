@@ -13,7 +13,6 @@ import static dev.balsa.proto.command.CommandFlag.MOVABLEKEYS;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ModuleKey;
@@ -21,47 +20,37 @@ import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.type.sketch.CountMinSketch;
 import dev.balsa.node.type.sketch.CountMinType;
-import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The commands of count-min sketches. The methods are in the order of the table. */
 public final class CountMinCommands {
+    private static final SketchRows ROWS = new SketchRows("cms");
     public static final List<Command> TABLE = Row.table(
-            write("cms.incrby", -4, CountMinCommands::incrBy, DENYOOM)
+            ROWS.write("cms.incrby", -4, CountMinCommands::incrBy, DENYOOM)
                     .syntax("key items=(item increment:integer)...")
                     .doc("2.0.0", "O(D) for each item, D = depth", "Increases counts in a count-min sketch."),
-            read("cms.info", 2, CountMinCommands::info, FAST)
+            ROWS.read("cms.info", 2, CountMinCommands::info, FAST)
                     .syntax("key")
                     .doc("2.0.0", "O(1)", "Replies with the dimensions and the total of a count-min sketch."),
-            write("cms.initbydim", 4, CountMinCommands::initByDim, DENYOOM, FAST)
+            ROWS.write("cms.initbydim", 4, CountMinCommands::initByDim, DENYOOM, FAST)
                     .syntax("key width:integer depth:integer")
                     .doc("2.0.0", "O(1)", "Creates a count-min sketch with a width and a depth."),
-            write("cms.initbyprob", 4, CountMinCommands::initByProb, DENYOOM, FAST)
+            ROWS.write("cms.initbyprob", 4, CountMinCommands::initByProb, DENYOOM, FAST)
                     .syntax("key error-rate:double probability:double")
                     .doc("2.0.0", "O(1)", "Creates a count-min sketch for an error and its probability."),
-            write("cms.merge", -4, CountMinCommands::merge, DENYOOM, MOVABLEKEYS)
+            ROWS.write("cms.merge", -4, CountMinCommands::merge, DENYOOM, MOVABLEKEYS)
                     .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer source:key@1... [WEIGHTS weight:integer...]")
                     .doc("2.0.0", "O(N), N = counters", "Stores the weighted sum of count-min sketches."),
-            read("cms.query", -3, CountMinCommands::query)
+            ROWS.read("cms.query", -3, CountMinCommands::query)
                     .syntax("key item...")
                     .doc("2.0.0", "O(D) for each item, D = depth", "Estimates counts from a count-min sketch."));
 
     private static final ModuleType TYPE = ModuleTypes.of(CountMinType.class);
 
     private CountMinCommands() {}
-
-    private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("cms", name, arity, body, flags)
-                .key("RW ACCESS UPDATE", 1)
-                .silent();
-    }
-
-    private static Row read(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.read("cms", name, arity, body, flags).key("RO ACCESS", 1);
-    }
 
     private static CountMinSketch open(Call call, int i) {
         return new CountMinSketch(existingKey(call, i, TYPE, "CMS: key does not exist"));

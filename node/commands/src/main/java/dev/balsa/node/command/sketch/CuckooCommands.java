@@ -11,7 +11,6 @@ import static dev.balsa.proto.command.CommandFlag.DENYOOM;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.engine.module.ModuleException;
@@ -27,50 +26,51 @@ import java.util.List;
 
 /** The commands of cuckoo filters. The methods are in the order of the table. */
 public final class CuckooCommands {
+    private static final SketchRows ROWS = new SketchRows("cf");
     private static final String INSERT_SYNTAX = "key [CAPACITY capacity:integer] [NOCREATE] ITEMS item...";
 
     public static final List<Command> TABLE = Row.table(
-            write("cf.add", 3, call -> add(call, false), DENYOOM)
+            ROWS.write("cf.add", 3, call -> add(call, false), DENYOOM)
                     .syntax("key item")
                     .doc("1.0.0", "O(L + I), L = layers, I = iterations", "Adds an item to a cuckoo filter."),
-            write("cf.addnx", 3, call -> add(call, true), DENYOOM)
+            ROWS.write("cf.addnx", 3, call -> add(call, true), DENYOOM)
                     .syntax("key item")
                     .doc("1.0.0", "O(L + I)", "Adds an item to a cuckoo filter unless it seems to be present."),
-            write("cf.compact", 2, CuckooCommands::compact)
+            ROWS.write("cf.compact", 2, CuckooCommands::compact)
                     .syntax("key")
                     .doc("1.0.0", "O(N), N = bytes", "Moves the items of a cuckoo filter into fewer layers."),
-            read("cf.count", 3, CuckooCommands::count)
+            ROWS.read("cf.count", 3, CuckooCommands::count, CommandFlag.FAST)
                     .syntax("key item")
                     .doc("1.0.0", "O(L), L = layers", "Estimates how often an item is in a cuckoo filter."),
-            read("cf.debug", 2, CuckooCommands::debug)
+            ROWS.read("cf.debug", 2, CuckooCommands::debug, CommandFlag.FAST)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Describes a cuckoo filter in one line."),
-            write("cf.del", 3, CuckooCommands::del, CommandFlag.FAST)
+            ROWS.write("cf.del", 3, CuckooCommands::del, CommandFlag.FAST)
                     .syntax("key item")
                     .doc("1.0.0", "O(L), L = layers", "Removes one occurrence of an item from a cuckoo filter."),
-            read("cf.exists", 3, call -> exists(call, false))
+            ROWS.read("cf.exists", 3, call -> exists(call, false), CommandFlag.FAST)
                     .syntax("key item")
                     .doc("1.0.0", "O(L), L = layers", "Tests whether a cuckoo filter may have an item."),
-            read("cf.info", 2, CuckooCommands::info)
+            ROWS.read("cf.info", 2, CuckooCommands::info, CommandFlag.FAST)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Replies with the dimensions of a cuckoo filter."),
-            write("cf.insert", -4, call -> insert(call, false), DENYOOM)
+            ROWS.write("cf.insert", -4, call -> insert(call, false), DENYOOM)
                     .syntax(INSERT_SYNTAX)
                     .doc("1.0.0", "O(L + I) for each item", "Adds items to a cuckoo filter."),
-            write("cf.insertnx", -4, call -> insert(call, true), DENYOOM)
+            ROWS.write("cf.insertnx", -4, call -> insert(call, true), DENYOOM)
                     .syntax(INSERT_SYNTAX)
                     .doc("1.0.0", "O(L + I) for each item", "Adds the items that a cuckoo filter does not have."),
-            write("cf.loadchunk", 4, CuckooCommands::loadChunk, DENYOOM)
+            ROWS.write("cf.loadchunk", 4, CuckooCommands::loadChunk, DENYOOM)
                     .syntax("key iterator:integer data")
                     .doc("1.0.0", "O(N), N = bytes", "Restores a part of a cuckoo filter that CF.SCANDUMP has saved."),
-            read("cf.mexists", -3, call -> exists(call, true))
+            ROWS.read("cf.mexists", -3, call -> exists(call, true), CommandFlag.FAST)
                     .syntax("key item...")
                     .doc("1.0.0", "O(L) for each item", "Tests whether a cuckoo filter may have each of some items."),
-            write("cf.reserve", -3, CuckooCommands::reserve, DENYOOM)
+            ROWS.write("cf.reserve", -3, CuckooCommands::reserve, DENYOOM)
                     .syntax("key capacity:integer [BUCKETSIZE size:integer] [MAXITERATIONS iterations:integer]"
                             + " [EXPANSION expansion:integer]")
                     .doc("1.0.0", "O(1)", "Creates an empty cuckoo filter."),
-            read("cf.scandump", 3, CuckooCommands::scanDump)
+            ROWS.read("cf.scandump", 3, CuckooCommands::scanDump, CommandFlag.FAST)
                     .syntax("key iterator:integer")
                     .doc("1.0.0", "O(N), N = bytes", "Replies with the next part of a cuckoo filter."));
 
@@ -79,16 +79,6 @@ public final class CuckooCommands {
     private static final String INVALID_POSITION = "Invalid position";
 
     private CuckooCommands() {}
-
-    private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("cf", name, arity, body, flags)
-                .key("RW ACCESS UPDATE", 1)
-                .silent();
-    }
-
-    private static Row read(String name, int arity, Command.Body body) {
-        return ModuleRows.read("cf", name, arity, body, CommandFlag.FAST).key("RO ACCESS", 1);
-    }
 
     private static CuckooFilter open(Call call) {
         return new CuckooFilter(existingKey(call, 1, TYPE, Items.NOT_FOUND));

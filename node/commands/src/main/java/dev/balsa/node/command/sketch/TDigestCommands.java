@@ -12,7 +12,6 @@ import static dev.balsa.proto.command.CommandFlag.MOVABLEKEYS;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.engine.module.ModuleType;
@@ -20,58 +19,58 @@ import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.type.sketch.Distribution;
 import dev.balsa.node.type.sketch.TDigest;
 import dev.balsa.node.type.sketch.TDigestType;
-import dev.balsa.proto.command.CommandFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
 /** The commands of t-digests. The methods are in the order of the table. */
 public final class TDigestCommands {
+    private static final SketchRows ROWS = new SketchRows("tdigest");
     private static final String SORTS = "O(C log C), C = compression";
 
     public static final List<Command> TABLE = Row.table(
-            write("tdigest.add", -3, TDigestCommands::add, DENYOOM)
+            ROWS.write("tdigest.add", -3, TDigestCommands::add, DENYOOM)
                     .syntax("key value:double...")
                     .doc("2.4.0", "O(log C) for each value, C = compression", "Adds observations to a t-digest."),
-            read("tdigest.byrank", -3, call -> byRank(call, false))
+            ROWS.read("tdigest.byrank", -3, call -> byRank(call, false))
                     .syntax("key rank:integer...")
                     .doc("2.4.0", SORTS, "Estimates the values with these ranks in a t-digest."),
-            read("tdigest.byrevrank", -3, call -> byRank(call, true))
+            ROWS.read("tdigest.byrevrank", -3, call -> byRank(call, true))
                     .syntax("key rank:integer...")
                     .doc("2.4.0", SORTS, "Estimates the values with these ranks, counted from the largest."),
-            read("tdigest.cdf", -3, TDigestCommands::cdf)
+            ROWS.read("tdigest.cdf", -3, TDigestCommands::cdf)
                     .syntax("key value:double...")
                     .doc("2.4.0", SORTS, "Estimates the share of the observations below each value."),
-            write("tdigest.create", -2, TDigestCommands::create, DENYOOM)
+            ROWS.write("tdigest.create", -2, TDigestCommands::create, DENYOOM)
                     .syntax("key [COMPRESSION compression:integer]")
                     .doc("2.4.0", "O(1)", "Creates an empty t-digest."),
-            read("tdigest.info", 2, TDigestCommands::info)
+            ROWS.read("tdigest.info", 2, TDigestCommands::info)
                     .syntax("key")
                     .doc("2.4.0", SORTS, "Replies with the dimensions of a t-digest."),
-            read("tdigest.max", 2, call -> extreme(call, true))
+            ROWS.read("tdigest.max", 2, call -> extreme(call, true))
                     .syntax("key")
                     .doc("2.4.0", "O(1)", "Replies with the largest observation of a t-digest."),
-            write("tdigest.merge", -4, TDigestCommands::merge, DENYOOM, MOVABLEKEYS)
+            ROWS.write("tdigest.merge", -4, TDigestCommands::merge, DENYOOM, MOVABLEKEYS)
                     .countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer source:key@1... [COMPRESSION compression:integer]"
                             + " [OVERRIDE]")
                     .doc("2.4.0", "O(N log N), N = centroids", "Merges t-digests into one."),
-            read("tdigest.min", 2, call -> extreme(call, false))
+            ROWS.read("tdigest.min", 2, call -> extreme(call, false))
                     .syntax("key")
                     .doc("2.4.0", "O(1)", "Replies with the smallest observation of a t-digest."),
-            read("tdigest.quantile", -3, TDigestCommands::quantile)
+            ROWS.read("tdigest.quantile", -3, TDigestCommands::quantile)
                     .syntax("key quantile:double...")
                     .doc("2.4.0", SORTS, "Estimates quantiles from a t-digest."),
-            read("tdigest.rank", -3, call -> rank(call, false))
+            ROWS.read("tdigest.rank", -3, call -> rank(call, false))
                     .syntax("key value:double...")
                     .doc("2.4.0", SORTS, "Estimates the number of observations below each value."),
-            write("tdigest.reset", 2, TDigestCommands::reset, DENYOOM)
+            ROWS.write("tdigest.reset", 2, TDigestCommands::reset, DENYOOM)
                     .syntax("key")
                     .doc("2.4.0", "O(1)", "Removes all observations from a t-digest."),
-            read("tdigest.revrank", -3, call -> rank(call, true))
+            ROWS.read("tdigest.revrank", -3, call -> rank(call, true))
                     .syntax("key value:double...")
                     .doc("2.4.0", SORTS, "Estimates the number of observations above each value."),
-            read("tdigest.trimmed_mean", 4, TDigestCommands::trimmedMean)
+            ROWS.read("tdigest.trimmed_mean", 4, TDigestCommands::trimmedMean)
                     .syntax("key low-quantile:double high-quantile:double")
                     .doc("2.4.0", SORTS, "Estimates the mean of the observations between two quantiles."));
 
@@ -81,16 +80,6 @@ public final class TDigestCommands {
     private static final String WRONG_KEYWORD = ERROR + "wrong keyword";
 
     private TDigestCommands() {}
-
-    private static Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.write("tdigest", name, arity, body, flags)
-                .key("RW ACCESS UPDATE", 1)
-                .silent();
-    }
-
-    private static Row read(String name, int arity, Command.Body body) {
-        return ModuleRows.read("tdigest", name, arity, body).key("RO ACCESS", 1);
-    }
 
     private static TDigest open(Call call, int i) {
         return new TDigest(existingKey(call, i, TYPE, MISSING));

@@ -9,7 +9,6 @@ import static dev.balsa.node.command.call.ModuleRows.requireArity;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.module.ModuleType;
@@ -22,26 +21,27 @@ import java.util.List;
 
 /** The commands of Top-K sketches. The methods are in the order of the table. */
 public final class TopKCommands {
+    private static final SketchRows ROWS = new SketchRows("topk");
     public static final List<Command> TABLE = Row.table(
-            write("topk.add", -3, call -> add(call, 1))
+            ROWS.write("topk.add", -3, call -> add(call, 1), CommandFlag.DENYOOM)
                     .syntax("key item...")
                     .doc("2.0.0", "O(K + D) for each item, D = depth", "Counts items in a Top-K sketch."),
-            read("topk.count", -3, TopKCommands::count)
+            ROWS.read("topk.count", -3, TopKCommands::count)
                     .syntax("key item...")
                     .doc("2.0.0", "O(K + D) for each item", "Estimates the counts of items in a Top-K sketch."),
-            write("topk.incrby", -4, call -> add(call, 2))
+            ROWS.write("topk.incrby", -4, call -> add(call, 2), CommandFlag.DENYOOM)
                     .syntax("key items=(item increment:integer)...")
                     .doc("2.0.0", "O(K + D) for each item", "Increases the counts of items in a Top-K sketch."),
-            read("topk.info", 2, TopKCommands::info, CommandFlag.FAST)
+            ROWS.read("topk.info", 2, TopKCommands::info, CommandFlag.FAST)
                     .syntax("key")
                     .doc("2.0.0", "O(1)", "Replies with the dimensions of a Top-K sketch."),
-            read("topk.list", -2, TopKCommands::list)
+            ROWS.read("topk.list", -2, TopKCommands::list)
                     .syntax("key [WITHCOUNT]")
                     .doc("2.0.0", "O(K log K)", "Replies with the most frequent items of a Top-K sketch."),
-            read("topk.query", -3, call -> Items.replyContained(call, true, open(call)::contains))
+            ROWS.read("topk.query", -3, call -> Items.replyContained(call, true, open(call)::contains))
                     .syntax("key item...")
                     .doc("2.0.0", "O(K) for each item", "Tests whether items are among the most frequent ones."),
-            write("topk.reserve", -3, TopKCommands::reserve)
+            ROWS.write("topk.reserve", -3, TopKCommands::reserve, CommandFlag.DENYOOM)
                     .syntax("key k:integer [dimensions=(width:integer depth:integer decay:double)]")
                     .doc("2.0.0", "O(1)", "Creates an empty Top-K sketch."));
 
@@ -52,16 +52,6 @@ public final class TopKCommands {
     private static final String BAD_DECAY = "TopK: invalid decay value. must be '<= 1' & '> 0'";
 
     private TopKCommands() {}
-
-    private static Row write(String name, int arity, Command.Body body) {
-        return ModuleRows.write("topk", name, arity, body, CommandFlag.DENYOOM)
-                .key("RW ACCESS UPDATE", 1)
-                .silent();
-    }
-
-    private static Row read(String name, int arity, Command.Body body, CommandFlag... flags) {
-        return ModuleRows.read("topk", name, arity, body, flags).key("RO ACCESS", 1);
-    }
 
     private static TopK open(Call call) {
         return new TopK(existingKey(call, 1, TYPE, "TopK: key does not exist"));

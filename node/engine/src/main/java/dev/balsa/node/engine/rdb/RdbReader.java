@@ -252,7 +252,7 @@ public final class RdbReader {
         }
         in.readString();
         byte[] key = in.copyOfString();
-        if (type == RdbFormat.TYPE_MODULE ? readModuleValue(key) : readValue(type, key)) {
+        if (readValue(type, key)) {
             if (idleSeconds >= 0 || frequency >= 0) {
                 setStatistics(key);
             }
@@ -262,6 +262,15 @@ public final class RdbReader {
         idleSeconds = -1;
         frequency = -1;
         form = unmarked;
+    }
+
+    /** Returns false if the key is skipped. */
+    private boolean readValue(int type, byte[] key) throws IOException {
+        try {
+            return type == RdbFormat.TYPE_MODULE ? readModuleValue(key) : readNativeValue(type, key);
+        } catch (OutOfSpaceException e) {
+            throw in.problem("the data does not fit: " + e.getMessage());
+        }
     }
 
     /** Returns false if the key is skipped because its type is not built in, which fails the load at its end. */
@@ -274,15 +283,13 @@ public final class RdbReader {
         try {
             ModuleFormat.read(id, in, new Target(database, key, deadlineMillis, form));
             return true;
-        } catch (OutOfSpaceException e) {
-            throw in.problem("the data does not fit: " + e.getMessage());
         } catch (RdbException e) {
             throw in.problem("the key '" + shown(key) + "': " + e.problem());
         }
     }
 
     /** Returns false if the key is skipped because its collection is empty. */
-    private boolean readValue(int written, byte[] key) throws IOException {
+    private boolean readNativeValue(int written, byte[] key) throws IOException {
         int type = valkey ? RdbFormat.ofValkey(written) : written;
         if (!ValueFormat.isKnown(type)) {
             throw in.problem("the key '" + shown(key) + "' is a "
@@ -295,8 +302,6 @@ public final class RdbReader {
         try {
             ValueFormat.read(type, in, database, key, deadlineMillis, form);
             return true;
-        } catch (OutOfSpaceException e) {
-            throw in.problem("the data does not fit: " + e.getMessage());
         } catch (RdbException e) {
             if (!foreign || !e.isEmptyValue()) {
                 throw e;

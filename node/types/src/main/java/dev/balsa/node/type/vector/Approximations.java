@@ -157,7 +157,7 @@ public final class Approximations {
         /** Each stream reads this many consecutive pages. */
         private final int stride = Math.ceilDiv(pageCount(), Kernels.STREAMS);
 
-        private final long[] rows = new long[Kernels.STREAMS];
+        private final long[] pageOffsets = new long[Kernels.STREAMS];
         private final int[] dots = new int[Kernels.STREAMS * rowsPerPage];
         /** The complements of the matches, so that the top has the least bound. */
         private Nearest candidates = new Nearest();
@@ -191,20 +191,21 @@ public final class Approximations {
 
         /** Computes the products for a page of each stream. Those of the rows behind the last node are ignored. */
         private void measure() {
-            for (int stream = 0; stream < rows.length; stream++) {
-                rows[stream] = ValueSpace.offset(pages[Math.min(page + stream * stride, pageCount() - 1)]);
+            for (int stream = 0; stream < pageOffsets.length; stream++) {
+                pageOffsets[stream] = ValueSpace.offset(pages[Math.min(page + stream * stride, pageCount() - 1)]);
             }
             for (int row = 0; row < rowsPerPage; row++) {
-                Kernels.BEST.dotsOfRows(space.memory(), factors, rows, row * rowBytes, dots, row * rows.length);
+                Kernels.BEST.dotsOfRows(
+                        space.memory(), factors, pageOffsets, row * rowBytes, dots, row * pageOffsets.length);
             }
         }
 
         private void filter() {
             double most = limit.getAsDouble();
-            for (int stream = 0; stream < rows.length; stream++) {
+            for (int stream = 0; stream < pageOffsets.length; stream++) {
                 int first = (page + stream * stride) * rowsPerPage;
                 for (int row = 0, end = Math.min(rowsPerPage, size - first); row < end; row++) {
-                    double bound = bound(first + row, dots[row * rows.length + stream]);
+                    double bound = bound(first + row, dots[row * pageOffsets.length + stream]);
                     if (bound <= most) {
                         candidates.add(~Nearest.match(Math.nextDown((float) bound), first + row));
                     } else if (Double.isNaN(bound)) {
@@ -223,9 +224,11 @@ public final class Approximations {
                     + rounding;
             double a = query.length;
             double b = figures[FIGURES * node + LENGTH];
-            return metric == Metric.L2
-                    ? (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine
-                    : metric == Metric.INNER_PRODUCT ? 1 - rounding - a * b * cosine : 1 - cosine;
+            return switch (metric) {
+                case L2 -> (a * a + b * b) * (1 - 2 * rounding) - 2 * a * b * cosine;
+                case INNER_PRODUCT -> 1 - rounding - a * b * cosine;
+                case COSINE, COSINE_OF_BYTES, COSINE_OF_BITS -> 1 - cosine;
+            };
         }
 
         private void refine(IntConsumer candidate) {

@@ -1,0 +1,120 @@
+package dev.balsa.chaos.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.testkit.Nightly;
+import dev.balsa.testkit.Ports;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The tools of this commit administer a cluster of the last release, and the other way round. */
+@Nightly
+class MixedToolsTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Path CURRENT = Path.of("../../balsa").toAbsolutePath().normalize();
+    /** Each command, and a part of its output. */
+    private static final String STEPS = """
+            finalize-upgrade 3 | nothing to do
+            ok-to-stop 2 --wait 60 | yes
+            ok-to-stop 3 | was granted the restart lease
+            drain 2 --wait 60 | leads no group
+            lead 0 2 | is drained
+            drain 2 --undo | may lead again
+            lead 0 1 --wait 60 | leads group 0
+            balance off | balancing is off
+            balance on | balancing is on
+            groups 2 --wait 120 | done
+            move 0-100 --to 1 --wait 60 | done
+            cancel --wait 60 | no more slots
+            replicas 3 --wait 120 | done
+            replace 4 3 --wait 120 | has left all groups
+            remove 3 --wait 120 | has left all groups
+            """;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    static Path directory;
+
+    private static Path released;
+
+    private final List<ClusterMap.Node> members = IntStream.rangeClosed(1, 4)
+            .mapToObj(i -> new ClusterMap.Node(
+                    Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
+            .toList();
+    private final List<Process> nodes = new ArrayList<>();
+
+    @BeforeAll
+    static void build() throws Exception {
+        released = ReleasedCommit.build(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(node -> node.destroyForcibly().onExit().join());
+    }
+
+    private void start(Path launcher, ClusterMap.Node self) throws IOException {
+        String options = "node --dir data" + self.port()
+                + " --bind 127.0.0.1 --warm-up no --election-timeout-millis 2000 --node-id " + self.id() + " --port "
+                + self.port()
+                + members.stream()
+                        .map(node -> " --cluster-node " + node.id() + " " + node.host() + " " + node.port() + " "
+                                + node.clusterPort() + " " + node.raftPort())
+                        .collect(Collectors.joining());
+        nodes.add(command(launcher, options)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(self.port() + ".log").toFile())
+                .start());
+    }
+
+    private static ProcessBuilder command(Path launcher, String arguments) {
+        return new ProcessBuilder(Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments.split(" ", -1)))
+                        .toList())
+                .directory(directory.toFile());
+    }
+
+    private String run(Path launcher, String arguments) throws IOException {
+        Process tool = command(
+                        launcher, arguments + " --addr " + members.getFirst().clusterAddress())
+                .redirectErrorStream(true)
+                .start();
+        return new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the nodes and groups of the JSON status, with every number as 0. */
+    private String statusLayout(Path launcher) throws IOException {
+        String json = run(launcher, "status --json");
+        return json.substring(json.indexOf("\n  \"epoch\"")).replaceAll("\": -?\\d+", "\": 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void every_change_works_and_the_status_is_the_same(boolean toolsAreNewer) throws IOException {
+        Path tools = toolsAreNewer ? CURRENT : released;
+        for (ClusterMap.Node member : members) {
+            start(toolsAreNewer ? released : CURRENT, member);
+        }
+        await().atMost(TIMEOUT).until(() -> run(tools, "status").contains("OK: "));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(statusLayout(CURRENT)).isEqualTo(statusLayout(released)));
+
+        for (String step : STEPS.lines().toList()) {
+            String[] parts = step.split(" \\| ", -1);
+            assertThat(run(tools, "cluster " + parts[0])).as(parts[0]).contains(parts[1]);
+        }
+    }
+}
