@@ -239,6 +239,10 @@ class ArchitectureTest {
                     "..node.metrics..")
             .and()
             .doNotHaveSimpleName("StatusTable") // It prints the followers.
+            .and()
+            .doNotHaveSimpleName("ReplicationCommands") // WAIT counts acknowledgements.
+            .and()
+            .doNotHaveSimpleName("Feeds") // It finds a replica to read.
             .should()
             .accessTargetWhere(member("ClusterMap.Group|ReplicaStatus", "members|followers?")
                     .or(member("ClusterReport", "fault")))

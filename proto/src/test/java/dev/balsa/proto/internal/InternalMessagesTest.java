@@ -159,6 +159,7 @@ class InternalMessagesTest {
                         "LOST the reply",
                         "UNKNOWN The command may or may not take effect",
                         "ERR unknown subcommand",
+                        "ERR the group does not follow that",
                         "TRYAGAIN");
         assertThat(ErrorCode.migratingSlot("TRYAGAIN slot 12 is moving to another group"))
                 .isEqualTo(12);

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Each row of the fault table on the guarantees page names tests that run for every commit. */
 class FaultTableTest {
@@ -27,14 +28,19 @@ class FaultTableTest {
                 .toList();
     }
 
+    private static Class<?> find(String name) {
+        return ReflectionSupport.findAllClassesInPackage(
+                        "dev.balsa.chaos", _ -> true, found -> found.endsWith("." + name))
+                .getFirst();
+    }
+
     @ParameterizedTest
     @MethodSource("rows")
-    void the_tests_of_a_fault_are_not_left_to_the_long_tier(String row) throws ClassNotFoundException {
+    void the_tests_of_a_fault_are_not_left_to_the_long_tier(String row) {
         List<MatchResult> tests = TEST.matcher(row).results().toList();
         assertThat(tests).as("the tests of %s", row).isNotEmpty();
         for (MatchResult test : tests) {
-            Class<?> type = Class.forName(
-                    "dev.balsa.chaos." + test.group(1), false, getClass().getClassLoader());
+            Class<?> type = find(test.group(1));
             assertThat(isAnnotated(type, Nightly.class))
                     .as("%s is nightly", test.group())
                     .isFalse();

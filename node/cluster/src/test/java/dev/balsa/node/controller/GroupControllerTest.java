@@ -75,7 +75,7 @@ class GroupControllerTest {
         assertThat(cluster.map().groupIds()).containsExactly(0, 1);
         assertThat(cluster.slots().getLast().requested()).isEqualTo(Slots.COUNT / 2);
 
-        cluster.step(new SlotMigrationController(cluster.replicas, cluster.metadata, () -> 0), 100);
+        cluster.step(new SlotMigrationController(cluster.replicas, cluster.metadata, () -> 1 << 30), 100);
         step();
         assertThat(cluster.map().groupIds()).containsExactly(0);
         assertThat(cluster.call(0, "GET", "a")).isEqualTo("kept");
