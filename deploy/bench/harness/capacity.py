@@ -10,6 +10,7 @@ from typing import Any, TextIO
 from harness.memory import used_memory
 from harness.resp import Client, ReplyError, encode
 from harness.targets import BalsaServer, RedisTarget, Target
+from harness.waiting import is_saving, wait_until
 
 BATCH = 1_000
 # Each batch replaces this part of its keys with its number.
@@ -29,7 +30,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0, persistent=False)):
         print(f"Filling {target.name} with {given.keys:,} {given.capacity} ...", file=out, flush=True)
         with target:
-            rows.append({"server": target.name, **measure(target, given.capacity, given.keys), "error": None})
+            rows.append({"server": target.name, **measure(target, given.capacity, given.keys, out), "error": None})
         shutil.rmtree(target.directory)
     return rows
 
@@ -44,11 +45,14 @@ def send_all(client: Client, keys: int, command: Callable[[bytes, int], list[Any
             raise ReplyError(f"after {number * BATCH:,} keys: {replies.replace(reply, b'')[:200]!r}")
 
 
-def measure(target: Target, shape: str, keys: int) -> dict[str, float]:
+def measure(target: Target, shape: str, keys: int, out: TextIO) -> dict[str, float]:
     with Client(target.load_port(), timeout=120) as client:
         began = time.monotonic()
         send_all(client, keys, *SHAPES[shape])
         seconds = time.monotonic() - began
+        if is_saving(client):
+            print(f"With a snapshot open: used_memory {used_memory(client) / 1e6:,.0f} MB, resident {target.rss_bytes() / 1e6:,.0f} MB", file=out, flush=True)
+            wait_until(lambda: not is_saving(client))
         target.finish()
         return {"keys": client.call("DBSIZE"), "seconds": seconds, "used_bytes": used_memory(client), "resident_bytes": target.rss_bytes()}
 

@@ -14,8 +14,8 @@ from typing import Any, TextIO
 from harness.capacity import send_all
 from harness.memory import used_memory
 from harness.resp import LOOPBACK, Client, ReplyError
-from harness.stalls import wait_until
 from harness.targets import Target, free_ports, wait_for_write
+from harness.waiting import wait_until
 
 NODES = range(3)
 COUNTERS = 1_000

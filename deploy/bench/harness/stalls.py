@@ -15,11 +15,10 @@ from typing import Any, TextIO
 from harness.capacity import BATCH, PLACEHOLDER, send_all
 from harness.resp import Client
 from harness.targets import BalsaServer, RedisTarget, Target
+from harness.waiting import is_saving, wait_until
 
 INTERVAL_SECONDS = 0.001
-POLL_SECONDS = 0.25
 COMPACTION_SECONDS_MAX = 30
-STEP_SECONDS_MAX = 900
 WARM_UP_KEYS = 2_000_000
 WARM_UP_SECONDS = 5
 WARM_UP_REQUESTS = 30_000
@@ -160,20 +159,6 @@ def probe(port: int, parent: Connection, turn: Lock) -> None:
 def save(client: Client) -> None:
     client.call("BGREWRITEAOF")
     wait_until(lambda: not is_saving(client))
-
-
-def is_saving(client: Client) -> bool:
-    info = client.info("persistence")
-    return "1" in (info["aof_rewrite_in_progress"], info["rdb_bgsave_in_progress"])
-
-
-def wait_until(condition: Callable[[], bool]) -> None:
-    time.sleep(POLL_SECONDS)
-    deadline = time.monotonic() + STEP_SECONDS_MAX
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"a step has not ended within {STEP_SECONDS_MAX} s")
-        time.sleep(POLL_SECONDS)
 
 
 def line(row: dict[str, Any]) -> str:
