@@ -68,6 +68,13 @@ public final class Compaction {
 
     /** Sets whether passes start by themselves. They always do when the address space is nearly used up. */
     public void automatic(boolean enabled) {
+        if (automatic && !enabled) {
+            // As in Redis, turning it off also ends the current pass.
+            running = false;
+            slot = 0;
+            position = 0;
+            unfinished.clear();
+        }
         automatic = enabled;
     }
 
