@@ -4,7 +4,7 @@ import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
 import java.util.List;
 
-/** Encodes the messages of BALSA SLOTS, which control slot migration. Stateless. */
+/** Encodes the messages that control slot migration. Stateless. */
 public final class SlotMessages {
     private SlotMessages() {}
 
@@ -29,6 +29,25 @@ public final class SlotMessages {
 
     public static List<byte[]> cancel(int target, BitSet slots) {
         return InternalCommand.SLOTS.words("CANCEL", target, Slots.text(slots));
+    }
+
+    /**
+     * Begins an attempt in the target.
+     *
+     * @param mapped the target's slots in the map
+     */
+    public static List<byte[]> take(BitSet mapped, int source, long attempt, int epoch, BitSet slots) {
+        return InternalCommand.SLOT_IMPORT.words("TAKE", Slots.text(mapped), source, attempt, epoch, Slots.text(slots));
+    }
+
+    /**
+     * Delivers the last piece of keys, and makes the target the owner of the batch.
+     *
+     * @param nextMark the source's next WATCH mark
+     */
+    public static List<byte[]> own(
+            int source, long attempt, int piece, long nextMark, long logMillis, List<byte[]> keys) {
+        return InternalCommand.SLOTS.words("OWN", source, attempt, piece, nextMark, logMillis, keys);
     }
 
     /** Stops the source from serving a batch. */

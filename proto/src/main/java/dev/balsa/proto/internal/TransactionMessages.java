@@ -188,6 +188,26 @@ public final class TransactionMessages {
         return words;
     }
 
+    /** Asks the coordinator group for an outcome, on behalf of a participant. This aborts an undecided transaction. */
+    public static List<byte[]> outcome(long id) {
+        return InternalCommand.TXN_OUTCOME.words(id);
+    }
+
+    /** The same for a proxy, which must learn if the outcome has expired. */
+    public static List<byte[]> outcome(long id, long beganMillis) {
+        return InternalCommand.TXN_OUTCOME.words(id, beganMillis);
+    }
+
+    /** Lets a group discard its records of these transactions. The reply is its log time. */
+    public static List<byte[]> forget(List<Long> ids) {
+        return InternalCommand.TXN_FORGET.words(ids);
+    }
+
+    /** Like {@link #forget}, but keeps the reply for a proxy that may not have received it. */
+    public static List<byte[]> forgetParticipants(long id) {
+        return InternalCommand.TXN_FORGET.words(KEEP_REPLY, id);
+    }
+
     /** Returns whether the message is the release of a committed transaction with branches. */
     public static boolean runsBranch(Args args) {
         return InternalCommand.TXN_RELEASE.is(args) && args.number(args.count() - 2) == Change.RUN_BRANCH;

@@ -376,7 +376,7 @@ final class CrossGroupTransaction {
     }
 
     private void askOutcome() {
-        client.ask(coordinatorGroup, InternalCommand.TXN_OUTCOME.words(id, beganMillis), reply -> {
+        client.ask(coordinatorGroup, TransactionMessages.outcome(id, beganMillis), reply -> {
             if (ReplyBytes.isNil(reply, 0)) {
                 retry(GroupClient.UNREACHABLE);
             } else if (reply[0] == '*') {

@@ -1,6 +1,6 @@
 package dev.balsa.proxy.twophase;
 
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proxy.task.LoopClock;
 import java.util.ArrayDeque;
@@ -104,7 +104,7 @@ public final class TransactionCoordinator {
     private void sendCommand(
             GroupClient client, int group, List<Long> ids, Consumer<Long> then, Consumer<String> failed) {
         long asked = client.clock().nanos();
-        client.ask(group, InternalCommand.TXN_FORGET.words(ids), reply -> {
+        client.ask(group, TransactionMessages.forget(ids), reply -> {
             if (reply[0] != ':') {
                 failed.accept(ReplyBytes.errorLine(reply));
                 return;

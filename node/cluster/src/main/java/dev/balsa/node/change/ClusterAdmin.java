@@ -43,9 +43,14 @@ public final class ClusterAdmin {
         return !node.predates(ClusterVersion.V4);
     }
 
-    /** Returns false for a request that is always granted, so that it also succeeds on a server that has failed. */
+    /**
+     * Returns false if a tool must run the service itself: a standalone server may stop even after it has failed, and a
+     * leader cannot query members that have no cluster port.
+     */
     public static boolean needsLeader(Change change, ClusterMap map) {
-        return !(change instanceof Change.AllowStop && map.nodes().size() == 1);
+        return map.nodes().size() == 1
+                ? !(change instanceof Change.AllowStop)
+                : map.nodes().stream().allMatch(node -> node.clusterPort() != 0);
     }
 
     public Outcome execute(ChangeRequest request) throws InterruptedException {

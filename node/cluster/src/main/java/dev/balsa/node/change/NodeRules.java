@@ -8,7 +8,6 @@ import dev.balsa.node.status.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Adds, removes and replaces nodes in the map. The Raft membership follows the map. */
 record NodeRules(Attempt attempt) {
@@ -130,11 +129,12 @@ record NodeRules(Attempt attempt) {
 
     private Plan store(ClusterReport report, ClusterMap after, String line) throws IOException, InterruptedException {
         attempt.store(after);
+        String warning = Quorum.toleranceWarning(report, after);
         return new Plan(
                 true,
                 attempt.dryRun()
                         ? List.of(line, Copying.estimate(Copying.ofReplicas(report, after.groups())))
                         : List.of(line),
-                Stream.ofNullable(Quorum.toleranceWarning(report, after)).toList());
+                warning == null ? List.of() : List.of(warning));
     }
 }

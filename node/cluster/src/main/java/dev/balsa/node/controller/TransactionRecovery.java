@@ -5,7 +5,6 @@ import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.node.state.TransactionTable.Outcome;
-import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.TransactionMessages;
 import dev.balsa.proto.internal.TransactionMessages.Change;
 import dev.balsa.proto.resp.RespReply;
@@ -80,7 +79,7 @@ public final class TransactionRecovery implements Controller {
         int group = replica.id();
         if (several && !open.enabled && !replica.raft().leadsAlone()) {
             // Without this record, a leader of an earlier release refuses transactions while a member is down.
-            return cluster.send(group, InternalCommand.TXN_FORGET.words()).handle((_, _) -> true);
+            return cluster.send(group, TransactionMessages.forget(List.of())).handle((_, _) -> true);
         }
         Set<Long> ids = new TreeSet<>(open.prepared.keySet());
         ids.addAll(open.committed.keySet());
@@ -111,8 +110,7 @@ public final class TransactionRecovery implements Controller {
     private void resolve(int participant, long id, int coordinator) throws IOException, InterruptedException {
         List<Change> changes = null;
         if (!isRemoved(coordinator)
-                && cluster.call(coordinator, InternalCommand.TXN_OUTCOME.words(id))
-                        instanceof RespReply.Array(var parts)
+                && cluster.call(coordinator, TransactionMessages.outcome(id)) instanceof RespReply.Array(var parts)
                 && parts.get(1) instanceof RespReply.Array(List<RespReply> words)) {
             changes = Change.decode(
                     words.stream().map(word -> ((RespReply.Bulk) word).bytes()).toList());
@@ -138,6 +136,6 @@ public final class TransactionRecovery implements Controller {
                 cluster.call(participant, TransactionMessages.release(id, participant, outcome.changes()));
             }
         }
-        cluster.call(coordinator, InternalCommand.TXN_FORGET.words(TransactionMessages.KEEP_REPLY, id));
+        cluster.call(coordinator, TransactionMessages.forgetParticipants(id));
     }
 }

@@ -103,11 +103,9 @@ final class MigrationAttempt {
         if (row == null || next.target() == id) {
             throw new IOException("there is no other group " + next.target());
         }
-        int turn = between(now -> now.slots().nextEpoch(next.slots()));
-        long held = ClusterClient.number(ask(
-                next.target(),
-                InternalCommand.SLOT_IMPORT.words(
-                        "TAKE", Slots.text(row.slotSet()), id, attempt, turn, Slots.text(next.slots()))));
+        int epoch = between(now -> now.slots().nextEpoch(next.slots()));
+        long held = ClusterClient.number(
+                ask(next.target(), SlotMessages.take(row.slotSet(), id, attempt, epoch, next.slots())));
         if (held < 0) {
             throw new IOException("group " + next.target() + " does not accept slots now");
         }
@@ -253,9 +251,8 @@ final class MigrationAttempt {
             if (last == null) {
                 return null;
             }
-            List<byte[]> own = InternalCommand.SLOTS.words(
-                    "OWN", id, attempt, pieces.last(last.commands), last.marks, last.millis);
-            own.addAll(last.keys);
+            List<byte[]> own =
+                    SlotMessages.own(id, attempt, pieces.last(last.commands), last.marks, last.millis, last.keys);
             outcome = SlotMigration.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
             return outcome;
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package dev.balsa.node.bootstrap;
 
 import dev.balsa.node.change.Change;
 import dev.balsa.node.change.LeaderRetry;
+import dev.balsa.node.change.Refusal;
 import dev.balsa.node.client.AdminClient;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
@@ -211,8 +212,16 @@ public final class Joining {
     /** Returns a map that lists the node. */
     private ClusterMap add(ClusterMap.Node node, ConnectOptions access) throws IOException, InterruptedException {
         Supplier<ClusterReport> reports = () -> StatusQuery.ask(address, access);
-        var _ = new AdminClient(reports, access).submit(Change.AddNode.of(node), false);
         return LeaderRetry.send(ThreadScheduler.VIRTUAL, () -> {
+            try {
+                var _ = new AdminClient(reports, access).submit(Change.AddNode.of(node), false);
+            } catch (Refusal refusal) {
+                // Nodes that join together wait for each other.
+                if (refusal.code() == Refusal.Code.CONFLICT) {
+                    throw new IOException(refusal.getMessage(), refusal);
+                }
+                throw refusal;
+            }
             ClusterMap map = new ToolAccess(reports, access).report().map();
             if (!map.nodes().contains(node)) {
                 throw new IOException("this node was added, but " + address

@@ -39,12 +39,13 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
         return ClusterSpec.of(MetadataMessages.Result.of(reply).current());
     }
 
-    /** The node that the user has named may learn of a map later than the others. */
+    /** The node that the user has named may learn of a map later than the others. An address may have passed to another cluster. */
     @Override
     public ClusterReport report() {
         ClusterReport report = reports.get();
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.report() != null
+                    && answer.report().id().equals(answer.node().id())
                     && answer.report().mapEpoch() > report.map().epoch()) {
                 try {
                     report = StatusQuery.ask(ClusterReport.addressOf(answer.node()), options);

@@ -62,6 +62,8 @@ class EntryPointsTest {
                     "" + self.raftPort(),
                     "--election-timeout-millis",
                     "3000",
+                    "--cluster-secret",
+                    "a secret of the test cluster",
                     "--warm-up",
                     "no"));
             MEMBERS.forEach(node -> options.addAll(List.of(

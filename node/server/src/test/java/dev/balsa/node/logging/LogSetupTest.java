@@ -1,4 +1,4 @@
-package dev.balsa.node.cli;
+package dev.balsa.node.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.balsa.node.cli;
+package dev.balsa.node.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
@@ -13,7 +13,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * The default logging configuration: one line per event on standard output. {@link Logs} then applies {@code loglevel}
+ * The default logging configuration: one line per event on standard output. The command line then applies {@code loglevel}
  * and {@code logfile}. Logback loads this class as a service; an XML configuration would add a tenth to the startup
  * time. A {@code logback-test.xml} or {@code -Dlogback.configurationFile} takes precedence.
  */
@@ -29,7 +29,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             "com.alipay", Level.WARN,
             // A directory without a snapshot is normal.
             "com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage", Level.ERROR,
-            // Logs an unreachable member six times a second; raft.jraft.rpc.Peer logs it once.
+            // Logs an unreachable member six times a second; raft.jraft.rpc.RpcPeer logs it once.
             "com.alipay.sofa.jraft.core.ReplicatorGroupImpl", Level.OFF,
             "io.netty", Level.WARN);
 

@@ -1,4 +1,4 @@
-package dev.balsa.node.cli;
+package dev.balsa.node.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
