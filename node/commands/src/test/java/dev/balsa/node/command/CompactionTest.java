@@ -82,7 +82,7 @@ class CompactionTest {
                     .mapToLong(_ -> slabs.allocate(500))
                     .toArray();
             IntStream.range(0, COUNT).filter(i -> i % 10 != 0).forEach(i -> slabs.free(blobs[i]));
-            keyspace.compaction().step(1);
+            keyspace.compaction().start();
             keyspace.compaction().automatic(false);
             assertThat(keyspace.compaction().hasWork()).isFalse();
             keyspace.compaction().automatic(true);
