@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,8 @@ class CatchUpTest {
                                 (_, method, arguments) -> {
                                     if (method.getName().equals("getEntry") && arguments[0].equals(index)) {
                                         stalled.complete(true);
-                                        resumed.join();
+                                        resumed.completeOnTimeout(false, 20, TimeUnit.SECONDS)
+                                                .join();
                                     }
                                     return method.invoke(storage, arguments);
                                 }));
@@ -47,9 +49,11 @@ class CatchUpTest {
     @Test
     void a_slow_read_of_old_entries_for_one_follower_does_not_stop_the_quorum(@TempDir Path root) throws Exception {
         try (TestCluster cluster = TestCluster.calm(root, "catch-up", 3)) {
-            JRaftGroup leader = cluster.leader().group();
             TestCluster.Member behind = cluster.follower();
             behind.close();
+            // A replicator that has reached the end of the log is woken once more, by a proposer that takes its lock.
+            cluster.handOverTo(cluster.follower());
+            JRaftGroup leader = cluster.leader().group();
             for (int i = 0; i < ENTRIES; i++) {
                 commit(leader, i);
             }
@@ -63,6 +67,7 @@ class CatchUpTest {
             } finally {
                 resumed.complete(true);
             }
+            assertThat(resumed).as("the writes have not waited for the read").isCompletedWithValue(true);
             behind.awaitValue(2 * ENTRIES);
         }
     }

@@ -18,8 +18,13 @@ final class CatchUp {
     private CatchUp() {}
 
     static InvokeCallback offLoop(AppendEntriesRequest request, InvokeCallback callback, Lanes lanes) {
-        boolean behind =
-                request.getPrevLogIndex() + request.getEntriesCount() + RECENT_ENTRIES < request.getCommittedIndex();
+        int count = request.getEntriesCount();
+        long lastTerm = count == 0
+                ? request.getPrevLogTerm()
+                : request.getEntries(count - 1).getTerm();
+        // A leader that has restarted knows no commit index until a quorum has an entry of its term.
+        boolean behind = lastTerm < request.getTerm()
+                || request.getPrevLogIndex() + count + RECENT_ENTRIES < request.getCommittedIndex();
         boolean heartbeat = isHeartbeat(request);
         return (reply, error) -> {
             if (behind || reply instanceof AppendEntriesResponse response && !response.getSuccess()) {
