@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A change that an operator can request. Repeating a change has no further effect, except for {@link AddGroup}.
+ * A change that an operator can request. Repeating a change has no further effect.
  * A node is given by any name that {@link
  * ClusterReport#node} resolves. {@link RecordCodec} makes the names of these records part of the protocol.
  */
@@ -56,8 +56,12 @@ public sealed interface Change {
     /** @param force whether to add groups although scripts use undeclared keys */
     record SetGroups(int count, boolean force) implements Change {}
 
-    /** Adds one group without slots, which has a replica on a node. */
-    record AddGroup(String node) implements Change {}
+    /**
+     * Adds one group without slots, which has a replica on a node.
+     *
+     * @param group the lowest ID that no group has ever had
+     */
+    record AddGroup(int group, String node) implements Change {}
 
     record MoveSlots(BitSet slots, int target) implements Change {}
 

@@ -71,7 +71,15 @@ record GroupRules(Attempt attempt) {
         ClusterReport report = attempt.reportIfAble(ABILITY);
         ClusterMap map = report.map();
         ClusterMap.Node node = report.node(change.node());
+        List<String> pending = spec.bootstrapping().get(change.group());
+        if (pending != null ? pending.getFirst().equals(node.id()) : map.group(change.group()) != null) {
+            return Plan.nothingToDo("group " + change.group() + " has been added");
+        }
         Conflicts.requireNoResharding(spec);
+        if (change.group() != spec.nextId(map.groupIds())) {
+            throw new Refusal(
+                    Code.CONFLICT, "the next group has the ID " + spec.nextId(map.groupIds()) + ": try again");
+        }
         new SlotRules(attempt).requireMovable(spec, report);
         LeaderRules.requireNotDrained(map, spec.policy(), node);
         requireCapacity(
@@ -79,9 +87,9 @@ record GroupRules(Attempt attempt) {
         List<String> members = new ArrayList<>(
                 Placement.initialMembers(map, 1, spec.policy().spread(), Placement.zones(map, report.zones()))
                         .getFirst());
-        if (!members.contains(node.id())) {
-            members.set(0, node.id());
-        }
+        // The first member distinguishes a repetition from another node's request.
+        members.remove(Math.max(0, members.indexOf(node.id())));
+        members.addFirst(node.id());
         attempt.store(spec.bootstrap(map.groupIds(), List.of(members)));
         return Plan.of("a group " + (attempt.dryRun() ? "would be" : "is being") + " added on " + map.names(members));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class LeaderRetry {
     private static final int ATTEMPTS = 10;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-    /** Limits the attempts that each end in a timeout. */
+    /** Limits the attempts that each end in a timeout. A leader that hangs always leaves one for its successor. */
     private static final long TOTAL_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** Finds the leader and sends the request once. */
@@ -30,7 +30,7 @@ public final class LeaderRetry {
             try {
                 return request.send();
             } catch (IOException e) {
-                if (attempt == ATTEMPTS || scheduler.nanos() - start > TOTAL_NANOS) {
+                if (attempt == ATTEMPTS || attempt > 1 && scheduler.nanos() - start > TOTAL_NANOS) {
                     throw e;
                 }
             }

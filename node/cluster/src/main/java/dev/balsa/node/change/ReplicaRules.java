@@ -22,8 +22,12 @@ record ReplicaRules(Attempt attempt) {
         ClusterReport report = attempt.reportIfAble("move replicas");
         ClusterMap map = report.map();
         PlacementPolicy.Spread next = spread(change, report);
-        validate(spec, report, next);
         List<ClusterMap.Group> placed = Placement.of(map, next, Placement.zones(map, report.zones()));
+        // A leader may have failed between the two writes below, and only a repetition completes the change.
+        boolean interrupted = next.isAll() && spec.policy().spread().isAll() && !placed.equals(map.groups());
+        if (!interrupted) {
+            validate(spec, report, next);
+        }
         if (attempt.dryRun()) {
             return Plan.of(describe(report, placed), "nothing to do");
         }

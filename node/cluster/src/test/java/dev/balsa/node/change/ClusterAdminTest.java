@@ -39,7 +39,7 @@ class ClusterAdminTest {
             "set-balance mode off",
             "set-replicas replicas 3 full-replica db2",
             "set-groups count 4 force 0",
-            "add-group node db2",
+            "add-group group 3 node db2",
             "move-slots slots 0-9 target 1",
             "cancel",
             "finalize-upgrade version 4");
@@ -111,8 +111,7 @@ class ClusterAdminTest {
         assertThat(state()).isEqualTo(before);
         apply(change);
         List<Object> after = state();
-        assertThat(admin.execute(request(Mode.APPLY, change)))
-                .isInstanceOf(change.startsWith("add-group") ? Outcome.Refused.class : Outcome.Plan.class);
+        assertThat(admin.execute(request(Mode.APPLY, change))).isInstanceOf(Outcome.Plan.class);
         assertThat(state()).isEqualTo(after);
     }
 
@@ -187,7 +186,8 @@ class ClusterAdminTest {
                         "set-groups count 4 force 0|set-groups count 2 force 0",
                         "set-groups count 4 force 0|move-slots slots 0-9 target 1",
                         "set-groups count 4 force 0|set-replicas replicas 3",
-                        "set-groups count 4 force 0|add-group node db2",
+                        "set-groups count 4 force 0|add-group group 3 node db2",
+                        "add-group group 3 node db2|add-group group 3 node db3",
                         "set-replicas replicas 3|set-replicas replicas 1",
                         "set-replicas replicas 3|move-slots slots 0-9 target 1",
                         "move-slots slots 0-9 target 1|move-slots slots 5-15 target 2")
@@ -299,5 +299,15 @@ class ClusterAdminTest {
         assertThat(progress(change).steps()).isEqualTo(slots);
         apply("cancel");
         assertRefused(admin.execute(request(Mode.PROGRESS, change)), Code.CANCELED);
+    }
+
+    @Test
+    void an_interrupted_change_to_all_replicas_is_completed_while_its_leader_is_down() throws Exception {
+        ClusterMap map = cluster.map();
+        cluster.metadata.compareAndSetMap(
+                map.withGroups(map.without(SteppedCluster.node(4).id()).groups()));
+        cluster.down.add("db5");
+        apply("set-replicas replicas 0");
+        assertThat(cluster.map().groups()).isEqualTo(map.groups());
     }
 }

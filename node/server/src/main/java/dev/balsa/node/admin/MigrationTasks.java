@@ -6,6 +6,7 @@ import dev.balsa.node.change.Refusal;
 import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -89,7 +90,9 @@ final class MigrationTasks {
                 begun.add(task);
             } catch (IOException | UserError e) {
                 if (e instanceof IOException
-                        || e instanceof Refusal refusal && refusal.code() == Refusal.Code.UNAVAILABLE) {
+                        || e instanceof Refusal refusal && refusal.code().isTransient()) {
+                    // An attempt whose reply was lost may have stored the request.
+
                     begun.add(task);
                 }
                 withdraw(begun);
@@ -139,13 +142,17 @@ final class MigrationTasks {
     }
 
     private ClusterMap.Group bootstrap(String node) throws IOException, InterruptedException {
-        ClusterMap map = cluster.leaders().map();
-        apply(new Change.AddGroup(node));
-        // No other group can be added before this one is bootstrapped.
-        int id = metadata.readRetrying().groups().next() - 1;
+        ClusterMetadata state = metadata.readRetrying();
+        ClusterMap map = metadata.map(state);
+        int id = state.groups().nextId(map.groupIds());
+        apply(new Change.AddGroup(id, node));
         for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
-            ClusterMap.Group added = cluster.leaders().map().group(id);
-            ClusterSpec now = metadata.readRetrying().groups();
+            state = metadata.readRetrying();
+            ClusterMap.Group added = metadata.map(state).group(id);
+            ClusterSpec now = state.groups();
+            if (added == null && now.isDone()) {
+                throw new UserError("the new group for " + map.name(node) + " was canceled: try again");
+            }
             if (added != null && now.isDone() && cluster.leaders().leader(id) != null) {
                 apply(new Change.PreferLeader(List.of(id), node));
                 return added;

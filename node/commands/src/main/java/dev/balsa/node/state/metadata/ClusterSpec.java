@@ -38,13 +38,13 @@ public record ClusterSpec(
 
     /** Returns the next spec, with another desired number of groups. */
     public ClusterSpec withGroupCount(int count, Collection<Integer> ids) {
-        return new ClusterSpec(version + 1, count, above(ids), bootstrapping, policy);
+        return new ClusterSpec(version + 1, count, nextId(ids), bootstrapping, policy);
     }
 
     /** Returns the next spec, in which each list of nodes bootstraps one more group. */
     public ClusterSpec bootstrap(Collection<Integer> ids, List<List<String>> initialMembers) {
         TreeMap<Integer, List<String>> more = new TreeMap<>(bootstrapping);
-        int id = above(ids);
+        int id = nextId(ids);
         for (List<String> nodes : initialMembers) {
             more.put(id++, List.copyOf(nodes));
         }
@@ -66,7 +66,8 @@ public record ClusterSpec(
         return new ClusterSpec(version + 1, desired, next, bootstrapping, others);
     }
 
-    private int above(Collection<Integer> ids) {
+    /** Returns the ID of the next new group, given those in the map. */
+    public int nextId(Collection<Integer> ids) {
         int above = next;
         for (int id : ids) {
             above = Math.max(above, id + 1);
