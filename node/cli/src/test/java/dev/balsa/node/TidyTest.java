@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
  */
 class TidyTest {
     private static final Set<String> SKIPPED = Set.of("target", ".git", ".idea", ".vscode", ".balsa", "node_modules");
-    private static final Set<String> TEXTS = Set.of("java", "xml", "md", "proto", "flags", "conf", "properties", "yml",
-            "yaml", "sh");
+    private static final Set<String> TEXTS =
+            Set.of("java", "xml", "md", "proto", "flags", "conf", "properties", "yml", "yaml", "sh");
     private static final Pattern WEAK_NAME = Pattern.compile(".*(Impl|Utils?|Helper|Manager)\\.java");
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
     private static final Pattern POM_VERSION = Pattern.compile("<version>(?!\\$\\{)[^<]*</version>");
@@ -49,7 +49,10 @@ class TidyTest {
             complain(file, number, "has a tab", "tabs look different to everyone: indent by spaces");
         }
         if (LATER.matcher(line).find()) {
-            complain(file, number, "puts something off",
+            complain(
+                    file,
+                    number,
+                    "puts something off",
                     "what is not done is no part of the code: do it, or leave it out");
         }
     }
@@ -59,7 +62,8 @@ class TidyTest {
 
     @Test
     void pages_name_classes_that_are_there() throws IOException {
-        List<String> classes = files().stream().filter(TidyTest::isJava).map(Path::toString).toList();
+        List<String> classes =
+                files().stream().filter(TidyTest::isJava).map(Path::toString).toList();
         for (Path file : files()) {
             String text = file.toString().endsWith(".md") ? String.join("\n", lines(file)) : "";
             for (Matcher named = NAMED_CLASS.matcher(text); named.find(); ) {
@@ -76,7 +80,10 @@ class TidyTest {
     void file_names_say_what_a_class_is() throws IOException {
         for (Path file : files()) {
             if (WEAK_NAME.matcher(String.valueOf(file.getFileName())).matches()) {
-                complain(file, 1, "is named by its kind",
+                complain(
+                        file,
+                        1,
+                        "is named by its kind",
                         "Impl, Util, Helper, Manager say nothing: name it by the field's word");
             }
         }
@@ -94,9 +101,14 @@ class TidyTest {
         for (Map.Entry<Path, Boolean> entry : packages.entrySet()) {
             Path info = entry.getKey().resolve("package-info.java");
             String text = entry.getValue() ? Files.readString(info) : "";
-            if (!text.contains("@NullMarked") || !Pattern.compile("/\\*\\*\\s*\\**\\s*\\S.*?\\.\\s", Pattern.DOTALL)
-                    .matcher(text).find()) {
-                complain(info, 1, "needs @NullMarked and a first sentence",
+            if (!text.contains("@NullMarked")
+                    || !Pattern.compile("/\\*\\*\\s*\\**\\s*\\S.*?\\.\\s", Pattern.DOTALL)
+                            .matcher(text)
+                            .find()) {
+                complain(
+                        info,
+                        1,
+                        "needs @NullMarked and a first sentence",
                         "without the one nulls go unchecked, without the other a reader is lost");
             }
         }
@@ -138,7 +150,8 @@ class TidyTest {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                return SKIPPED.contains(String.valueOf(directory.getFileName())) ? FileVisitResult.SKIP_SUBTREE
+                return SKIPPED.contains(String.valueOf(directory.getFileName()))
+                        ? FileVisitResult.SKIP_SUBTREE
                         : FileVisitResult.CONTINUE;
             }
 
