@@ -453,6 +453,11 @@ public final class Keyspace implements AutoCloseable {
         return Math.min(usedBytes(), leaving.bytes() + dropped.estimatedBytes() + space.deferredBytes());
     }
 
+    /** The memory that the reader of an open snapshot takes in addition to {@link #usedBytes}. */
+    public long snapshotListBytes() {
+        return view == null ? 0 : view.listBytes();
+    }
+
     /** Bytes of address space in pages that hold blobs: the size of the blobs plus fragmentation. */
     public long heldBytes() {
         return slabs.heldBytes();

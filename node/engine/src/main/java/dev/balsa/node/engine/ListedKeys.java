@@ -26,7 +26,7 @@ final class ListedKeys {
         for (int slot = 0; slot < KeyHash.SLOTS; slot++) {
             starts[slot + 1] = starts[slot] + ExtendibleTable.size(memory, roots[slot]);
         }
-        refs = arena.allocate(starts[KeyHash.SLOTS] * Refs.BYTES + Long.BYTES);
+        refs = arena.allocate(bytes(starts[KeyHash.SLOTS]));
         long place = 0;
         for (int slot = 0; slot < KeyHash.SLOTS; slot++) {
             if (roots[slot] != 0) {
@@ -36,6 +36,11 @@ final class ListedKeys {
                 done.accept(slot);
             }
         }
+    }
+
+    /** Returns the size of a list. */
+    static long bytes(long keys) {
+        return keys * Refs.BYTES + Long.BYTES;
     }
 
     /** The position of a slot's first key, which is also the end of the previous slot. */

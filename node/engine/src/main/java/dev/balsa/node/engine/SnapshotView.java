@@ -93,6 +93,11 @@ final class SnapshotView implements Snapshot {
         return listed <= database * KeyHash.SLOTS + slot;
     }
 
+    /** The size of the {@link ListedKeys} that reading the view takes. */
+    long listBytes() {
+        return closed ? 0 : Arrays.stream(sizes).filter(keys -> keys > 0).map(ListedKeys::bytes).sum();
+    }
+
     boolean isClosed() {
         return closed;
     }

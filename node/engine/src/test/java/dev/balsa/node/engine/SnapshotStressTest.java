@@ -101,6 +101,18 @@ class SnapshotStressTest {
     }
 
     @Test
+    void the_key_list_of_a_view_is_counted_until_the_view_closes() {
+        for (int i = 0; i < KEYS; i++) {
+            keyspace.database(i % 2).setInteger(key(i), 0, key(i).length, i, 0);
+        }
+        try (Snapshot _ = keyspace.snapshot()) {
+            keyspace.clear();
+            assertThat(keyspace.snapshotListBytes()).isBetween(5L * KEYS, 5L * KEYS + 16);
+        }
+        assertThat(keyspace.snapshotListBytes()).isZero();
+    }
+
+    @Test
     void closing_the_keyspace_ends_a_reader_with_an_exception() throws Exception {
         Keyspace other = new Keyspace(1, 1L << 30, true);
         for (int i = 0; i < 1_000; i++) {

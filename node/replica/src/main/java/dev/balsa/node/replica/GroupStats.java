@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param keys the key counts, by database
  * @param leavingBytes the part of usedBytes that is garbage and will be freed
+ * @param snapshotListBytes the key list of an open snapshot, which is not part of usedBytes
  * @param fragmentationBytes the unused space in the pages that hold data
  * @param compacting whether a pass of compaction is in progress
  * @param movedBlobs the blobs that compaction has moved
@@ -26,7 +27,7 @@ import java.util.List;
 public record GroupStats(
         List<Keys> keys,
         long usedBytes,
-        long leavingBytes,
+        long leavingBytes, long snapshotListBytes,
         long fragmentationBytes,
         boolean compacting,
         long movedBlobs,
@@ -107,7 +108,7 @@ public record GroupStats(
         return new GroupStats(
                 keys,
                 state.usedBytes(),
-                state.keyspace().leavingBytes(),
+                state.keyspace().leavingBytes(), state.keyspace().snapshotListBytes(),
                 state.keyspace().fragmentationBytes(),
                 state.keyspace().compaction().isRunning(),
                 state.keyspace().compaction().movedBlobs(),

@@ -90,7 +90,7 @@ public final class InfoLayout {
             rss_overhead_bytes:0
             mem_fragmentation_ratio:
             mem_fragmentation_bytes:
-            mem_not_counted_for_evict:0
+            mem_not_counted_for_evict:
             mem_replication_backlog:0
             mem_total_replication_buffers:0
             mem_clients_slaves:0

@@ -169,9 +169,9 @@ public final class NodeSample {
                 .orElse(0);
     }
 
-    /** Returns the exact size in bytes of keys, values and tables, which maxmemory limits. */
+    /** Returns the exact size in bytes of keys, values and tables, including those of open snapshots. */
     public long usedBytes() {
-        return sum(GroupStats::usedBytes);
+        return sum(group -> group.usedBytes() + group.snapshotListBytes());
     }
 
     /** Returns the size of the data, including the unused space in its pages. */
