@@ -111,6 +111,7 @@ optionally args, resources, env, envFrom, volumes and volumeMounts.
       args:
         - |
           {{- $root.Files.Get "files/scripts/cluster.sh" | nindent 10 }}
+          {{- $root.Files.Get "files/scripts/older-image.sh" | nindent 10 }}
           {{- $root.Files.Get (printf "files/scripts/%s.sh" .script) | trim | nindent 10 }}
         - {{ .script }}
         {{- with .args }}{{ toYaml . | nindent 8 }}{{ end }}

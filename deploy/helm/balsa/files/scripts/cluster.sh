@@ -55,14 +55,17 @@ read_status() {
         # The exit status of this command also covers problems that do not concern the hooks.
         report=$(balsa status --porcelain --addr "$address" $TLS_OPTIONS 2>&1)
         parse_report && return
+        if [ -z "$cause$healthy" ]; then
+            report=$(older_status --addr "$address" $TLS_OPTIONS)
+            parse_report && return
+        fi
         case $cause in
             denied)
                 error="$message (the auth secret must have the current password of the default user)"
                 return 1
                 ;;
             absent) ;;
-            other) error=$message ;;
-            *) fail "The status cannot be read: $report. This chart needs an image of its own release or a later one." ;;
+            *) error=${message:-$address belongs to another cluster} ;;
         esac
         candidate=$((candidate + 1))
     done

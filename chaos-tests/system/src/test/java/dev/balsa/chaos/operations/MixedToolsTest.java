@@ -1,5 +1,6 @@
 package dev.balsa.chaos.operations;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -99,6 +100,40 @@ class MixedToolsTest {
     private String statusLayout(Path launcher) throws IOException {
         String json = run(launcher, "status --json");
         return json.substring(json.indexOf("\n  \"epoch\"")).replaceAll("\": -?\\d+", "\": 0");
+    }
+
+    /** Returns what the hooks of the chart learn with the tools of an image. The nodes get the host names of pods. */
+    private String hookStatus(Path launcher, String options) throws IOException {
+        String script = """
+                . ./cluster.sh
+                . ./older-image.sh
+                NAME=pod DOMAIN=test REPLICAS=1 options=$1
+                balsa() { "$0" "$1" "$2" $options 2>&1 | sed s/127.0.0.1/pod-0.test/; }
+                read_status
+                echo "members$members, down$down, groups $groups $initial_groups, healthy $healthy, cause $cause"
+                """;
+        Process hook = new ProcessBuilder("sh", "-c", script, launcher.toString(), options)
+                .directory(CURRENT.resolveSibling("deploy/helm/balsa/files/scripts").toFile())
+                .redirectErrorStream(true)
+                .start();
+        return new String(hook.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    @Test
+    void the_hooks_of_the_chart_work_with_both_images() throws IOException {
+        for (ClusterMap.Node member : members) {
+            start(released, member);
+        }
+        String first = "--addr " + members.getFirst().clusterAddress();
+        for (Path image : List.of(released, CURRENT)) {
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(hookStatus(image, first)).isEqualTo("members 0, down, groups 1 1, healthy yes, cause"));
+        }
+        nodes.removeLast().destroyForcibly().onExit().join();
+        for (Path image : List.of(released, CURRENT)) {
+            assertThat(hookStatus(image, first)).isEqualTo("members 0, down 0, groups 1 1, healthy no, cause");
+            assertThat(hookStatus(image, first + " --user unknown -a wrong")).endsWith("cause denied");
+            assertThat(hookStatus(image, "--addr " + members.getLast().clusterAddress())).endsWith("cause absent");
+        }
     }
 
     @ParameterizedTest
