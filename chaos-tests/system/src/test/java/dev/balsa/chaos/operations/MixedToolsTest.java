@@ -1,10 +1,12 @@
 package dev.balsa.chaos.operations;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.error.UserError;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,7 +72,7 @@ class MixedToolsTest {
     }
 
     private void start(Path launcher, ClusterMap.Node self) throws IOException {
-        String options = "node --dir data" + self.port()
+        String options = "node --dir data" + self.port() + "-" + nodes.size()
                 + " --bind 127.0.0.1 --warm-up no --election-timeout-millis 2000 --node-id " + self.id() + " --port "
                 + self.port()
                 + members.stream()
@@ -117,6 +120,42 @@ class MixedToolsTest {
                 .redirectErrorStream(true)
                 .start();
         return new String(hook.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    /** Returns the replies to unsafe changes, with the ports and IDs of the same members for each release. */
+    private List<String> refusals(Path launcher) throws Exception {
+        for (ClusterMap.Node member : members) {
+            start(launcher, member);
+        }
+        await().atMost(TIMEOUT).until(() -> run(launcher, "cluster lead 0 1 --wait 60").contains("leads group 0"));
+        ClusterMap.Node first = members.get(0);
+        ClusterMap.Node second = members.get(1);
+        List<String> replies = new ArrayList<>(List.of(error(first, "CLUSTER FORGET " + second.id())));
+        assertThat(run(launcher, "cluster drain 2 --wait 60")).contains("leads no group");
+        replies.add(error(second, "CLUSTER FAILOVER"));
+        replies.add(error(second, "CLUSTER MIGRATION IMPORT 0 9"));
+        replies.add(error(first, "CLUSTER MIGRATION IMPORT 0 9"));
+        call(members.get(2), "CONFIG SET appendfsync no");
+        replies.add(error(members.get(2), "CLUSTER MIGRATION IMPORT 0 9"));
+        nodes.removeLast().destroyForcibly().onExit().join();
+        replies.add(error(first, "CLUSTER FORGET " + second.id()));
+        stop();
+        return replies;
+    }
+
+    private static void call(ClusterMap.Node node, String command) throws IOException {
+        try (RespClient client = new RespClient(node.host(), node.clusterPort(), 60_000)) {
+            client.ask(command.split(" ", -1));
+        }
+    }
+
+    private static String error(ClusterMap.Node node, String command) {
+        return command + ": " + assertThrows(UserError.class, () -> call(node, command), command).getMessage();
+    }
+
+    @Test
+    void the_cluster_commands_refuse_with_the_released_errors() throws Exception {
+        assertThat(refusals(CURRENT)).isEqualTo(refusals(released));
     }
 
     @Test

@@ -38,9 +38,8 @@ record Attempt(ClusterAccess access, boolean dryRun) {
         ClusterReport report = access.report();
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.report() != null && answer.report().predates(ClusterVersion.V2)) {
-                throw new Refusal(
-                        Code.UPGRADE_NEEDED,
-                        report.map().name(answer.node()) + " runs an older release, which cannot " + ability
+                String name = report.map().name(answer.node());
+ throw new Refusal(Code.UPGRADE_NEEDED, name, name + " runs an older release, which cannot " + ability
                                 + ": upgrade it first");
             }
         }
@@ -97,17 +96,10 @@ record Attempt(ClusterAccess access, boolean dryRun) {
     }
 
     RespReply call(int group, List<byte[]> words) throws IOException, InterruptedException {
-        return accepted(access.call(group, words));
+        return Refusal.unlessRejected(access.call(group, words));
     }
 
     RespReply ask(ClusterMap.Node node, List<byte[]> words) throws IOException, InterruptedException {
-        return accepted(access.ask(node, words));
-    }
-
-    private static RespReply accepted(RespReply reply) {
-        if (reply instanceof RespReply.Error(String line)) {
-            throw new Refusal(Code.REJECTED, line);
-        }
-        return reply;
+        return Refusal.unlessRejected(access.ask(node, words));
     }
 }

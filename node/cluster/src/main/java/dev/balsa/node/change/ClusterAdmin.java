@@ -4,6 +4,7 @@ import dev.balsa.node.change.Outcome.Plan;
 import dev.balsa.node.change.Outcome.Progress;
 import dev.balsa.node.change.Refusal.Code;
 import dev.balsa.node.controller.Scheduler;
+import dev.balsa.node.status.ClusterReport;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
@@ -44,10 +45,14 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Returns false if a tool must run the service itself: a standalone server may stop even after it has failed, and a
-     * leader cannot query members that have no cluster port.
+     * Returns false if a tool must run the service itself: a standalone server may stop even after it has failed, the
+     * cluster version can rise without a quorum, and a leader cannot query members that have no cluster port.
      */
-    public static boolean needsLeader(Change change, ClusterMap map) {
+    public static boolean needsLeader(Change change, ClusterReport report) {
+        if (change instanceof Change.FinalizeUpgrade && report.metadataLeader().isEmpty()) {
+            return false;
+        }
+        ClusterMap map = report.map();
         return map.nodes().size() == 1
                 ? !(change instanceof Change.AllowStop)
                 : map.nodes().stream().allMatch(node -> node.clusterPort() != 0);

@@ -53,8 +53,8 @@ public final class LeaderRetry {
             return new Refusal(Code.REJECTED, line).outcome();
         }
         Outcome outcome = RecordCodec.read(Outcome.class, reply);
-        if (outcome instanceof Outcome.Refused(String code, String message) && code.equals(Code.NOT_LEADER.name())) {
-            throw new IOException(message);
+        if (outcome instanceof Outcome.Refused refused && refused.code().equals(Code.NOT_LEADER.name())) {
+            throw new IOException(refused.message());
         }
         return outcome;
     }

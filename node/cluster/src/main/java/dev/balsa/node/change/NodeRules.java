@@ -49,9 +49,9 @@ record NodeRules(Attempt attempt) {
             requireDrainedOrDown(report, node);
         }
         requireNoOtherRemoval(report, node);
-        String objection = Quorum.objection(report, node);
+        Refusal objection = Quorum.objection(report, node);
         if (objection != null) {
-            throw new Refusal(Code.QUORUM, name + " cannot be removed now: " + objection);
+            throw new Refusal(Code.QUORUM, objection.subject(), name + " cannot be removed now: " + objection.getMessage());
         }
         int others = map.nodes().size() - 1;
         return store(

@@ -53,16 +53,16 @@ public sealed interface Outcome {
      *
      * @param code text, because a newer release may have more codes
      */
-    record Refused(String code, String message) implements Outcome {}
+    record Refused(String code, String subject, String message) implements Outcome {}
 
     /** @throws Refusal if that is the outcome */
     default <T extends Outcome> T expect(Class<T> type) {
-        if (this instanceof Refused(String code, String message)) {
+        if (this instanceof Refused(String code, String subject, String message)) {
             throw new Refusal(
                     Stream.of(Refusal.Code.values())
                             .filter(known -> known.name().equals(code))
                             .findAny()
-                            .orElse(Refusal.Code.REJECTED),
+                            .orElse(Refusal.Code.REJECTED), subject,
                     message);
         }
         return type.cast(this);

@@ -11,18 +11,18 @@ final class Quorum {
     private Quorum() {}
 
     /** Returns the reason why a node must not stop now, or null if it may. A standalone node may always stop. */
-    static @Nullable String objection(ClusterReport report, ClusterMap.Node node) {
+    static @Nullable Refusal objection(ClusterReport report, ClusterMap.Node node) {
         for (ClusterReport.Lead lead : report.leads()) {
             List<String> members = lead.group().members();
             String group = "group " + lead.group().id();
             if (members.size() == 1) {
                 if (report.map().nodes().size() > 1 && members.contains(node.id())) {
-                    return group + " has no replica on another node. First run: balsa cluster replicas 3";
+                    return new Refusal(Code.QUORUM, group + " has no replica on another node. First run: balsa cluster replicas 3");
                 }
                 continue;
             }
             if (lead.leader() == null) {
-                return group + " has no leader";
+                return new Refusal(Code.QUORUM, group + " has no leader");
             }
             List<String> others =
                     members.stream().filter(member -> !member.equals(node.id())).toList();
@@ -30,8 +30,9 @@ final class Quorum {
                     .flatMap(member -> report.fault(lead, member).stream())
                     .toList();
             if (others.size() - faults.size() <= members.size() / 2) {
-                return group + " would lose its quorum: "
-                        + (faults.isEmpty() ? "it has only " + members.size() + " members" : String.join(", ", faults));
+                long running = others.stream().filter(member -> report.statusOf(member) != null).count();
+ return new Refusal(Code.QUORUM, running <= members.size() / 2 ? group : "", group + " would lose its quorum: "
+                        + (faults.isEmpty() ? "it has only " + members.size() + " members" : String.join(", ", faults)));
             }
         }
         return null;

@@ -1,11 +1,13 @@
 package dev.balsa.node.change;
 
 import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.resp.RespReply;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why {@link ClusterAdmin} has not made a change. The message states the cause and the remedy. */
 public final class Refusal extends UserError {
     private final Code code;
+    private final String subject;
 
     /** The names are part of the protocol. */
     public enum Code {
@@ -50,8 +52,21 @@ public final class Refusal extends UserError {
     }
 
     public Refusal(Code code, String message) {
+        this(code, "", message);
+    }
+
+    Refusal(Code code, String subject, String message) {
         super(message);
         this.code = code;
+        this.subject = subject;
+    }
+
+    /** Returns the reply of a node or a group, unless it is an error. */
+    public static RespReply unlessRejected(RespReply reply) {
+        if (reply instanceof RespReply.Error(String line)) {
+            throw new Refusal(Code.REJECTED, line);
+        }
+        return reply;
     }
 
     public static Refusal unavailable(@Nullable String cause) {
@@ -62,7 +77,12 @@ public final class Refusal extends UserError {
         return code;
     }
 
+    /** Names the group that has too few running members, or the node that is too old for any change; else empty. */
+    public String subject() {
+        return subject;
+    }
+
     public Outcome outcome() {
-        return new Outcome.Refused(code.name(), String.valueOf(getMessage()));
+        return new Outcome.Refused(code.name(), subject, String.valueOf(getMessage()));
     }
 }

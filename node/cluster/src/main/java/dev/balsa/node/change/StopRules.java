@@ -48,12 +48,12 @@ record StopRules(Attempt attempt) {
             acquire(node);
             report = attempt.report();
         }
-        String objection = Quorum.objection(report, node);
+        Refusal objection = Quorum.objection(report, node);
         if (objection != null) {
             if (needsLease && hasLeases) {
                 var _ = lease(node, 0, NO_HOLDER);
             }
-            throw new Refusal(Code.QUORUM, objection);
+            throw objection;
         }
         return new Plan(
                 needsLease && hasLeases,

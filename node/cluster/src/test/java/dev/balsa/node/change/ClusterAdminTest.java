@@ -247,6 +247,15 @@ class ClusterAdminTest {
         CompletableFuture.allOf(earlier, later).join();
     }
 
+    @ParameterizedTest
+    @MethodSource("examples")
+    void only_an_upgrade_is_finalized_without_a_leader(String words) throws Exception {
+        Change change = request(Mode.APPLY, words).change();
+        assertThat(ClusterAdmin.needsLeader(change, access.report())).isTrue();
+        cluster.fields.put("db1", Map.of("groups", List.of()));
+        assertThat(ClusterAdmin.needsLeader(change, access.report())).isNotEqualTo(words.startsWith("finalize-upgrade"));
+    }
+
     @Test
     void a_follower_decides_nothing() throws Exception {
         cluster.depose();

@@ -27,7 +27,7 @@ final class QuorumTest {
         ClusterMap.Group alone =
                 new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
         ClusterReport report = new ClusterReport(new ClusterMap(1, NODES, List.of(alone)), all.answers());
-        assertThat(Quorum.objection(report, NODES.get(0))).contains("no replica on another node");
+        assertThat(Quorum.objection(report, NODES.get(0))).message().contains("no replica on another node");
         assertThat(Quorum.objection(report, NODES.get(1))).isNull();
     }
 
@@ -61,11 +61,11 @@ final class QuorumTest {
 
     @Test
     void an_objection_names_the_group_and_the_missing_member() {
-        assertThat(Quorum.objection(report(3, 0, 41_000), NODES.get(1)))
+        assertThat(Quorum.objection(report(3, 0, 41_000), NODES.get(1))).message()
                 .isEqualTo("group 2 would lose its quorum: db3 is 41,000 entries behind");
-        assertThat(Quorum.objection(report(3, -1, 0), NODES.get(0)))
+        assertThat(Quorum.objection(report(3, -1, 0), NODES.get(0))).message()
                 .isEqualTo("group 2 would lose its quorum: db2 is down");
-        assertThat(Quorum.objection(report(2, 0), NODES.get(1)))
+        assertThat(Quorum.objection(report(2, 0), NODES.get(1))).message()
                 .isEqualTo("group 2 would lose its quorum: it has only 2 members");
     }
 

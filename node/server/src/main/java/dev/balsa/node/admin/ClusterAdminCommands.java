@@ -10,8 +10,8 @@ import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.Args;
-import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The commands that call the administration service: BALSA CHANGE, and CLUSTER FAILOVER and FORGET, with which Redis'
@@ -45,21 +45,7 @@ public record ClusterAdminCommands(TopologyView view, AdminRouter admin) {
         } else if (followed.isEmpty()) {
             call.reply().error("ERR no leader to take over from: this node's groups elect one automatically");
         } else {
-            call.answerFrom(reply -> {
-                lead(followed);
-                reply.ok();
-            });
-        }
-    }
-
-    private void lead(List<Integer> groups) throws IOException, InterruptedException {
-        try {
-            admin.apply(new Change.PreferLeader(groups, view.nodeId()));
-        } catch (Refusal refusal) {
-            throw refusal.code() != Refusal.Code.DRAINED
-                    ? refusal
-                    : new UserError("this node is drained and cannot lead. Undo the drain first: balsa cluster drain "
-                            + view.map().name(view.nodeId()) + " --undo");
+            apply(call, new Change.PreferLeader(followed, view.nodeId()), refusal -> RedisWording.ofFailover(refusal, view.map().name(view.nodeId())));
         }
     }
 
@@ -76,10 +62,18 @@ public record ClusterAdminCommands(TopologyView view, AdminRouter admin) {
         } else if (view.map().node(id) == null) {
             call.reply().error("ERR Unknown node " + id);
         } else {
-            call.answerFrom(reply -> {
-                admin.apply(new Change.RemoveNode(id, true));
-                reply.ok();
-            });
+            apply(call, new Change.RemoveNode(id, true), RedisWording::ofForget);
         }
+    }
+
+    private void apply(AdminCall call, Change change, Function<Refusal, UserError> wording) {
+        call.answerFrom(reply -> {
+            try {
+                admin.apply(change);
+            } catch (Refusal refusal) {
+                throw wording.apply(refusal);
+            }
+            reply.ok();
+        });
     }
 }

@@ -95,12 +95,21 @@ final class MigrationTasks {
 
                     begun.add(task);
                 }
-                withdraw(begun);
-                throw e;
+                rollBack(begun, e);
+ throw e;
             }
         }
         tasks.addAll(begun);
         return begun;
+    }
+
+    private void rollBack(List<Task> begun, Exception cause) throws IOException, InterruptedException {
+        try {
+            withdraw(begun);
+        } catch (IOException e) {
+            throw new IOException(cause.getMessage() + ". Some slots may migrate nevertheless (" + e.getMessage()
+                    + "): 'balsa cluster cancel' stops them");
+        }
     }
 
     /** Each slot has at most one task, so that canceling a task stops no other. */
@@ -123,10 +132,7 @@ final class MigrationTasks {
         try {
             admin.apply(change);
         } catch (Refusal refusal) {
-            throw refusal.code() != Refusal.Code.RESHARDING
-                    ? refusal
-                    : new UserError(
-                            "resharding to a new number of groups is in progress: wait for it, or stop it with 'balsa cluster cancel'");
+            throw RedisWording.ofMigration(refusal, cluster.policy().refusal());
         }
     }
 
@@ -230,7 +236,8 @@ final class MigrationTasks {
     }
 
     private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
-        for (Map.Entry<ClusterMap.Group, SlotReport> source : shown().entrySet()) {
+        if (unwanted.isEmpty()) { return; }
+ for (Map.Entry<ClusterMap.Group, SlotReport> source : shown().entrySet()) {
             for (Task task : unwanted) {
                 if (source.getValue().requests().containsKey(task.group())) {
                     cluster.call(

@@ -42,7 +42,7 @@ public final class AdminClient {
 
     private Outcome send(ChangeRequest request) throws IOException, InterruptedException {
         ClusterReport report = access.report();
-        if (!ClusterAdmin.needsLeader(request.change(), report.map())) {
+        if (!ClusterAdmin.needsLeader(request.change(), report)) {
             return executeHere(request);
         }
         ClusterMap.Node leader = ToolAccess.leader(report, 0);

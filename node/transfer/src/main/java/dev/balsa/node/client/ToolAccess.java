@@ -7,7 +7,6 @@ import dev.balsa.node.cluster.MetadataMessages;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.status.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RespReply;
@@ -32,10 +31,7 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
                 .anyMatch(status -> !status.knownVersion().supports(Feature.CLUSTER_CHANGES))) {
             return ClusterSpec.NONE;
         }
-        RespReply reply = call(0, MetadataMessages.readSpec());
-        if (reply instanceof RespReply.Error(String line)) {
-            throw new Refusal(Refusal.Code.REJECTED, line);
-        }
+        RespReply reply = Refusal.unlessRejected(call(0, MetadataMessages.readSpec()));
         return ClusterSpec.of(MetadataMessages.Result.of(reply).current());
     }
 
@@ -49,8 +45,8 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
                     && answer.report().mapEpoch() > report.map().epoch()) {
                 try {
                     report = StatusQuery.ask(ClusterReport.addressOf(answer.node()), options);
-                } catch (UserError _) {
-                    // The node has just stopped.
+                } catch (ConnectionFailure _) {
+// The node answered a moment ago, so it has just stopped.
                 }
             }
         }
@@ -82,8 +78,7 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
 
     private RespReply exchange(ClusterMap.Node node, List<byte[]> words, int timeoutMillis) throws IOException {
         try (RespClient client = RespClient.open(ClusterReport.addressOf(node), options, timeoutMillis)) {
-            client.send(words.toArray(byte[][]::new));
-            return client.receive();
+            return client.exchange(words.toArray(byte[][]::new));
         }
     }
 }
