@@ -149,6 +149,11 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         return upstreams.ask(loop, address, question);
     }
 
+    /** Like {@link #ask}, without backoff. */
+    CompletableFuture<byte[]> askNow(EventLoop loop, String address, Args question) {
+        return upstreams.askNow(loop, address, question);
+    }
+
     /** Like {@link #ask}, for a command that may be slow. */
     CompletableFuture<byte[]> command(EventLoop loop, String address, Args command) {
         return upstreams.command(loop, address, command, 2);

@@ -615,7 +615,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void pause() {
+    /** Lets the next request connect at once. */
+ void skipBackoff() { notBeforeNanos = System.nanoTime(); }
+
+ private void pause() {
         backoffMillis = Math.min(settings.backoffMaxMillis(), Math.max(BACKOFF_FIRST_MILLIS, backoffMillis * 2));
         notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
     }

@@ -63,6 +63,11 @@ public final class Upstreams implements AutoCloseable {
         return ask(loop, address, args, 2, Lane.CONTROL);
     }
 
+    /** Like {@link #ask(EventLoop, String, Args)}, but without backoff, so it finds a node that has just returned. */
+    public CompletableFuture<byte[]> askNow(EventLoop loop, String address, Args args) {
+        return CompletableFuture.supplyAsync(() -> of(loop).askNow(address, args), loop).thenCompose(reply -> reply);
+    }
+
     /** Like {@link #ask(EventLoop, String, Args)}, for commands that may be slow, in the given RESP version. */
     public CompletableFuture<byte[]> command(EventLoop loop, String address, Args args, int protocol) {
         return ask(loop, address, args, protocol, Lane.ADMIN);

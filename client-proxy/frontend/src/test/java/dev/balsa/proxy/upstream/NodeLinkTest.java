@@ -25,8 +25,10 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollChannelOption;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -422,6 +424,19 @@ class NodeLinkTest {
                 leaders.leader = node.address();
                 return write("SET a 2").on(group).outcome().equals("+OK");
             });
+        }
+    }
+
+    @Test
+    void a_query_without_backoff_connects_every_time() throws Exception {
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Upstreams links = new Upstreams(CALM, leaders)) {
+            node.setSoTimeout(20_000);
+            for (int i = 0; i < 10; i++) {
+                var reply = links.askNow(loop, "127.0.0.1:" + node.getLocalPort(), Args.of("PING"));
+                node.accept().close();
+                assertThat(reply).failsWithin(20, TimeUnit.SECONDS).withThrowableThat().withCauseInstanceOf(IOException.class);
+            }
         }
     }
 
