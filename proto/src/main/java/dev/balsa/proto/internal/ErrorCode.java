@@ -23,6 +23,12 @@ public enum ErrorCode {
     OUTCOME_UNKNOWN("UNKNOWN The command may or may not take effect"),
     /** The node runs a release that does not support the message. */
     UNSUPPORTED("ERR unknown subcommand"),
+    /** The node runs a release in which the message has other arguments. */
+    WRONG_ARITY("ERR wrong number of arguments"),
+    /** The message needs a higher cluster version. */
+    NOT_FINALIZED("ERR the upgrade is not finalized"),
+    /** The key of a change feed names a slot that has migrated. */
+    FEED_MOVED("ERR slots have moved"),
     /** The group has left the replication stream that a migration sends. */
     NOT_FOLLOWING("ERR the group does not follow that"),
     TRY_AGAIN("TRYAGAIN");

@@ -40,6 +40,16 @@ public final class SlotMessages {
         return InternalCommand.SLOT_IMPORT.words("TAKE", Slots.text(mapped), source, attempt, epoch, Slots.text(slots));
     }
 
+    /** Delivers a piece of whole keys. The pieces of an attempt are numbered from 1. */
+    public static List<byte[]> put(int source, long attempt, int piece, List<byte[]> keys) {
+        return InternalCommand.SLOT_IMPORT.words("PUT", source, attempt, piece, keys);
+    }
+
+    /** Delivers a piece of commands on large values. */
+    public static List<byte[]> run(int source, long attempt, int piece, List<byte[]> commands) {
+        return InternalCommand.SLOT_RUN.words(source, attempt, piece, commands);
+    }
+
     /**
      * Delivers the last piece of keys, and makes the target the owner of the batch.
      *

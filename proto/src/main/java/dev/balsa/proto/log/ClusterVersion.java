@@ -1,5 +1,6 @@
 package dev.balsa.proto.log;
 
+import dev.balsa.proto.internal.ErrorCode;
 import java.util.List;
 
 /**
@@ -65,6 +66,11 @@ public enum ClusterVersion {
 
     /** Returns the cause and the remedy of a refusal at this version. */
     public String unfinalizedReason() {
-        return "the upgrade is not finalized (cluster version " + number() + "); run 'balsa cluster finalize-upgrade'";
+        return unfinalizedError().substring("ERR ".length());
+    }
+
+    /** Returns the same as an error reply. */
+    public String unfinalizedError() {
+        return ErrorCode.NOT_FINALIZED.line("(cluster version " + number() + "); run 'balsa cluster finalize-upgrade'");
     }
 }

@@ -1,9 +1,7 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proto.resp.RequestBytes.words;
-
 import dev.balsa.node.controller.ClusterClient;
-import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SlotMessages;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -40,20 +38,20 @@ final class PieceQueue {
     /** Sends whole keys, as {@link SlotCopy} has read them. */
     void keys(List<byte[]> piece) throws IOException, InterruptedException {
         if (!piece.isEmpty()) {
-            pace(send(InternalCommand.SLOT_IMPORT.words("PUT"), piece));
+            pace(send(SlotMessages.put(source.id(), attempt, ++sent, piece), piece));
         }
     }
 
     /** Sends commands on large values. */
     void commands(List<byte[]> piece) throws IOException, InterruptedException {
         if (!piece.isEmpty()) {
-            pace(send(InternalCommand.SLOT_RUN.words(), piece));
+            pace(sendCommands(piece));
         }
     }
 
     /** @throws IOException if the target does not accept commands on large values */
     void probe() throws IOException, InterruptedException {
-        long _ = send(InternalCommand.SLOT_RUN.words(), List.of());
+        long _ = sendCommands(List.of());
         drain();
     }
 
@@ -61,14 +59,14 @@ final class PieceQueue {
     int last(List<byte[]> commands) throws IOException, InterruptedException {
         if (!commands.isEmpty()) {
             // If this piece is lost, the target detects the gap and refuses the next one.
-            long _ = send(InternalCommand.SLOT_RUN.words(), commands);
+            long _ = sendCommands(commands);
         }
         return sent + 1;
     }
 
-    private long send(List<byte[]> words, List<byte[]> piece) throws IOException, InterruptedException {
-        words.addAll(words(source.id(), attempt, ++sent));
-        words.addAll(piece);
+    private long sendCommands(List<byte[]> piece) throws IOException, InterruptedException { return send(SlotMessages.run(source.id(), attempt, ++sent, piece), piece); }
+
+ private long send(List<byte[]> words, List<byte[]> piece) throws IOException, InterruptedException {
         answers.add(source.ask(target, words));
         long bytes = piece.stream().mapToLong(word -> word.length).sum();
         sentBytes += bytes;

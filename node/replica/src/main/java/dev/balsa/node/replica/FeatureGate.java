@@ -193,7 +193,7 @@ final class FeatureGate {
         boolean finalized = environment.version().supports(feature);
         return switch (feature) {
             case CLUSTER_CHANGES ->
-                finalized ? "" : "ERR " + environment.version().unfinalizedReason();
+                finalized ? "" : environment.version().unfinalizedError();
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
             case TRANSACTIONS ->
                 !leads
@@ -209,7 +209,7 @@ final class FeatureGate {
             case FOLLOW, SLOT_MIGRATION ->
                 finalized
                         ? "TRYAGAIN " + cannot(feature.action())
-                        : "ERR " + environment.version().unfinalizedReason();
+                        : environment.version().unfinalizedError();
             default ->
                 !leads
                         ? ""

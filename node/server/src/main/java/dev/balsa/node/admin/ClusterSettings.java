@@ -39,7 +39,7 @@ public record ClusterSettings(
         switch (verb) {
             case String _
             when Set.of("set", "shared", "reset").contains(verb) && !version.supports(Feature.SHARED_CONFIG) ->
-                call.reply().error("ERR " + version.get().unfinalizedReason());
+                call.reply().error(version.get().unfinalizedError());
             case "set", "shared", "local" -> {
                 List<Settings.Change> changes = parser.apply(call, 3);
                 if (changes != null) {

@@ -2,6 +2,7 @@ package dev.balsa.node.changefeed;
 
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ReadQuorum;
@@ -160,9 +161,9 @@ final class FeedBackend implements Backend {
                         recorder.slots(),
                         group.id(),
                         group.state().slots().handovers())) {
-            return "ERR slots have moved between groups, so this key no longer identifies a feed. Use the keys of"
-                    + " BALSA FEEDS GROUPS, which follow migrations, or copy the data again and use those of BALSA"
-                    + " FEEDS";
+            return ErrorCode.FEED_MOVED.line("between groups, so this key no longer identifies a feed. Use the keys of"
+ + " BALSA FEEDS GROUPS, which follow migrations, or copy the data again and use those of BALSA"
+ + " FEEDS");
         }
         return closed ? "TRYAGAIN this node has closed its replica of group " + group.id() : "";
     }

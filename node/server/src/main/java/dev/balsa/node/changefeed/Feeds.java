@@ -175,7 +175,7 @@ public final class Feeds {
             call.reply().error("ERR " + missing);
         } else if (byGroup && !version.supports(Feature.TIMED_HANDOVER)) {
             // A proxy could send a group key to a node of an older release, which would route it by its slot.
-            call.reply().error("ERR " + version.get().unfinalizedReason());
+            call.reply().error(version.get().unfinalizedError());
         } else {
             call.answerFrom(reply -> list(byGroup, reply));
         }

@@ -2,7 +2,6 @@ package dev.balsa.node.psync;
 
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -168,9 +167,7 @@ public final class ConsistentCuts {
 
     /** Queries the leaders for the position of each group. */
     private List<WriteHold.Position> positions(long holdMillis, boolean settlementsOnly) {
-        Args question = settlementsOnly
-                ? InternalCommand.PAUSE_WRITES.args(holdMillis, "SETTLEMENTS")
-                : InternalCommand.PAUSE_WRITES.args(holdMillis);
+        Args question = WriteHold.request(holdMillis, settlementsOnly);
         List<CompletableFuture<List<WriteHold.Position>>> answers = new ArrayList<>();
         Set<String> asked = new LinkedHashSet<>();
         for (GroupEffects group : effects) {

@@ -3,6 +3,7 @@ package dev.balsa.node.psync;
 import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
@@ -39,6 +40,11 @@ final class WriteHold {
      * @param committed the cross-group transactions that it has committed as the coordinator
      */
     record Position(int group, long index, Set<Long> prepared, Set<Long> committed) {}
+
+    /** Encodes {@link #hold(long, boolean)} for another node. */
+    static Args request(long millis, boolean settlementsOnly) {
+        return settlementsOnly ? InternalCommand.PAUSE_WRITES.args(millis, "SETTLEMENTS") : InternalCommand.PAUSE_WRITES.args(millis);
+    }
 
     // BALSA HOLD millis [SETTLEMENTS]: pauses writes and returns the position of each locally led group. 0 resumes.
     void hold(AdminCall call) {

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Runs the backups that the directives configure, if this node is the cluster's backup writer. Thread-safe
@@ -101,9 +100,7 @@ public final class BackupScheduler implements AutoCloseable {
                                     keep.isEmpty() ? null : Times.of(keep),
                                     plan.getOrDefault("backup-log", "").equals("yes"),
                                     spool),
-                            line -> LOG.atLevel(
-                                            line.matches("(?s)(failed|broken|waiting) .*") ? Level.WARN : Level.INFO)
-                                    .log("backups: {}", line));
+                            line -> LOG.info("backups: {}", line), line -> LOG.warn("backups: {}", line));
                     report(now, ContinuousBackup.Stats.NONE);
                     now.run();
                 } catch (IOException | RuntimeException | Error e) {

@@ -34,6 +34,7 @@ public final class ContinuousBackup {
     private final Archive archive;
     private final Plan plan;
     private final Consumer<String> out;
+ private final Consumer<String> warnings;
     private final AtomicBoolean copying = new AtomicBoolean();
     private volatile Instant next = Instant.MIN;
     private volatile List<Backup> backups = List.of();
@@ -80,11 +81,12 @@ public final class ContinuousBackup {
     }
 
     /** @param out receives progress messages */
-    public ContinuousBackup(Origin origin, Archive archive, Plan plan, Consumer<String> out) {
+    public ContinuousBackup(Origin origin, Archive archive, Plan plan, Consumer<String> out, Consumer<String> warnings) {
         this.origin = origin;
         this.archive = archive;
         this.plan = plan;
         this.out = out;
+ this.warnings = warnings;
     }
 
     /**
@@ -110,7 +112,7 @@ public final class ContinuousBackup {
                 String what = reason(e);
                 logError = what;
                 if (!what.equals(reported)) {
-                    out.accept("broken     " + what + "; will retry");
+                    warnings.accept("broken     " + what + "; will retry");
                 }
                 reported = what;
             }
@@ -255,7 +257,7 @@ public final class ContinuousBackup {
                 return;
             } catch (IOException | UserError e) {
                 if (!reported) {
-                    out.accept("waiting    " + archive + " is not accepting writes: " + reason(e));
+                    warnings.accept("waiting    " + archive + " is not accepting writes: " + reason(e));
                 }
                 reported = true;
                 logError = reason(e);
@@ -293,7 +295,7 @@ public final class ContinuousBackup {
             // A quick failure, such as during a slot migration, is cheap and often transient, so it is retried sooner.
             long pause = Math.clamp(
                     2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN, AGAIN_SECONDS_MAX);
-            out.accept("failed     no backup: " + reason(e) + "; will retry in " + pause + " s");
+            warnings.accept("failed     no backup: " + reason(e) + "; will retry in " + pause + " s");
             next = Instant.now().plusSeconds(pause);
         } finally {
             copying.set(false);
@@ -312,7 +314,7 @@ public final class ContinuousBackup {
             pruneError = "";
         } catch (IOException | RuntimeException e) {
             pruneError = "old backups cannot be pruned: " + reason(e);
-            out.accept("failed     " + pruneError);
+            warnings.accept("failed     " + pruneError);
         }
     }
 }

@@ -58,8 +58,7 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
         new ContinuousBackup(
                         origin.originEvenIfDown(this::say),
                         archive,
-                        new ContinuousBackup.Plan(every, keep, true, spool),
-                        this::say)
+                        new ContinuousBackup.Plan(every, keep, true, spool), this::say, this::say)
                 .run();
         return 0;
     }

@@ -5,6 +5,7 @@ import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.files.WholeFile;
 import dev.balsa.proto.error.UserError;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.internal.FeedListing;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.PlainValues;
@@ -151,7 +152,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
                             .toList());
         } catch (UserError e) {
             String line = String.valueOf(e.getMessage());
-            boolean older = line.contains("wrong number of arguments") || line.contains("is not finalized");
+            boolean older = ErrorCode.WRONG_ARITY.matches(line) || ErrorCode.NOT_FINALIZED.matches(line);
             if (!older || positions.usesGroupKeys()) {
                 throw e;
             }
@@ -202,7 +203,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
                                     feed.id()));
         } catch (UserError e) {
             String line = String.valueOf(e.getMessage());
-            if (line.startsWith("ERR slots have moved")) {
+            if (ErrorCode.FEED_MOVED.matches(line)) {
                 // The upgrade was finalized after the last listing.
                 list(client);
                 if (positions.usesGroupKeys()) {
