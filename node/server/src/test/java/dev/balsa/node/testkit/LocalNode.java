@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.NodeMain;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.Prerequisites;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A node in this process, which runs until it is stopped. */
 public final class LocalNode {
@@ -37,6 +41,27 @@ public final class LocalNode {
             }
         }
         return new LocalNode(NodeConfig.load(null, all));
+    }
+
+    /** Returns the nodes of a cluster on free ports. Their IDs sort like their positions. */
+    public static List<ClusterMap.Node> members(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> new ClusterMap.Node(Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
+                .toList();
+    }
+
+    /** Starts all members, each in a subdirectory. */
+    public static List<LocalNode> startCluster(Path directory, List<ClusterMap.Node> members, String... options) {
+        String peers = members.stream()
+                .map(node -> " --cluster-node " + node.id() + " " + node.host() + " " + node.port() + " " + node.clusterPort() + " " + node.raftPort())
+                .collect(Collectors.joining());
+        List<LocalNode> nodes = new ArrayList<>();
+        for (ClusterMap.Node self : members) {
+            String line = "--node-id " + self.id() + " --port " + self.port() + " --raft-port " + self.raftPort() + " --election-timeout-millis 3000 --warm-up no" + peers;
+            String[] all = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(options)).toArray(String[]::new);
+            nodes.add(start(directory.resolve(self.id()), all));
+        }
+        return nodes;
     }
 
     public static int run(NodeConfig config) {

@@ -20,13 +20,11 @@ import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
-import dev.balsa.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,39 +40,14 @@ class EntryPointsTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;
 
-    private static final List<ClusterMap.Node> MEMBERS = IntStream.rangeClosed(1, 3)
-            .mapToObj(i -> new ClusterMap.Node(
-                    Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
-            .toList();
+    private static final List<ClusterMap.Node> MEMBERS = LocalNode.members(3);
     private static final ClusterMap.Node LEADER = MEMBERS.get(0);
     private static final ClusterMap.Node DRAINED = MEMBERS.get(1);
     private static final List<LocalNode> NODES = new ArrayList<>();
 
     @BeforeAll
     static void start() throws Exception {
-        for (ClusterMap.Node self : MEMBERS) {
-            List<String> options = new ArrayList<>(List.of(
-                    "--node-id",
-                    self.id(),
-                    "--port",
-                    "" + self.port(),
-                    "--raft-port",
-                    "" + self.raftPort(),
-                    "--election-timeout-millis",
-                    "3000",
-                    "--cluster-secret",
-                    "a secret of the test cluster",
-                    "--warm-up",
-                    "no"));
-            MEMBERS.forEach(node -> options.addAll(List.of(
-                    "--cluster-node",
-                    node.id(),
-                    node.host(),
-                    "" + node.port(),
-                    "" + node.clusterPort(),
-                    "" + node.raftPort())));
-            NODES.add(LocalNode.start(directory.resolve(self.id()), options.toArray(String[]::new)));
-        }
+        NODES.addAll(LocalNode.startCluster(directory, MEMBERS, "--cluster-secret", "a secret of the test cluster"));
         await().atMost(TIMEOUT).until(() -> cli("cluster lead 0 1 --wait 30").contains("leads group 0"));
         assertThat(cli("cluster drain 2")).contains("is being drained");
         NODES.removeLast().stop();

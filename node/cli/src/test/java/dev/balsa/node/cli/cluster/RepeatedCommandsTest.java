@@ -16,7 +16,6 @@ import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.testkit.Nightly;
-import dev.balsa.testkit.Ports;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,7 +30,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,10 +64,7 @@ class RepeatedCommandsTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
-    private final List<ClusterMap.Node> members = IntStream.rangeClosed(1, NODES)
-            .mapToObj(i -> new ClusterMap.Node(
-                    Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
-            .toList();
+    private final List<ClusterMap.Node> members = LocalNode.members(NODES);
     private final List<LocalNode> nodes = new ArrayList<>();
 
     private record Run(int status, String output) {}
@@ -92,7 +87,7 @@ class RepeatedCommandsTest {
 
     @Test
     void repeating_a_command_changes_nothing() throws Exception {
-        members.forEach(this::start);
+        nodes.addAll(LocalNode.startCluster(directory, members));
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> !state().isEmpty());
         for (String step : STEPS) {
             System.out.println(step + ": " + succeed(step));
@@ -110,28 +105,6 @@ class RepeatedCommandsTest {
         assertThat(succeed("remove 1 --dry-run"))
                 .contains(name(1) + " can be removed", "warning: afterwards, one more failure stops groups 0, 1");
         onlyOneOfTwoRacingRemovalsIsAccepted();
-    }
-
-    private void start(ClusterMap.Node self) {
-        List<String> options = new ArrayList<>(List.of(
-                "--node-id",
-                self.id(),
-                "--port",
-                "" + self.port(),
-                "--raft-port",
-                "" + self.raftPort(),
-                "--election-timeout-millis",
-                "3000",
-                "--warm-up",
-                "no"));
-        members.forEach(node -> options.addAll(List.of(
-                "--cluster-node",
-                node.id(),
-                node.host(),
-                "" + node.port(),
-                "" + node.clusterPort(),
-                "" + node.raftPort())));
-        nodes.add(LocalNode.start(directory.resolve(self.id()), options.toArray(String[]::new)));
     }
 
     @AfterEach

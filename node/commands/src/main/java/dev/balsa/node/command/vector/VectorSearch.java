@@ -26,7 +26,6 @@ final class VectorSearch {
 
     private final Call call;
     private final Args args;
-    private final ModuleKey key;
     private final VectorSet set;
     private int count = COUNT_DEFAULT;
     private int ef = EF_DEFAULT;
@@ -38,17 +37,16 @@ final class VectorSearch {
     private boolean withAttributes;
     private int scanned;
 
-    private VectorSearch(Call call, ModuleKey key) {
+    private VectorSearch(Call call, VectorSet set) {
         this.call = call;
         this.args = call.args();
-        this.key = key;
-        this.set = VectorSetCommands.of(key);
+        this.set = set;
     }
 
     static void run(Call call) {
         ModuleKey key = ModuleRows.key(call, 1, VectorSetCommands.TYPE);
         if (key.exists()) {
-            new VectorSearch(call, key).run();
+            new VectorSearch(call, VectorSetCommands.of(key)).answer(key.ref());
         } else {
             call.reply().array(0);
         }
@@ -59,7 +57,7 @@ final class VectorSearch {
         return 1 - distance / 2.0;
     }
 
-    private void run() {
+    private void answer(long keyRef) {
         byte[] vector;
         if (args.is(2, "ELE")) {
             int node = set.find(args.copy(3));
@@ -77,7 +75,7 @@ final class VectorSearch {
         }
         if (exact || set.size() <= Math.max(ef, count)) {
             Nearest nearest = new Nearest();
-            call.reply(key.ref(), (reply, _) -> scanSlice(vector, nearest, reply));
+            call.reply(keyRef, (reply, _) -> scanSlice(vector, nearest, reply));
         } else {
             reply(set.nodes().withVector(vector, this::search), call.reply());
         }
@@ -127,11 +125,10 @@ final class VectorSearch {
     /** Compares further vectors. Writes the reply and returns false if they were the last. */
     private boolean scanSlice(byte[] vector, Nearest nearest, RespWriter reply) {
         Nodes nodes = set.nodes();
-        int from = scanned;
-        scanned = Math.min(nodes.size(), from + Math.ceilDiv(SLICE_BYTES, NODE_BYTES + vector.length));
-        Nearest found = nodes.withVector(vector, at -> nodes.scan(at, from, scanned, filter, nearest, count));
+        int limit = Math.ceilDiv(SLICE_BYTES, NODE_BYTES + vector.length);
+ scanned = nodes.withVector(vector, at -> nodes.scan(at, scanned, limit, filter, nearest, count));
         if (scanned == nodes.size()) {
-            reply(found, reply);
+            reply(nearest, reply);
         }
         return scanned < nodes.size();
     }

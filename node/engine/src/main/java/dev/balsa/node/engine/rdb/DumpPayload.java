@@ -44,14 +44,6 @@ public final class DumpPayload {
             return payload(code, most, body);
         } catch (RdbOutput.TooLongException e) {
             return null;
-        } catch (UncheckedIOException e) {
-            // The visitor of a large collection wraps the exception.
-            if (e.getCause() instanceof RdbOutput.TooLongException) {
-                return null;
-            }
-            throw e;
-        } catch (IOException e) {
-            throw new UncheckedIOException("Memory cannot fail", e);
         }
     }
 
@@ -102,16 +94,10 @@ public final class DumpPayload {
     }
 
     private static byte[] payload(int code, Body body) {
-        try {
-            return payload(code, Integer.MAX_VALUE, body);
-        } catch (IOException e) {
-            throw new UncheckedIOException("Memory cannot fail", e);
-        }
+        return payload(code, Integer.MAX_VALUE, body);
     }
 
-    private static byte[] payload(int code, int most, Body body) throws IOException {
-        RdbOutput out = new RdbOutput(64, most);
-        write(code, body, out);
+    private static byte[] payload(int code, int most, Body body) { RdbOutput out = new RdbOutput(64, most); try { write(code, body, out); } catch (IOException e) { throw new UncheckedIOException("Memory cannot fail", e); }
         return out.toByteArray();
     }
 

@@ -48,7 +48,7 @@ final class RdbOutput {
     private long keys;
 
     /** Thrown when the output exceeds its limit. */
-    static final class TooLongException extends IOException {
+    static final class TooLongException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 

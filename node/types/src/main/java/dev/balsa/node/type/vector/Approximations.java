@@ -69,7 +69,7 @@ public final class Approximations {
             float squares = 0;
             for (int i = 0; i < vector.length; i++) {
                 float exact = vector[i] / unit;
-                row[i] = (byte) Math.round(exact);
+                row[i] = Metric.quantize(vector[i], largest);
                 squares += (exact - row[i]) * (exact - row[i]);
             }
             return new Approximation(row, (float) Math.sqrt(squares) * (unit / length), length, unit / length);

@@ -50,13 +50,18 @@ public enum Metric {
             if (this == COSINE_OF_BITS) {
                 out.array()[ELEMENTS_AT + i / Byte.SIZE] |= (byte) (element > 0 ? 1 << i % Byte.SIZE : 0);
             } else if (this == COSINE_OF_BYTES) {
-                int steps = range == 0 ? 0 : Math.round(Math.abs(element) * (Byte.MAX_VALUE / range));
-                out.put((byte) (element < 0 ? -steps : steps));
+                out.put(quantize(element, range));
             } else {
                 out.putFloat(element);
             }
         }
         return out.array();
+    }
+
+    /** Maps an element from {@code -range} to {@code range} to the nearest of -127 to 127. The result is stored. */
+    static byte quantize(float element, float range) {
+        int steps = range == 0 ? 0 : Math.round(Math.abs(element) * (Byte.MAX_VALUE / range));
+        return (byte) (element < 0 ? -steps : steps);
     }
 
     /** Returns the Euclidean length, which is not finite if an element is not or if the sum overflows. */

@@ -281,8 +281,12 @@ public final class Nodes {
         Kernels.BEST.measure(memory, metric, dimensions, vector, batch, count);
     }
 
-    /** Compares a vector with a range of nodes, and keeps the {@code most} nearest ones that a filter accepts. */
-    public Nearest scan(long vector, int from, int to, @Nullable IntPredicate filter, Nearest nearest, int most) {
+    /**
+     * Compares a vector with up to {@code limit} nodes, and keeps the {@code most} nearest ones that a filter accepts.
+     * Returns the node at which to continue.
+     */
+    public int scan(long vector, int from, int limit, @Nullable IntPredicate filter, Nearest nearest, int most) {
+        int to = Math.min(size(), from + limit);
         Batch batch = new Batch(SCAN_BATCH);
         for (int first = from; first < to; first += SCAN_BATCH) {
             int count = Math.min(SCAN_BATCH, to - first);
@@ -297,7 +301,7 @@ public final class Nodes {
                 }
             }
         }
-        return nearest;
+        return to;
     }
 
     // -- links ------------------------------------------------------------------------------------------------------
