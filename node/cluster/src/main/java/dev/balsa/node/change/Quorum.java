@@ -4,6 +4,8 @@ import dev.balsa.node.change.Refusal.Code;
 import dev.balsa.node.status.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the groups can do without a node, from the reports of their leaders. Stateless. */
@@ -12,6 +14,15 @@ final class Quorum {
 
     /** Returns the reason why a node must not stop now, or null if it may. A standalone node may always stop. */
     static @Nullable Refusal objection(ClusterReport report, ClusterMap.Node node) {
+        return objection(report, node, _ -> true);
+    }
+
+    /** A removal cannot be undone, so the other members must also respond: a leader notices a failure only later. */
+    static @Nullable Refusal removalObjection(ClusterReport report, ClusterMap.Node node) {
+        return objection(report, node, member -> report.statusOf(member) != null);
+    }
+
+    private static @Nullable Refusal objection(ClusterReport report, ClusterMap.Node node, Predicate<String> responds) {
         for (ClusterReport.Lead lead : report.leads()) {
             List<String> members = lead.group().members();
             String group = "group " + lead.group().id();
@@ -27,10 +38,10 @@ final class Quorum {
             List<String> others =
                     members.stream().filter(member -> !member.equals(node.id())).toList();
             List<String> faults = others.stream()
-                    .flatMap(member -> report.fault(lead, member).stream())
+                    .flatMap(member -> responds.test(member) ? report.fault(lead, member).stream() : Stream.of(report.map().name(member) + " is down"))
                     .toList();
             if (others.size() - faults.size() <= members.size() / 2) {
-                long running = others.stream().filter(member -> report.statusOf(member) != null).count();
+                long running = others.stream().filter(responds).count();
  return new Refusal(Code.QUORUM, running <= members.size() / 2 ? group : "", group + " would lose its quorum: "
                         + (faults.isEmpty() ? "it has only " + members.size() + " members" : String.join(", ", faults)));
             }

@@ -128,8 +128,7 @@ public final class RespClient implements AutoCloseable {
 
     /** @throws UserError with the text of an error reply */
     public RespReply ask(byte[]... arguments) throws IOException {
-        send(arguments);
-        RespReply reply = receive();
+        RespReply reply = exchange(arguments);
         if (reply instanceof RespReply.Error(String line)) {
             throw new UserError(line);
         }
