@@ -47,7 +47,7 @@ class FrontendDirectivesTest {
     }
 
     @Test
-    void the_longest_command_follows_from_the_longest_argument_unless_it_is_said() {
+    void the_longest_command_follows_from_the_longest_argument_unless_it_is_set() {
         NodeConfig config = NodeConfig.load(null, List.of("--proto-max-bulk-len", "700mb"));
         FrontendSettings frontend = FrontendDirectives.bind(config.settings(), config);
         assertThat(frontend.requestLimits().requestMaxBytes()).isEqualTo(1400 << 20);

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * release can add some.
  */
 
-/** The codec of the status and administration messages. It uses reflection, and is not for data commands. Thread-safe. */
+/**
+ * The codec of the status and administration messages. It uses reflection, and is not for data commands. Thread-safe.
+ */
 public final class RecordCodec {
     private static final String TYPE = "type";
     private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {

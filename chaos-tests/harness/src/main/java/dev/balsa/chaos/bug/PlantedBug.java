@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** A change of the source that breaks a guarantee, which a test must notice. {@code chaos-tests/planted-bugs.txt} lists them. */
+/**
+ * A change of the source that breaks a guarantee, which a test must notice. {@code chaos-tests/planted-bugs.txt} lists
+ * them.
+ */
 public record PlantedBug(String name, List<Patch> patches) {
     /** A bug planted by configuration instead: nodes acknowledge writes before they are on disk. */
     public static final String NO_FSYNC = "no-fsync";

@@ -33,7 +33,7 @@ public final class MessageOrder implements Checker {
     private static final int SHOWN_MAX = 20;
 
     /** A subscriber's connection, with the messages it received and when. */
-    private record Session(List<Pair> listens, Map<Value, Pair> heard) {}
+    private record Session(List<Pair> listens, Map<Value, Pair> received) {}
 
     private record Span(long fromNanos, long untilNanos) {}
 
@@ -56,7 +56,7 @@ public final class MessageOrder implements Checker {
                     listen.value().get("session"), s -> new Session(new ArrayList<>(), new HashMap<>()));
             session.listens.add(listen);
             for (Value message : listen.value().get("messages").asList()) {
-                Pair before = session.heard.putIfAbsent(message, listen);
+                Pair before = session.received.putIfAbsent(message, listen);
                 if (before != null) {
                     anomalies.add(new Verdict.Anomaly(
                             "duplicate", Edn.write(message) + " was delivered twice", List.of(before, listen)));
@@ -64,14 +64,14 @@ public final class MessageOrder implements Checker {
                 strangers(message, published.get(message), listen, anomalies);
             }
         }
-        int heard = 0;
+        int received = 0;
         for (Session session : sessions.values()) {
-            heard += session.heard.size();
+            received += session.received.size();
             order(session, published, anomalies);
         }
         int due = lost(history, sessions, published, anomalies);
         return Verdict.of(
-                published.size() + " published, " + heard + " received in " + sessions.size() + " sessions, " + due
+                published.size() + " published, " + received + " received in " + sessions.size() + " sessions, " + due
                         + " had to arrive",
                 anomalies.subList(0, Math.min(SHOWN_MAX, anomalies.size())));
     }
@@ -104,12 +104,12 @@ public final class MessageOrder implements Checker {
                 }
                 Value before = last.put(publisher(publish), message);
                 Pair earlier = before == null ? null : published.get(before);
-                Pair heard = before == null ? null : session.heard.get(before);
-                if (before != null && earlier != null && heard != null && before.asLong() > message.asLong()) {
+                Pair received = before == null ? null : session.received.get(before);
+                if (before != null && earlier != null && received != null && before.asLong() > message.asLong()) {
                     anomalies.add(new Verdict.Anomaly(
                             "out of order",
                             Edn.write(message) + " was delivered after " + Edn.write(before) + " of the same publisher",
-                            List.of(publish, earlier, heard, listen)));
+                            List.of(publish, earlier, received, listen)));
                 }
             }
         }
@@ -131,7 +131,7 @@ public final class MessageOrder implements Checker {
         for (Session session : sessions.values()) {
             Pair last = session.listens.getLast();
             Map<Value, Long> newest = new HashMap<>();
-            session.heard.keySet().stream()
+            session.received.keySet().stream()
                     .map(published::get)
                     .filter(publish -> publish != null && publish.ok())
                     .forEach(publish -> newest.merge(publisher(publish), publish.startIndex(), Math::max));
@@ -142,18 +142,18 @@ public final class MessageOrder implements Checker {
                         || publish.startIndex() < session.listens.getFirst().endIndex()) {
                     continue;
                 }
-                Pair heard = session.heard.get(one.getKey());
+                Pair received = session.received.get(one.getKey());
                 boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex();
                 boolean late =
-                        calmNanos(breaks, publish.endNanos(), (heard == null ? last : heard).startNanos()) > LATE_NANOS;
-                due += heard != null || passed || late ? 1 : 0;
-                if ((late || passed && heard == null) && reported.add(one.getKey())) {
+                        calmNanos(breaks, publish.endNanos(), (received == null ? last : received).startNanos()) > LATE_NANOS;
+                due += received != null || passed || late ? 1 : 0;
+                if ((late || passed && received == null) && reported.add(one.getKey())) {
                     anomalies.add(new Verdict.Anomaly(
-                            heard == null ? "lost" : "late",
+                            received == null ? "lost" : "late",
                             Edn.write(one.getKey())
                                     + " was published while a session was subscribed, and "
-                                    + (heard == null ? "never arrived" : "arrived late"),
-                            List.of(publish, heard == null ? last : heard)));
+                                    + (received == null ? "never arrived" : "arrived late"),
+                            List.of(publish, received == null ? last : received)));
                 }
             }
         }

@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 final class AtMoveStep implements Breakage {
     private static final Pattern MOVING = Pattern.compile("group (\\d+): \\d+ slots are on their way to group (\\d+)");
     /** The number of polls. The cluster map is updated three seconds after the last step. */
-    private static final int LOOKS = 100;
+    private static final int POLLS = 100;
 
-    private enum Whom {
+    private enum Role {
         SOURCE,
         TARGET,
         FIRST_GROUP
@@ -36,24 +36,24 @@ final class AtMoveStep implements Breakage {
 
     /** Returns the number of injections that cover every combination once. */
     static int turns() {
-        return Tripwire.Step.OF_MOVES.size() * Whom.values().length;
+        return Tripwire.Step.OF_MOVES.size() * Role.values().length;
     }
 
     @Override
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {
         Tripwire.Step step = Tripwire.Step.OF_MOVES.get(++turn % Tripwire.Step.OF_MOVES.size());
-        Whom whom = Whom.values()[turn % Whom.values().length];
+        Role role = Role.values()[turn % Role.values().length];
         Wires wires = new Wires(arena);
         wires.lay(step);
         String ordered = MovedSlots.request(arena, random).line();
-        List<NodeProcess> held = wires.await(step, LOOKS);
+        List<NodeProcess> held = wires.await(step, POLLS);
         try {
             if (held == null || held.isEmpty()) {
                 throw new FaultMissedException("no process reached " + step + "; " + ordered);
             }
-            NodeProcess victim = victim(arena, held.getFirst(), whom, step);
+            NodeProcess victim = victim(arena, held.getFirst(), role, step);
             harm.to(victim, arena);
-            return Victims.names(List.of(victim)) + ", " + whom + ", " + step;
+            return Victims.names(List.of(victim)) + ", " + role + ", " + step;
         } finally {
             wires.release();
         }
@@ -63,8 +63,8 @@ final class AtMoveStep implements Breakage {
      * Chooses the victim. The paused node is the source's leader, except at the map update, where it is the target's
      * leader and the source has finished.
      */
-    private static NodeProcess victim(Arena arena, NodeProcess held, Whom whom, Tripwire.Step step) {
-        if (whom == Whom.SOURCE || whom == Whom.TARGET && step == Tripwire.Step.BEFORE_MAP) {
+    private static NodeProcess victim(Arena arena, NodeProcess held, Role role, Tripwire.Step step) {
+        if (role == Role.SOURCE || role == Role.TARGET && step == Tripwire.Step.BEFORE_MAP) {
             return held;
         }
         ClusterReport report = Operator.report(held);
@@ -72,7 +72,7 @@ final class AtMoveStep implements Breakage {
         for (ClusterReport.Answer answer : report.answers()) {
             Matcher moving = MOVING.matcher(
                     answer.report() == null ? "" : answer.report().moving());
-            if (whom == Whom.TARGET && held.isAt(answer.node().clusterAddress()) && moving.find()) {
+            if (role == Role.TARGET && held.isAt(answer.node().clusterAddress()) && moving.find()) {
                 group = Integer.parseInt(moving.group(2));
             }
         }

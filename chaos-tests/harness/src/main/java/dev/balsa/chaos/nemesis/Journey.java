@@ -177,15 +177,15 @@ public final class Journey {
     /** Retries a command that is rejected while the cluster recovers, as an operator would. */
     private void insist(String... words) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        List<String> heard = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         while (true) {
-            Operator.Said said = Operator.cluster(arena.any(random), words);
-            String line = String.join(" ", words) + ": " + said.line();
-            if (!heard.contains(line)) {
-                heard.add(line);
+            Operator.Result result = Operator.cluster(arena.any(random), words);
+            String line = String.join(" ", words) + ": " + result.line();
+            if (!lines.contains(line)) {
+                lines.add(line);
                 stage.did(line);
             }
-            if (said.done()) {
+            if (result.done()) {
                 return;
             }
             if (System.nanoTime() > until) {

@@ -10,14 +10,14 @@ import java.util.Random;
 final class MovedSlots implements Breakage {
     @Override
     public String inject(Arena arena, Random random) {
-        Operator.Said said = request(arena, random);
-        if (!said.done()) {
-            throw new FaultMissedException(said.line());
+        Operator.Result result = request(arena, random);
+        if (!result.done()) {
+            throw new FaultMissedException(result.line());
         }
-        return said.line();
+        return result.line();
     }
 
-    static Operator.Said request(Arena arena, Random random) {
+    static Operator.Result request(Arena arena, Random random) {
         NodeProcess asked = arena.leader(random);
         int first = random.nextInt(Slots.COUNT);
         String slots = first + "-" + Math.min(Slots.COUNT - 1, first + 1 + random.nextInt(Slots.COUNT / 3));
@@ -27,18 +27,18 @@ final class MovedSlots implements Breakage {
                     .filter(group -> !group.equals(map.groupOf(first)))
                     .toList();
             if (others.isEmpty()) {
-                return new Operator.Said(false, "there is no other group");
+                return new Operator.Result(false, "there is no other group");
             }
-            Operator.Said said = Operator.cluster(
+            Operator.Result result = Operator.cluster(
                     asked,
                     "move",
                     slots,
                     "--to",
                     Integer.toString(others.get(random.nextInt(others.size())).id()));
-            return new Operator.Said(said.done(), slots + ": " + said.line());
+            return new Operator.Result(result.done(), slots + ": " + result.line());
         } catch (IllegalStateException hit) {
             // Another fault has made the node unreachable.
-            return new Operator.Said(false, slots + ": " + hit.getMessage());
+            return new Operator.Result(false, slots + ": " + hit.getMessage());
         }
     }
 

@@ -16,16 +16,16 @@ final class Operator {
     private Operator() {}
 
     /** The outcome and the last output line of {@code balsa cluster}. */
-    record Said(boolean done, String line) {}
+    record Result(boolean done, String line) {}
 
-    static Said cluster(NodeProcess asked, String... words) {
+    static Result cluster(NodeProcess asked, String... words) {
         List<String> line = new ArrayList<>(List.of("cluster"));
         line.addAll(List.of(words));
         line.addAll(List.of("--addr", asked.ports().clusterAddress()));
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output, true);
         int status = Balsa.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new));
-        return new Said(status == 0, said.toString().lines().reduce("", (_, last) -> last));
+        return new Result(status == 0, output.toString().lines().reduce("", (_, last) -> last));
     }
 
     /** Returns whether all nodes are reachable and each group has the members in the cluster map, all up to date. */

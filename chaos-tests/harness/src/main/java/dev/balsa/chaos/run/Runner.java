@@ -332,22 +332,22 @@ public final class Runner {
      * @return the digests if they still differ, otherwise an empty string
      */
     private static String digests(TestCluster cluster) throws InterruptedException {
-        TreeSet<String> said = new TreeSet<>();
+        TreeSet<String> messages = new TreeSet<>();
         for (int i = 0; i < DIGEST_MAX_SECONDS * 2; i++) {
-            said.clear();
+            messages.clear();
             for (NodeProcess node : cluster.nodes()) {
                 try {
-                    said.add(TestCluster.digest(node));
+                    messages.add(TestCluster.digest(node));
                 } catch (IOException e) {
-                    said.add("node " + node.number() + ": " + e.getMessage());
+                    messages.add("node " + node.number() + ": " + e.getMessage());
                 }
             }
-            if (said.size() == 1) {
+            if (messages.size() == 1) {
                 return "";
             }
             Thread.sleep(500);
         }
-        return String.join(" | ", said);
+        return String.join(" | ", messages);
     }
 
     private Result judge(

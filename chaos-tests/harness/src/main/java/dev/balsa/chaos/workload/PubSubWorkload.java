@@ -51,10 +51,10 @@ final class PubSubWorkload implements Workload {
                         messages.add(Value.of(Long.parseLong(text.substring(PREFIX.length()))));
                     }
                 }
-                Map<String, Value> heard = new LinkedHashMap<>();
-                heard.put("session", Value.of(session.id));
-                heard.put("messages", Value.vector(messages));
-                return Value.table(heard);
+                Map<String, Value> received = new LinkedHashMap<>();
+                received.put("session", Value.of(session.id));
+                received.put("messages", Value.vector(messages));
+                return Value.table(received);
             });
         }
         long fresh = ++message;

@@ -158,45 +158,45 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private int replay(Simulator simulator, Simulator.Run run) throws IOException {
-        Simulator.Outcome outcome = simulator.run(run, log ? this::say : null);
-        say("seed " + run.seed() + ": " + outcome.topology());
-        outcome.parts().forEach((number, part) -> say(String.format(Locale.ROOT, "%4d  %s", number, part)));
-        say(summary(outcome));
-        say(outcome.passed() ? "passed" : "FAILED: " + outcome.failure());
+        Simulator.Outcome outcome = simulator.run(run, log ? this::println : null);
+        println("seed " + run.seed() + ": " + outcome.topology());
+        outcome.parts().forEach((number, part) -> println(String.format(Locale.ROOT, "%4d  %s", number, part)));
+        println(summary(outcome));
+        println(outcome.passed() ? "passed" : "FAILED: " + outcome.failure());
         return outcome.passed() ? 0 : 1;
     }
 
     private int search(Simulator simulator, Duration limit) throws IOException {
         long first = from != null ? from : new SecureRandom().nextLong(1_000_000_000_000L);
         long startNanos = System.nanoTime();
-        long saidNanos = startNanos;
+        long reportedNanos = startNanos;
         Totals totals = new Totals(first);
         do {
             Simulator.Run run = new Simulator.Run(order.applyAsLong(totals.nextSeed()));
             Simulator.Outcome outcome = simulator.run(run, null);
             totals.add(outcome);
             if (!outcome.passed()) {
-                say("seed " + run.seed() + " FAILED: "
+                println("seed " + run.seed() + " FAILED: "
                         + outcome.failure().lines().findFirst().orElseThrow());
             } else if (verbose) {
-                say("seed " + run.seed() + " passed: " + summary(outcome));
+                println("seed " + run.seed() + " passed: " + summary(outcome));
             }
             if (!outcome.passed() && !keepGoing) {
                 Simulator.Run smallest = bug == null ? Shrinker.shrink(simulator, run) : run;
                 int _ = replay(simulator, smallest);
-                say("To replay it: " + smallest.command() + (bug == null ? "" : " --bug " + bug) + " --log");
+                println("To replay it: " + smallest.command() + (bug == null ? "" : " --bug " + bug) + " --log");
                 return 1;
             }
-            if (System.nanoTime() - saidNanos > PROGRESS_NANOS) {
-                saidNanos = System.nanoTime();
-                say(totals.toString());
+            if (System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
+                reportedNanos = System.nanoTime();
+                println(totals.toString());
             }
         } while ((seeds == null || totals.nextSeed() - first < seeds)
                 && System.nanoTime() - startNanos < limit.toNanos());
         for (RareState state : RareState.values()) {
-            say(String.format(Locale.ROOT, "%,12d  %s", state.count(), state));
+            println(String.format(Locale.ROOT, "%,12d  %s", state.count(), state));
         }
-        say(totals.toString());
+        println(totals.toString());
         return totals.failures() == 0 ? 0 : 1;
     }
 
@@ -209,7 +209,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 outcome.trace());
     }
 
-    private void say(String line) {
+    private void println(String line) {
         spec.commandLine().getOut().println(line);
     }
 }

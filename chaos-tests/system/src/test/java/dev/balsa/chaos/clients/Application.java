@@ -81,10 +81,10 @@ abstract class Application implements AutoCloseable {
 
     /** Returns whether all instances have made progress since their marks, or one has failed. */
     final boolean hasWorkedOrFailed() {
-        return instances().stream().anyMatch(instance -> !instance.said("error").isEmpty())
+        return instances().stream().anyMatch(instance -> !instance.events("error").isEmpty())
                 || instances().stream()
                         .allMatch(instance -> progress(instance).stream()
-                                .allMatch(word -> instance.saidSinceMark(word).size() >= STEPS));
+                                .allMatch(word -> instance.eventsSinceMark(word).size() >= STEPS));
     }
 
     /** Checks the application after the kill. */
@@ -109,13 +109,13 @@ abstract class Application implements AutoCloseable {
                 .as("connections that a surviving node closed")
                 .isEmpty();
         for (Instance instance : instances()) {
-            assertThat(instance.said("error")).as("errors of %s", instance).isEmpty();
+            assertThat(instance.events("error")).as("errors of %s", instance).isEmpty();
         }
         for (Instance instance : spared) {
-            assertThat(instance.said("disconnected"))
+            assertThat(instance.events("disconnected"))
                     .as("connection errors of %s", instance)
                     .isEmpty();
-            assertThat(instance.said("logged"))
+            assertThat(instance.events("logged"))
                     .as("logged errors of %s", instance)
                     .isEmpty();
         }

@@ -148,10 +148,10 @@ class ApplicationsTest {
             producer.join();
 
             RTopic topic = first.getTopic("topic:" + frontend);
-            CountDownLatch heard = new CountDownLatch(1);
-            topic.addListener(String.class, (channel, message) -> heard.countDown());
+            CountDownLatch received = new CountDownLatch(1);
+            topic.addListener(String.class, (channel, message) -> received.countDown());
             assertThat(second.getTopic("topic:" + frontend).publish("hello")).isPositive();
-            assertThat(heard.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(received.await(20, TimeUnit.SECONDS)).isTrue();
 
             RMapCache<String, String> map = first.getMapCache("map:" + frontend);
             map.put("kept", "1");
@@ -256,16 +256,16 @@ class ApplicationsTest {
                             .block(TIMEOUT))
                     .isEqualTo(2);
 
-            CountDownLatch heard = new CountDownLatch(1);
+            CountDownLatch received = new CountDownLatch(1);
             listener.addListener(new RedisPubSubAdapter<>() {
                 @Override
                 public void message(String channel, String message) {
-                    heard.countDown();
+                    received.countDown();
                 }
             });
             listener.sync().subscribe("lettuce:" + frontend);
             assertThat(other.sync().publish("lettuce:" + frontend, "hello")).isPositive();
-            assertThat(heard.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(received.await(20, TimeUnit.SECONDS)).isTrue();
 
             Map<String, String> copies = new ConcurrentHashMap<>();
             CacheFrontend<String, String> cache = ClientSideCaching.enable(

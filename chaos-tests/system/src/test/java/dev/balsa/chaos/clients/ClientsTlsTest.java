@@ -293,9 +293,9 @@ class ClientsTlsTest {
                         "ops",
                         "--pass",
                         "land"))
-                .as(cluster.said("status"))
+                .as(cluster.output("status"))
                 .isZero();
-        assertThat(cluster.said("status")).contains("GROUP", "127.0.0.1:");
+        assertThat(cluster.output("status")).contains("GROUP", "127.0.0.1:");
         assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt")))
                 .isNotZero();
         assertThat(cluster.run(
@@ -327,7 +327,7 @@ class ClientsTlsTest {
                         "--pass",
                         "guess"))
                 .isNotZero();
-        assertThat(cluster.said("status")).contains("WRONGPASS");
+        assertThat(cluster.output("status")).contains("WRONGPASS");
     }
 
     // -- certificate rotation -----------------------------------------------------------------------------------

@@ -49,7 +49,7 @@ final class Instance implements AutoCloseable {
                 .forEach(ProcessHandle::destroyForcibly);
         Thread.ofPlatform().daemon().name(name).start(() -> {
             process.inputReader().lines().forEach(lines::add);
-            say("error", "the program has exited");
+            emit("error", "the program has exited");
         });
     }
 
@@ -59,7 +59,7 @@ final class Instance implements AutoCloseable {
             try {
                 body.run();
             } catch (RuntimeException | AssertionError e) {
-                say("error", e + ", caused by " + e.getCause());
+                emit("error", e + ", caused by " + e.getCause());
             }
         });
         // The client must shut down while its server still runs, or it would keep reconnecting during later tests.
@@ -74,21 +74,21 @@ final class Instance implements AutoCloseable {
         }
     }
 
-    void say(String word, Object value) {
+    void emit(String word, Object value) {
         lines.add(word + " " + value);
     }
 
     /** Returns the values that were reported with a word, in order. */
-    List<String> said(String word) {
+    List<String> events(String word) {
         return values(word, 0);
     }
 
-    /** Makes {@link #saidSinceMark} ignore all events so far. */
+    /** Makes {@link #eventsSinceMark} ignore all events so far. */
     void mark() {
         mark = lines.size();
     }
 
-    List<String> saidSinceMark(String word) {
+    List<String> eventsSinceMark(String word) {
         return values(word, mark);
     }
 

@@ -66,7 +66,7 @@ abstract class JobQueue extends Application {
 
     private List<String> all(String word) {
         return instances().stream()
-                .flatMap(instance -> instance.said(word).stream())
+                .flatMap(instance -> instance.events(word).stream())
                 .toList();
     }
 

@@ -160,7 +160,7 @@ final class SecureCluster implements AutoCloseable {
         return socket;
     }
 
-    /** Runs a CLI command and returns its exit status; {@link #said} returns its output. */
+    /** Runs a CLI command and returns its exit status; {@link #output} returns its output. */
     int run(String... arguments) throws Exception {
         Process tool = balsa(arguments);
         if (!tool.waitFor(START_SECONDS_MAX, TimeUnit.SECONDS)) {
@@ -169,7 +169,7 @@ final class SecureCluster implements AutoCloseable {
         return tool.waitFor();
     }
 
-    String said(String subcommand) throws IOException {
+    String output(String subcommand) throws IOException {
         return Files.readString(log(subcommand));
     }
 

@@ -73,9 +73,9 @@ final class SentinelClient extends Application {
             exposed.repeat(n -> {
                 try {
                     client.rpush(key, Integer.toString(n));
-                    exposed.say("sent", n);
+                    exposed.emit("sent", n);
                 } catch (JedisConnectionException e) {
-                    exposed.say("disconnected", e);
+                    exposed.emit("disconnected", e);
                 }
             });
         }
@@ -88,9 +88,9 @@ final class SentinelClient extends Application {
             exposed.repeat(n -> {
                 try {
                     connection.sync().rpush(key, Integer.toString(n));
-                    exposed.say("sent", n);
+                    exposed.emit("sent", n);
                 } catch (RedisException e) {
-                    exposed.say(e.getCause() instanceof IOException ? "disconnected" : "error", e);
+                    exposed.emit(e.getCause() instanceof IOException ? "disconnected" : "error", e);
                 }
             });
         }
@@ -103,7 +103,7 @@ final class SentinelClient extends Application {
 
     @Override
     void assertExactlyOnce() {
-        List<String> sent = exposed.said("sent");
+        List<String> sent = exposed.events("sent");
         try (Jedis jedis = inspect()) {
             List<String> stored = jedis.lrange(key, 0, -1);
             List<String> distinct = stored.stream().distinct().toList();
@@ -115,7 +115,7 @@ final class SentinelClient extends Application {
                 .filter(i -> Integer.parseInt(sent.get(i)) != Integer.parseInt(sent.get(i - 1)) + 1)
                 .count();
         assertThat(outages)
-                .as("series of failed requests, with %s", Set.copyOf(exposed.said("disconnected")))
+                .as("series of failed requests, with %s", Set.copyOf(exposed.events("disconnected")))
                 .isLessThanOrEqualTo(1);
     }
 }

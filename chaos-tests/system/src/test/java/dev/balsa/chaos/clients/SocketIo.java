@@ -32,7 +32,7 @@ final class SocketIo extends Application {
     @Override
     void assertExactlyOnce() {
         for (Instance sender : instances()) {
-            List<String> sent = sender.said("sent");
+            List<String> sent = sender.events("sent");
             for (Instance receiver : spared) {
                 List<String> received = received(receiver, sender, sent.size());
                 // ioredis publishes a message again if its connection was cut before the reply.
@@ -53,7 +53,7 @@ final class SocketIo extends Application {
         String prefix = sender.name() + "/";
         return await().atMost(TIMEOUT)
                 .until(
-                        () -> receiver.said("received").stream()
+                        () -> receiver.events("received").stream()
                                 .filter(id -> id.startsWith(prefix))
                                 .toList(),
                         ids -> ids.stream().anyMatch(id -> Integer.parseInt(id.substring(prefix.length())) >= count));

@@ -68,7 +68,7 @@ final class SpringSession extends Application {
                 try {
                     use(sessions, instance.name() + n, instance);
                 } catch (DataAccessException e) {
-                    instance.say(kind(e), e);
+                    instance.emit(kind(e), e);
                 }
             });
         } finally {
@@ -89,7 +89,7 @@ final class SpringSession extends Application {
         template.setConnectionFactory(connections);
         template.afterPropertiesSet();
         RedisIndexedSessionRepository sessions = new RedisIndexedSessionRepository(template);
-        sessions.setApplicationEventPublisher(event -> instance.say(
+        sessions.setApplicationEventPublisher(event -> instance.emit(
                 "received", event.getClass().getSimpleName() + " " + ((AbstractSessionEvent) event).getSessionId()));
         sessions.afterPropertiesSet();
         return sessions;
@@ -100,7 +100,7 @@ final class SpringSession extends Application {
         RedisMessageListenerContainer listener = new RedisMessageListenerContainer();
         listener.setConnectionFactory(connections);
         listener.setMaxSubscriptionRegistrationWaitingTime(TIMEOUT.toMillis());
-        listener.setErrorHandler(error -> instance.say(kind(error), error));
+        listener.setErrorHandler(error -> instance.emit(kind(error), error));
         listener.addMessageListener(
                 sessions,
                 List.of(
@@ -118,14 +118,14 @@ final class SpringSession extends Application {
         session.setAttribute("cart", "three apples");
         session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
         sessions.save(session);
-        instance.say("caused", "SessionCreatedEvent " + session.getId());
+        instance.emit("caused", "SessionCreatedEvent " + session.getId());
 
         // Change the session ID, as every login does.
         String before = session.getId();
         S found = Objects.requireNonNull(sessions.findById(before));
         String after = found.changeSessionId();
         sessions.save(found);
-        instance.say("renamed", before);
+        instance.emit("renamed", before);
         assertThat(sessions.findById(before)).isNull();
         assertThat(sessions.findByPrincipalName(user))
                 .containsOnlyKeys(after)
@@ -133,13 +133,13 @@ final class SpringSession extends Application {
                         assertThat(renamed.<String>getAttribute("cart")).isEqualTo("three apples"));
 
         sessions.deleteById(after);
-        instance.say("caused", "SessionDeletedEvent " + after);
+        instance.emit("caused", "SessionDeletedEvent " + after);
         assertThat(sessions.findById(after)).isNull();
 
         S idle = sessions.createSession();
         idle.setMaxInactiveInterval(Duration.ofSeconds(1));
         sessions.save(idle);
-        instance.say("caused", "SessionExpiredEvent " + idle.getId());
+        instance.emit("caused", "SessionExpiredEvent " + idle.getId());
     }
 
     @Override
@@ -151,11 +151,11 @@ final class SpringSession extends Application {
     void assertExactlyOnce() {
         Instance listener = spared.getFirst();
         List<String> caused = instances().stream()
-                .flatMap(instance -> instance.said("caused").stream())
+                .flatMap(instance -> instance.events("caused").stream())
                 .toList();
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(listener.said("received")).containsAll(caused));
-        List<String> received = listener.said("received");
+                .untilAsserted(() -> assertThat(listener.events("received")).containsAll(caused));
+        List<String> received = listener.events("received");
         for (String event : caused) {
             // Lettuce repeats the PUBLISH for a new session if its connection was cut before the reply.
             long repeats = cutAfter(event.replace("SessionCreatedEvent ", "created:"));
@@ -164,7 +164,7 @@ final class SpringSession extends Application {
         // A changed ID does not end the session.
         for (Instance instance : instances()) {
             assertThat(received)
-                    .doesNotContainAnyElementsOf(instance.said("renamed").stream()
+                    .doesNotContainAnyElementsOf(instance.events("renamed").stream()
                             .map(id -> "SessionDeletedEvent " + id)
                             .toList());
         }

@@ -236,9 +236,9 @@ class KeptCopiesTest {
      * point.
      */
     private String restore(String place, Instant at) throws IOException {
-        String said = restore(place, at.toString());
-        Matcher other = OTHER_MOMENT.matcher(said);
-        return other.find() ? restore(place, other.group(1)) : said;
+        String output = restore(place, at.toString());
+        Matcher other = OTHER_MOMENT.matcher(output);
+        return other.find() ? restore(place, other.group(1)) : output;
     }
 
     private String restore(String place, String at) throws IOException {
@@ -247,9 +247,9 @@ class KeptCopiesTest {
     }
 
     private void assertWhole(String place, Instant at, Transfers transfers) throws IOException, InterruptedException {
-        String said = restore(place, at);
-        Matcher moment = MOMENT.matcher(said);
-        assertThat(moment.find()).as(said).isTrue();
+        String output = restore(place, at);
+        Matcher moment = MOMENT.matcher(output);
+        assertThat(moment.find()).as(output).isTrue();
         Path loaded = directory.resolve("loaded");
         String dump = loaded.resolve("dump.rdb").toString();
         // A stream with idempotent producers requires the file format of Redis 8.
@@ -261,7 +261,7 @@ class KeptCopiesTest {
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
                 assertThat(transfers.verify(
                                 socket, Instant.parse(moment.group(1)).toEpochMilli()))
-                        .as("%s, wanted %s: %s", said, at, keys)
+                        .as("%s, wanted %s: %s", output, at, keys)
                         .isEmpty();
             }
         }

@@ -88,12 +88,12 @@ class FullDiskTest {
                             .contains("aof_last_write_status:err")
                             .contains("problem="));
             NodeProcess next = await().atMost(TIMEOUT).until(() -> Until.oneLeads(cluster), node -> !node.equals(full));
-            long heard = count(next, "has free space again");
+            long received = count(next, "has free space again");
             disk(full).free();
             Until.acknowledged(writes, 200);
             await().atMost(TIMEOUT).until(() -> count(full, "accepts writes again") > admitted);
             await().atMost(TIMEOUT).until(() -> info(full).contains("aof_last_write_status:ok"));
-            await().atMost(TIMEOUT).until(() -> count(next, "has free space again") > heard);
+            await().atMost(TIMEOUT).until(() -> count(next, "has free space again") > received);
         }
         assertThat(writes.errors()).as(cluster::logs).isZero();
         awaitSame();

@@ -162,10 +162,10 @@ class BackupFailoverTest {
     }
 
     private void assertWhole(Path place, Instant at, Transfers transfers) throws IOException {
-        String said = restore(place, at);
-        Matcher moment = MOMENT.matcher(said);
-        assertThat(moment.find()).as(said).isTrue();
-        assertThat(said).doesNotContain("incomplete");
+        String output = restore(place, at);
+        Matcher moment = MOMENT.matcher(output);
+        assertThat(moment.find()).as(output).isTrue();
+        assertThat(output).doesNotContain("incomplete");
         try (RedisServer redis = RedisServer.start(directory.resolve("loaded"))) {
             await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
                 try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
@@ -175,7 +175,7 @@ class BackupFailoverTest {
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
                 assertThat(transfers.verify(
                                 socket, Instant.parse(moment.group(1)).toEpochMilli()))
-                        .as(said)
+                        .as(output)
                         .isEmpty();
             }
         }

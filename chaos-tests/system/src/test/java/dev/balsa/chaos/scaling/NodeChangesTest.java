@@ -43,10 +43,10 @@ class NodeChangesTest extends ThreeNodes {
     }
 
     private static void remove(NodeProcess node, NodeProcess asked) {
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         int status = Balsa.commandLine()
-                .setOut(new PrintWriter(said))
-                .setErr(new PrintWriter(said))
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
                 .execute(
                         "cluster",
                         "remove",
@@ -55,6 +55,6 @@ class NodeChangesTest extends ThreeNodes {
                         "60",
                         "--addr",
                         asked.ports().clusterAddress());
-        assertThat(status).as(said.toString()).isZero();
+        assertThat(status).as(output.toString()).isZero();
     }
 }

@@ -26,25 +26,25 @@ public final class Cli {
 
     /** Like {@link #balsa}, with the exit status. */
     public static Result run(String... words) {
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed, true);
         int status = Balsa.commandLine().setOut(out).setErr(out).execute(words);
-        return new Result(status, said.toString());
+        return new Result(status, printed.toString());
     }
 
     /** Retries {@code balsa cluster …} against a running node until it succeeds, and returns its output. */
     public static String cluster(NodeProcess asked, String... words) {
-        StringWriter said = new StringWriter();
+        StringWriter printed = new StringWriter();
         List<String> line = new ArrayList<>(List.of("cluster"));
         line.addAll(List.of(words));
         line.addAll(List.of("--addr", asked.ports().clusterAddress()));
         await().atMost(Until.TIMEOUT).untilAsserted(() -> {
-            said.getBuffer().setLength(0);
-            PrintWriter out = new PrintWriter(said, true);
+            printed.getBuffer().setLength(0);
+            PrintWriter out = new PrintWriter(printed, true);
             int status = Balsa.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new));
-            assertThat(status).as(said.toString()).isZero();
+            assertThat(status).as(printed.toString()).isZero();
         });
-        return said.toString();
+        return printed.toString();
     }
 
     /**

@@ -25,7 +25,7 @@ final class ReadingFunctions implements ReplySink {
     private final Client client;
     private final Router router;
     private Set<String> names = Set.of();
-    private long heardNanos;
+    private long refreshedNanos;
     private boolean asked;
 
     ReadingFunctions(Client client, Router router) {
@@ -35,7 +35,7 @@ final class ReadingFunctions implements ReplySink {
 
     /** Also returns false while the query is in flight; the connection resumes when the reply arrives. */
     boolean has(String name, int group) {
-        if (names.contains(name) && System.nanoTime() - heardNanos < GOOD_NANOS) {
+        if (names.contains(name) && System.nanoTime() - refreshedNanos < GOOD_NANOS) {
             return true;
         }
         ask(group);
@@ -56,7 +56,7 @@ final class ReadingFunctions implements ReplySink {
     @Override
     public void replied(Pending pending, byte[] bytes, int offset, int length) {
         asked = false;
-        heardNanos = System.nanoTime();
+        refreshedNanos = System.nanoTime();
         Set<String> found = new HashSet<>();
         for (RespReply library : items(RespReply.parse(bytes, offset, length))) {
             for (RespReply function : items(value(library, "functions"))) {

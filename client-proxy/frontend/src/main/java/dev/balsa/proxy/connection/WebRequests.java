@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class WebRequests {
     private static final Logger log = LoggerFactory.getLogger(WebRequests.class);
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final AtomicLong saidNanos = new AtomicLong(System.nanoTime() - SILENCE_NANOS);
+    private static final AtomicLong reportedNanos = new AtomicLong(System.nanoTime() - SILENCE_NANOS);
 
     private WebRequests() {}
 
@@ -26,8 +26,8 @@ final class WebRequests {
     /** Logs a warning, at most once a minute. */
     static void warn(ClientIdentity from) {
         long now = System.nanoTime();
-        long said = saidNanos.get();
-        if (now - said >= SILENCE_NANOS && saidNanos.compareAndSet(said, now)) {
+        long last = reportedNanos.get();
+        if (now - last >= SILENCE_NANOS && reportedNanos.compareAndSet(last, now)) {
             log.warn(
                     "closing client {}: it sent an HTTP request, possibly a cross-protocol scripting attack from a"
                             + " web page",

@@ -178,12 +178,12 @@ final class EveryGroup {
 
     /** Prefers the reply of a group that killed its script, then that of a group that runs one, then NOTBUSY. */
     private static void killed(byte[][] replies, RespWriter out) {
-        byte[] said = replies[0];
+        byte[] chosen = replies[0];
         for (byte[] reply : replies) {
-            boolean more = reply[0] == '+' || said[0] == '-' && said[1] == 'N';
-            said = more ? reply : said;
+            boolean more = reply[0] == '+' || chosen[0] == '-' && chosen[1] == 'N';
+            chosen = more ? reply : chosen;
         }
-        out.raw(said, 0, said.length);
+        out.raw(chosen, 0, chosen.length);
     }
 
     /** Returns whether the first field of a FUNCTION STATS reply is not nil. */

@@ -29,7 +29,7 @@ public final class Channels {
     /** A link that reconnects copies all names into buffers, so a long name counts this many times. */
     private static final int NAME_COPIES = 8;
 
-    private static final Count NOBODY = new Count(0, 0);
+    private static final Count NO_SUBSCRIBERS = new Count(0, 0);
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
@@ -81,7 +81,7 @@ public final class Channels {
         subscriptions.incrementAndGet();
         heap.add(bytesOf(name));
         of(kind).compute(name, (_, count) -> {
-            Count now = count == null ? NOBODY : count;
+            Count now = count == null ? NO_SUBSCRIBERS : count;
             if (!frontend) {
                 source.counted(kind, name, now.clients + 1);
             }
@@ -199,6 +199,6 @@ public final class Channels {
 
     /** Subscribers of a name; a process of an older release counts as one. */
     public int subscribers(ChannelKind kind, ChannelName name) {
-        return of(kind).getOrDefault(name, NOBODY).all();
+        return of(kind).getOrDefault(name, NO_SUBSCRIBERS).all();
     }
 }

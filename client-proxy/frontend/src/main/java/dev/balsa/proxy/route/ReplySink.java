@@ -6,7 +6,7 @@ import dev.balsa.proxy.backend.Request;
 /** The receiver of a {@link Pending}'s outcome. Called on the request's event loop, exactly once per submission. */
 public interface ReplySink {
     /** Discards all outcomes. */
-    ReplySink NOBODY = new ReplySink() {
+    ReplySink DISCARD = new ReplySink() {
         @Override
         public void replied(Pending pending, byte[] bytes, int offset, int length) {}
 

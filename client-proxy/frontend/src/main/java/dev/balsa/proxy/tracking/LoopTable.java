@@ -213,8 +213,8 @@ public final class LoopTable {
     /**
      * Called when the client receives the value of a key that it requested.
      *
-     * @param notified true if the key was invalidated meanwhile; that change may precede the value, so the client must also
-     *     be notified of the next one
+     * @param notified true if the key was invalidated meanwhile; that change may precede the value, so the client must
+     *     also be notified of the next one
      */
     public void answered(Tracker tracker, byte[] key, boolean notified) {
         if (readers.containsKey(ByteBuffer.wrap(key))

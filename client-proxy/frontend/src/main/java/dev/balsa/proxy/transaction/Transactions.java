@@ -447,11 +447,11 @@ public final class Transactions implements ReplySink {
     private List<byte[]> readAfterTracking() {
         List<byte[]> keys = new ArrayList<>();
         KeyNames names = new KeyNames();
-        boolean said = false;
+        boolean changesTracking = false;
         for (Queued one : queue) {
             String name = one.entry().name();
-            said |= name.equals("client|tracking") || name.equals("client|caching");
-            if (said && !one.own() && Tracking.mayRead(one.entry())) {
+            changesTracking |= name.equals("client|tracking") || name.equals("client|caching");
+            if (changesTracking && !one.own() && Tracking.mayRead(one.entry())) {
                 names.addTo(keys, one.entry(), one.args());
             }
         }
@@ -527,7 +527,7 @@ public final class Transactions implements ReplySink {
         Backend backend = router.backendOf(to);
         if (entry != null && backend != null) {
             Pending pending =
-                    new Pending().begin(ReplySink.NOBODY, client.loop().loop(), entry);
+                    new Pending().begin(ReplySink.DISCARD, client.loop().loop(), entry);
             backend.submit(pending.session(database, 2, client.id()).target(to, SlotMap.NONE), args);
         }
     }

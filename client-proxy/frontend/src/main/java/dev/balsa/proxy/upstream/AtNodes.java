@@ -54,9 +54,9 @@ public final class AtNodes {
         } else if (wanted.equals(ALL) && entry != null && isPolled(entry.name())) {
             String words = new String(inner.array(), inner.start(), inner.end() - inner.start(), ISO_8859_1);
             var _ = shared.get(request.protocol() + words, () -> ask(request, inner, nodes, true))
-                    .thenAccept(said -> reply(request, said));
+                    .thenAccept(answered -> reply(request, answered));
         } else {
-            var _ = ask(request, inner, nodes, wanted.equals(ALL)).thenAccept(said -> reply(request, said));
+            var _ = ask(request, inner, nodes, wanted.equals(ALL)).thenAccept(answered -> reply(request, answered));
         }
     }
 

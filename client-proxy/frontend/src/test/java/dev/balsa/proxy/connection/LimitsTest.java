@@ -292,7 +292,7 @@ class LimitsTest {
     }
 
     @Test
-    void a_client_that_has_said_everything_still_gets_its_replies() throws IOException {
+    void a_half_closed_client_still_gets_its_replies() throws IOException {
         try (RawClient client = connect()) {
             client.send(bytes("SET a 1\r\nDBSIZE\r\nGET a\r\n"));
             client.socket().shutdownOutput();

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Slots of a, b and c are 15495, 3300 and 7365: with three groups they belong to groups 3, 1 and 2. */
 class RoutingTest {
     private static final String CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
-    private static final Refusal NOBODY_LEADS = new Refusal.NotLeader("");
+    private static final Refusal NO_LEADER = new Refusal.NotLeader("");
 
     private final FakeCluster cluster = new FakeCluster(3, null);
 
@@ -238,7 +238,7 @@ class RoutingTest {
             FakeGroup first = leaderless.groups.getFirst();
             first.lacksLeader = true;
             first.refuse = (request, args) -> {
-                request.notExecuted(NOBODY_LEADS, args);
+                request.notExecuted(NO_LEADER, args);
                 return true;
             };
             try (RawClient client = new RawClient(leaderless.listen(Mode.CLUSTER))) {
@@ -283,7 +283,7 @@ class RoutingTest {
         group(3).refuse = (request, args) -> {
             boolean refused = refusals.incrementAndGet() <= 5;
             if (refused) {
-                request.notExecuted(NOBODY_LEADS, args);
+                request.notExecuted(NO_LEADER, args);
             }
             return refused;
         };
@@ -299,7 +299,7 @@ class RoutingTest {
     void a_group_that_stays_without_leader_is_an_error_in_the_end() throws IOException {
         cluster.settings.routeTimeoutMillis(100).busyWaitMillis(50);
         group(3).refuse = (request, args) -> {
-            request.notExecuted(NOBODY_LEADS, args);
+            request.notExecuted(NO_LEADER, args);
             return true;
         };
         try (RawClient client = connect(Mode.PLAIN)) {
@@ -480,7 +480,7 @@ class RoutingTest {
         group(3).refuse = (request, args) -> {
             boolean refused = seen.incrementAndGet() <= count;
             if (refused) {
-                request.notExecuted(NOBODY_LEADS, args);
+                request.notExecuted(NO_LEADER, args);
             }
             return refused;
         };
@@ -496,7 +496,7 @@ class RoutingTest {
                 return false;
             }
             Args copy = RequestBytes.copy(args);
-            refusals.add(() -> request.notExecuted(NOBODY_LEADS, copy));
+            refusals.add(() -> request.notExecuted(NO_LEADER, copy));
             return true;
         };
         return refusals;

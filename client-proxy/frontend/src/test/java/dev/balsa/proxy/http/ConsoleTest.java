@@ -93,16 +93,16 @@ class ConsoleTest {
         cluster.close();
     }
 
-    private WebSocket connect(Recorded heard, String origin) {
+    private WebSocket connect(Recorded received, String origin) {
         return browser.newWebSocketBuilder()
                 .header("Origin", origin)
-                .buildAsync(URI.create("ws://127.0.0.1:" + http.port() + "/resp"), heard)
+                .buildAsync(URI.create("ws://127.0.0.1:" + http.port() + "/resp"), received)
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 
-    private WebSocket connect(Recorded heard) {
-        return connect(heard, "http://127.0.0.1:" + http.port());
+    private WebSocket connect(Recorded received) {
+        return connect(received, "http://127.0.0.1:" + http.port());
     }
 
     private static ByteBuffer bytes(String latin) {
@@ -113,7 +113,7 @@ class ConsoleTest {
         var _ = sent.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
-    private void awaitNobody() {
+    private void awaitNoClients() {
         Awaitility.await()
                 .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .until(() -> cluster.frontend.clients().count() == 0);
@@ -126,29 +126,29 @@ class ConsoleTest {
             all.append(c);
         }
         String value = "$256\r\n" + all + "\r\n";
-        Recorded heard = new Recorded();
-        WebSocket socket = connect(heard);
+        Recorded received = new Recorded();
+        WebSocket socket = connect(received);
         String set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n" + value;
         send(socket.sendBinary(bytes(set.substring(0, 60)), true));
         send(socket.sendBinary(bytes(set.substring(60)), false));
         send(socket.sendBinary(bytes("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), true));
-        heard.await("+OK\r\n" + value);
+        received.await("+OK\r\n" + value);
         assertThat(cluster.frontend.clients().select(_ -> true))
                 .map(Client::info)
                 .singleElement()
                 .asString()
                 .contains(" cmd=get ", " addr=127.0.0.1:");
         send(socket.sendClose(WebSocket.NORMAL_CLOSURE, ""));
-        awaitNobody();
+        awaitNoClients();
     }
 
     @Test
     void maxclients_and_passwords_count() {
         cluster.settings.requirepass("secret");
-        Recorded heard = new Recorded();
-        WebSocket socket = connect(heard);
+        Recorded received = new Recorded();
+        WebSocket socket = connect(received);
         send(socket.sendBinary(bytes("GET k\r\n"), true));
-        heard.await("-NOAUTH Authentication required.\r\n");
+        received.await("-NOAUTH Authentication required.\r\n");
         cluster.settings.maxclients(1);
         connect(new Recorded());
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsRejected() == 1);
@@ -167,10 +167,10 @@ class ConsoleTest {
         WebSocket tooMuch = connect(new Recorded());
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 1);
         var _ = tooMuch.sendBinary(ByteBuffer.allocate((1 << 20) + 1), true);
-        awaitNobody();
+        awaitNoClients();
         var _ = connect(new Recorded()).sendText("PING\r\n", true);
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 2);
-        awaitNobody();
+        awaitNoClients();
     }
 
     private HttpResponse<byte[]> get(String path) throws Exception {

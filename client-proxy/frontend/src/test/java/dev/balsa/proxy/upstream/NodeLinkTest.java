@@ -99,7 +99,7 @@ class NodeLinkTest {
             loop.submit(() -> List.of(longOne, other).forEach(a -> a.to(group))).get();
             assertThat(other.outcome()).isEqualTo("$1 b");
             assertThat(node.asked)
-                    .as("on its link nobody would hear the answer")
+                    .as("the read is repeated on another link")
                     .containsExactly("GET a", "GET b", "GET b");
             assertThat(longOne.answer).isNotDone();
             node.dropConnections();
@@ -274,7 +274,7 @@ class NodeLinkTest {
             Asked hanging = write("SET a 1").on(group);
             awaitAsked(node, 1);
             assertThat(hanging.answer.isDone())
-                    .as("PING is answered, so the node only thinks")
+                    .as("PING is answered, so the node is only busy")
                     .isFalse();
             node.script(_ -> ScriptedNode.SILENCE);
             assertThat(hanging.outcome()).startsWith("unknown").contains("PING");
@@ -291,7 +291,7 @@ class NodeLinkTest {
             still[0] = true;
             await().atMost(20, TimeUnit.SECONDS).until(() -> leaders.suspected.contains(node.address()));
             assertThat(waiting.answer.isDone())
-                    .as("nobody else leads, so it may still be answered")
+                    .as("no other node leads, so it may still be answered")
                     .isFalse();
             leaders.leader = "127.0.0.1:1";
             assertThat(waiting.outcome()).startsWith("unknown").contains("PING");

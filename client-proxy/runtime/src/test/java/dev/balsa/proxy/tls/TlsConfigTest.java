@@ -225,9 +225,9 @@ class TlsConfigTest {
     @Integration
     @Test
     void certificates_of_the_throwaway_authority_please_a_strict_verifier() throws Exception {
-        String said = openssl(List.of(
+        String output = openssl(List.of(
                 "verify", "-x509_strict", "-CAfile", file("ca.crt"), "-verify_ip", "10.0.0.1", file("node.crt")));
-        assertThat(said).contains("node.crt: OK");
+        assertThat(output).contains("node.crt: OK");
     }
 
     static String openssl(List<String> arguments) throws Exception {

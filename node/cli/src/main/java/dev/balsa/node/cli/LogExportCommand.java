@@ -109,7 +109,7 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
             if (metadata != null && metadata.users().version() > 0) {
                 UserFile.write(
                         users, UserFile.lines(new Definition(0, metadata.users().rules())));
-                say(users + ": " + metadata.users().rules().size() + " users, in the format of an aclfile");
+                println(users + ": " + metadata.users().rules().size() + " users, in the format of an aclfile");
             }
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
             report(results);
@@ -139,23 +139,23 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
     }
 
     private void report(Map<Integer, LogExport.Result> results) throws IOException {
-        say(out + ": " + Files.size(out) + " bytes");
+        println(out + ": " + Files.size(out) + " bytes");
         results.forEach((id, result) -> {
             if (results.size() > 1) {
-                say("  group " + id + ": its state at log index " + result.lastIndex());
+                println("  group " + id + ": its state at log index " + result.lastIndex());
             } else {
-                say("  "
+                println("  "
                         + (result.snapshotIndex() == 0
                                 ? "no snapshot"
                                 : "snapshot up to index " + result.snapshotIndex()));
-                say("  " + result.entries() + " log entries up to index " + result.lastIndex() + ": "
+                println("  " + result.entries() + " log entries up to index " + result.lastIndex() + ": "
                         + result.commands() + " commands, " + result.expired() + " of them DELs of expired keys");
             }
             if (result.damagedSnapshot() != null) {
-                say("  a newer snapshot is corrupt and was not needed: " + result.damagedSnapshot());
+                println("  a newer snapshot is corrupt and was not needed: " + result.damagedSnapshot());
             }
             if (result.members() > 1) {
-                say("  the group has " + result.members()
+                println("  the group has " + result.members()
                         + " members: the last entries may not be committed (see --help)");
             }
         });
@@ -163,12 +163,12 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
                 .mapToInt(LogExport.Result::databases)
                 .max()
                 .orElse(0);
-        say("To load it into Balsa:");
-        say("  balsa import " + out + " --addr HOST:PORT");
-        say("To load it into an empty redis-server:");
-        say("  mkdir restored && cp " + out + " restored/appendonly.aof");
-        say("  redis-check-aof restored/appendonly.aof");
-        say("  redis-server --dir restored --appendonly yes"
+        println("To load it into Balsa:");
+        println("  balsa import " + out + " --addr HOST:PORT");
+        println("To load it into an empty redis-server:");
+        println("  mkdir restored && cp " + out + " restored/appendonly.aof");
+        println("  redis-check-aof restored/appendonly.aof");
+        println("  redis-server --dir restored --appendonly yes"
                 + (needed > REDIS_DATABASES ? " --databases " + needed : ""));
     }
 }

@@ -52,7 +52,7 @@ final class NodeProcess {
         this.directives = directives;
         List<String> ignored = EnvironmentDirectives.variables(System.getenv());
         if (number == 1 && !ignored.isEmpty()) {
-            board.say("'up' ignores directives in the environment: set " + String.join(", ", ignored)
+            board.println("'up' ignores directives in the environment: set " + String.join(", ", ignored)
                     + " as directives in each "
                     + directory.resolveSibling("node*").resolve(UpFiles.CONFIG));
         }
@@ -80,7 +80,7 @@ final class NodeProcess {
 
     private void ended(Process ended) {
         if (isRemoved()) {
-            board.say(board.name(number) + " was removed from the cluster; its directory " + directory
+            board.println(board.name(number) + " was removed from the cluster; its directory " + directory
                     + " is no longer needed");
             board.down(number);
             return;
@@ -97,7 +97,7 @@ final class NodeProcess {
         String how = status > 128 ? "was killed by signal " + (status - 128) : "exited with status " + status;
         String reason = status > 128 ? "" : lastWords();
         String next = !restart ? "" : settled ? ", restarting" : ", restarting in " + RESTART_MILLIS / 1000 + " s";
-        board.say(board.name(number) + " (pid " + ended.pid() + ") " + how + next + "; "
+        board.println(board.name(number) + " (pid " + ended.pid() + ") " + how + next + "; "
                 + (reason.isEmpty() ? "" : "error: " + reason + "; ") + "log: " + directory.resolve("log"));
         board.down(number);
         if (restart) {
@@ -122,7 +122,7 @@ final class NodeProcess {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            board.say(board.name(number) + " cannot be started: " + e.getMessage());
+            board.println(board.name(number) + " cannot be started: " + e.getMessage());
         }
     }
 

@@ -63,17 +63,17 @@ final class ServiceNotices {
 
     private void serving() {
         served.countDown();
-        say("READY=1\nSTATUS=ready to accept connections");
+        notifyManager("READY=1\nSTATUS=ready to accept connections");
     }
 
     private void askForTime() {
         try {
             Duration before = worked();
-            say("STATUS=starting and loading data");
+            notifyManager("STATUS=starting and loading data");
             while (!served.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
                 Duration now = worked();
                 if (now.minus(before).compareTo(WORK) > 0) {
-                    say("EXTEND_TIMEOUT_USEC=" + TimeUnit.SECONDS.toMicros(LOOK_SECONDS * 12));
+                    notifyManager("EXTEND_TIMEOUT_USEC=" + TimeUnit.SECONDS.toMicros(LOOK_SECONDS * 12));
                 }
                 before = now;
             }
@@ -86,7 +86,7 @@ final class ServiceNotices {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    private void say(String text) {
+    private void notifyManager(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes.length).put(bytes);
         try {

@@ -78,7 +78,7 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
                             alone.bind(),
                             "--port",
                             Integer.toString(alone.plainPort(1))));
-            say("trained the JVM with " + train(files.options().port(), configs, server) + " commands");
+            println("trained the JVM with " + train(files.options().port(), configs, server) + " commands");
             return 0;
         } finally {
             Directories.remove(directory);

@@ -55,7 +55,7 @@ final class Up implements AutoCloseable {
                 out,
                 options.groups(),
                 configs.stream().map(config -> members.name(config.nodeId())).toList());
-        this.training = new BackgroundTraining(board::say);
+        this.training = new BackgroundTraining(board::println);
         this.loops = RespServer.newLoops(1, configs.getFirst().ioTransport());
     }
 

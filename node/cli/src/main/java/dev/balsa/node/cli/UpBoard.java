@@ -42,7 +42,7 @@ final class UpBoard {
     }
 
     /** Prints one line with the time. */
-    synchronized void say(String line) {
+    synchronized void println(String line) {
         plain(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + "  " + line);
     }
 
@@ -65,7 +65,7 @@ final class UpBoard {
     /** Called with each status reply of node {@code number}. */
     synchronized void onReport(int number, NodeStatus report) {
         if (up.add(number) && reporting) {
-            say(name(number) + " is up");
+            println(name(number) + " is up");
         }
         groups.remove(0);
         groups.put(number, report.groups().stream().map(group -> group.id()).collect(Collectors.toSet()));
@@ -84,14 +84,14 @@ final class UpBoard {
         }
         leads.put(group, new Lead(number, term));
         if (reporting) {
-            say(name(number) + " leads group " + group + " (term " + term + ")");
+            println(name(number) + " leads group " + group + " (term " + term + ")");
         }
     }
 
     /** Called when node {@code number} does not respond. */
     synchronized void down(int number) {
         if (up.remove(number) && reporting) {
-            say(name(number) + " is down");
+            println(name(number) + " is down");
         }
     }
 

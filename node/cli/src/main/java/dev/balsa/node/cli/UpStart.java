@@ -58,7 +58,7 @@ final class UpStart {
             }
             if (now - reported > REPORT_NANOS) {
                 reported = now;
-                board.say("still waiting: " + missing());
+                board.println("still waiting: " + missing());
             }
         }
         return true;

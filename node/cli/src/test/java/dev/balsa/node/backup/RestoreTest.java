@@ -33,7 +33,7 @@ class RestoreTest {
 
     private static final String ID = "20260101T000000Z-0000";
 
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
     private final List<String> segments = new ArrayList<>();
     private long place;
 
@@ -94,8 +94,8 @@ class RestoreTest {
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.add(directory.resolve("backups").toString());
         words.addAll(List.of(options));
-        said.getBuffer().setLength(0);
-        PrintWriter out = new PrintWriter(said, true);
+        output.getBuffer().setLength(0);
+        PrintWriter out = new PrintWriter(output, true);
         return Balsa.commandLine().setOut(out).setErr(out).execute(words.toArray(String[]::new));
     }
 
@@ -105,7 +105,7 @@ class RestoreTest {
         List<String> all = new ArrayList<>(List.of("--rdb", file.toString()));
         all.addAll(List.of(options));
         assertThat(balsa("restore", all.toArray(String[]::new)))
-                .as(said::toString)
+                .as(output::toString)
                 .isZero();
         Map<String, String> keys = new TreeMap<>();
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
@@ -175,7 +175,7 @@ class RestoreTest {
         emptyBackup(Backup.REVISION);
         segment(1, "SET a text", "INCR a");
         assertThat(balsa("backup verify")).isEqualTo(1);
-        assertThat(said.toString()).contains("was refused", "incomplete").doesNotContain("backup verified");
+        assertThat(output.toString()).contains("was refused", "incomplete").doesNotContain("backup verified");
         assertThat(balsa("restore", "--rdb", directory.resolve("out.rdb").toString()))
                 .isEqualTo(1);
     }
@@ -189,7 +189,7 @@ class RestoreTest {
         assertThat(balsa("backup verify")).isZero();
         store().delete(segments.get(1));
         assertThat(balsa("backup verify")).isEqualTo(1);
-        assertThat(said.toString()).contains("is missing");
+        assertThat(output.toString()).contains("is missing");
         assertThat(restored("--at", "2026-01-01T08:00:01+08:00")).isEqualTo(Map.of("a", "1"));
     }
 
@@ -201,7 +201,7 @@ class RestoreTest {
         assertThat(restored("--before", "DEL a b c")).containsOnlyKeys("a", "b", "c", "user:1");
         assertThat(restored("--before", "DEL a b c", "--match", "user:*", "--match", "b"))
                 .containsOnlyKeys("b", "user:1");
-        assertThat(said.toString()).contains("replaced");
+        assertThat(output.toString()).contains("replaced");
         assertThat(Files.getPosixFilePermissions(directory.resolve("out.rdb")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
@@ -213,7 +213,7 @@ class RestoreTest {
         segment(5, "SELECT 3", "DEL a user:1", "PING balsa-emptied:all:0-100");
         assertThat(balsa("backup log", "--match", "user:*", "--command", "del,flushall"))
                 .isZero();
-        assertThat(said.toString().lines())
+        assertThat(output.toString().lines())
                 .containsExactly("2026-01-01T00:00:01Z  db 3  DEL a user:1", "2026-01-01T00:00:01Z  db 3  FLUSHALL");
         assertThat(balsa("backup log", "--command", "LPUSH")).isEqualTo(1);
     }

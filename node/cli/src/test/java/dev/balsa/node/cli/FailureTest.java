@@ -26,12 +26,12 @@ class FailureTest {
 
     /** Returns the error output of a command that must fail. */
     private static String failing(String... words) {
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         CommandLine line = Balsa.commandLine();
-        line.setErr(new PrintWriter(said));
-        line.getSubcommands().values().forEach(command -> command.setErr(new PrintWriter(said)));
-        assertThat(line.execute(words)).as(said.toString()).isNotZero();
-        return said.toString();
+        line.setErr(new PrintWriter(output));
+        line.getSubcommands().values().forEach(command -> command.setErr(new PrintWriter(output)));
+        assertThat(line.execute(words)).as(output.toString()).isNotZero();
+        return output.toString();
     }
 
     static void assertOneSentence(String what, String... words) {

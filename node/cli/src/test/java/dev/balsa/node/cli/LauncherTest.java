@@ -54,9 +54,9 @@ class LauncherTest {
         builder.environment().put("BALSA_JAVA_HOME", directory.resolve("jdk").toString());
         builder.environment().putAll(environment);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
-        return said;
+        return output;
     }
 
     @Test

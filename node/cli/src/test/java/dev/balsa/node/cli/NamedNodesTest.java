@@ -104,11 +104,11 @@ final class NamedNodesTest {
         Process asked = balsa(log, words.toArray(String[]::new)).start();
         int status = asked.onExit().join().exitValue();
         // The tool runs with the flags of a server here, about which the JVM warns.
-        String said = Files.readString(log)
+        String output = Files.readString(log)
                 .replaceFirst("^WARNING: Using incubator.*", "")
                 .strip();
-        assertThat(status).as(said).isEqualTo(said.equals("yes") ? 0 : 1);
-        return said;
+        assertThat(status).as(output).isEqualTo(output.equals("yes") ? 0 : 1);
+        return output;
     }
 
     private void awaitYes(int node) throws IOException {

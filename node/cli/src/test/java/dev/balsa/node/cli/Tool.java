@@ -15,9 +15,9 @@ public final class Tool {
     }
 
     public static String run(String... words) {
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output, true);
         int _ = Balsa.commandLine().setOut(out).setErr(out).execute(words);
-        return said.toString();
+        return output.toString();
     }
 }

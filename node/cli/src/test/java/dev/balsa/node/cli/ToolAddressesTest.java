@@ -96,12 +96,12 @@ class ToolAddressesTest {
     }
 
     private static String balsa(boolean succeeds, String... words) {
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output, true);
         assertThat(Balsa.commandLine().setOut(out).setErr(out).execute(words) == 0)
-                .as("%s", said)
+                .as("%s", output)
                 .isEqualTo(succeeds);
-        return said.toString();
+        return output.toString();
     }
 
     @Test

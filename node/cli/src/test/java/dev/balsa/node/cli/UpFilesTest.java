@@ -104,9 +104,9 @@ final class UpFilesTest {
 
     @Test
     void a_new_directory_has_one_group_and_an_old_one_those_that_it_began_with() throws IOException {
-        UpOptions unsaid = at(7000).withGroups(UpOptions.AS_BOOTSTRAPPED);
+        UpOptions unspecified = at(7000).withGroups(UpOptions.AS_BOOTSTRAPPED);
         UpFiles.open(at(7000)).close();
-        try (UpFiles files = UpFiles.open(unsaid)) {
+        try (UpFiles files = UpFiles.open(unspecified)) {
             // No node has started in this directory.
             assertThat(files.configs().getFirst().groups())
                     .isEqualTo(files.options().groups())
@@ -114,7 +114,7 @@ final class UpFilesTest {
         }
         UpFiles.open(at(7000).withGroups(3)).close();
         begun();
-        try (UpFiles files = UpFiles.open(unsaid)) {
+        try (UpFiles files = UpFiles.open(unspecified)) {
             assertThat(files.configs().getFirst().groups())
                     .isEqualTo(files.options().groups())
                     .isEqualTo(3);

@@ -71,11 +71,11 @@ final class UpCluster implements AutoCloseable {
     }
 
     private boolean isReady() throws IOException {
-        String said = Files.readString(log);
+        String output = Files.readString(log);
         if (!process.isAlive()) {
-            throw new IOException(said);
+            throw new IOException(output);
         }
-        return said.contains("ready 127.0.0.1");
+        return output.contains("ready 127.0.0.1");
     }
 
     /** Connects to the proxy. */
@@ -151,7 +151,7 @@ final class UpCluster implements AutoCloseable {
                 }
             }
             if (System.nanoTime() > end) {
-                throw new IOException("nobody leads: " + Files.readString(log));
+                throw new IOException("no leader: " + Files.readString(log));
             }
         }
     }

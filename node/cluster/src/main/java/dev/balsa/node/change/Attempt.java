@@ -28,7 +28,9 @@ record Attempt(ClusterAccess access, boolean dryRun) {
     /** The state has changed since it was validated, so the attempt must be repeated. */
     static final class Superseded extends RuntimeException {}
 
-    /** Must precede the other reads of an attempt that stores the spec, so that a change after them raises its version. */
+    /**
+     * Must precede the other reads of an attempt that stores the spec, so that a change after them raises its version.
+     */
     ClusterSpec spec() throws IOException, InterruptedException {
         return access.spec();
     }

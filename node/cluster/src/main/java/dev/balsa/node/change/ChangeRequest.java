@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The message {@code BALSA CHANGE PLAN|APPLY|PROGRESS type <change> [<field> <value> ...]}. Its reply is an {@link Outcome}. */
+/**
+ * The message {@code BALSA CHANGE PLAN|APPLY|PROGRESS type <change> [<field> <value> ...]}. Its reply is an {@link
+ * Outcome}.
+ */
 public record ChangeRequest(Mode mode, Change change) {
     public enum Mode {
         /** Validates the change and describes it: a dry run. */

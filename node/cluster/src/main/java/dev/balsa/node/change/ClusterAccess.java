@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * How {@link ClusterAdmin} reaches a cluster. The methods block, and throw an {@code IOException} if a leader or a node does
- * not answer.
+ * How {@link ClusterAdmin} reaches a cluster. The methods block, and throw an {@code IOException} if a leader or a node
+ * does not answer.
  */
 public interface ClusterAccess {
     /** Reads the spec linearizably. */

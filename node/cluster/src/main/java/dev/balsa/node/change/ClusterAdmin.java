@@ -39,7 +39,9 @@ public final class ClusterAdmin {
         this.scheduler = scheduler;
     }
 
-    /** Returns whether a node's release has this service. The caller must run the service itself for an older leader. */
+    /**
+     * Returns whether a node's release has this service. The caller must run the service itself for an older leader.
+     */
     public static boolean runsOn(NodeStatus node) {
         return !node.predates(ClusterVersion.V4);
     }

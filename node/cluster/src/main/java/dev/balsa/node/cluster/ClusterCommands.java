@@ -119,10 +119,10 @@ public record ClusterCommands(TopologyView view) {
         long term = 0;
         long mine = 0;
         for (ClusterMap.Group group : view.map().groups()) {
-            long heard = view.leaders().term(group.id());
+            long groupTerm = view.leaders().term(group.id());
             ClusterMap.Node leader = view.leaders().leader(group.id());
-            term = Math.max(term, heard);
-            mine = leader != null && leader.id().equals(view.nodeId()) ? Math.max(mine, heard) : mine;
+            term = Math.max(term, groupTerm);
+            mine = leader != null && leader.id().equals(view.nodeId()) ? Math.max(mine, groupTerm) : mine;
         }
         reply.verbatim(
                 "txt",

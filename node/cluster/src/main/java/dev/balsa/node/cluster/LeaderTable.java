@@ -35,7 +35,7 @@ public final class LeaderTable {
         }
     }
 
-    private static final Entry NOBODY = new Entry(0, null, null, 0);
+    private static final Entry NO_LEADER = new Entry(0, null, null, 0);
 
     private volatile ClusterMap map;
     private volatile Map<String, ClusterMap.Node> byRaftAddress;
@@ -197,6 +197,6 @@ public final class LeaderTable {
 
     private Entry entry(int group) {
         Entry known = group < 0 || group >= entries.length() ? null : entries.get(group);
-        return known == null ? NOBODY : known;
+        return known == null ? NO_LEADER : known;
     }
 }

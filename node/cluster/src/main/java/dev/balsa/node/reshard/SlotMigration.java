@@ -146,11 +146,11 @@ public final class SlotMigration {
     /**
      * Lifts the fence once it is certain that the target owns the slots or never will.
      *
-     * @param heard the outcome that the target reported. If null, the target is asked to abort the attempt and replies
-     *     with the final outcome
+     * @param reported the outcome that the target reported. If null, the target is asked to abort the attempt and
+     *     replies with the final outcome
      */
-    private void end(Outgoing fenced, @Nullable Outcome heard) throws IOException, InterruptedException {
-        Outcome outcome = heard;
+    private void end(Outgoing fenced, @Nullable Outcome reported) throws IOException, InterruptedException {
+        Outcome outcome = reported;
         while (outcome == null) {
             try {
                 outcome = SlotMigration.outcome(source.await(

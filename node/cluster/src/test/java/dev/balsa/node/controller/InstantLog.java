@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The log of a leader that commits every entry at once. The test decides which followers it hears from. */
+/** The log of a leader that commits every entry at once. The test decides which followers respond. */
 final class InstantLog implements RaftGroup {
     private final Replica replica;
     private final String address;

@@ -47,8 +47,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control plane of a cluster whose first node leads every group. Its replicas are real. The other nodes exist only as
- * status reports. Nothing happens unless the test runs a step, and time passes only when the test or a step sleeps.
+ * The control plane of a cluster whose first node leads every group. Its replicas are real. The other nodes exist only
+ * as status reports. Nothing happens unless the test runs a step, and time passes only when the test or a step sleeps.
  */
 public final class SteppedCluster implements Scheduler, NodeLinks, AutoCloseable {
     /** The hosts that do not respond. */

@@ -59,12 +59,12 @@ public final class TransactionTable {
     /** As the expiry time of a {@link Change}, marks a command on whole databases, whose RESP encoding is the value. */
     public static final long COMMAND = -1;
 
-    private static final int UNHEARD_MAX = 1024;
+    private static final int UNACKNOWLEDGED_MAX = 1024;
 
     private final LinkedHashMap<Long, Prepared> prepared = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Outcome> committed = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> voids = new LinkedHashMap<>();
-    private final LinkedHashMap<Long, Unacknowledged> unheard = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Unacknowledged> unacknowledged = new LinkedHashMap<>();
     private final BitSet slots = new BitSet();
     private final RemoteKeys remoteKeys = new RemoteKeys();
     private boolean seen;
@@ -199,7 +199,7 @@ public final class TransactionTable {
     public boolean mayCommit(long id, long beganMillis, long nowMillis) {
         seen = true;
         return !committed.containsKey(id)
-                && !unheard.containsKey(id)
+                && !unacknowledged.containsKey(id)
                 && !voids.containsKey(id)
                 && nowMillis - beganMillis < COMMIT_MAX_MILLIS;
     }
@@ -215,7 +215,7 @@ public final class TransactionTable {
      */
     public @Nullable Outcome outcome(long id, long nowMillis) {
         seen = true;
-        Unacknowledged kept = unheard.get(id);
+        Unacknowledged kept = unacknowledged.get(id);
         Outcome outcome = kept == null ? committed.get(id) : kept.outcome;
         if (outcome == null) {
             voids.values().removeIf(since -> nowMillis - since > ABORT_RETENTION_MILLIS);
@@ -232,7 +232,7 @@ public final class TransactionTable {
     /** Drops a transaction whose participants are released and whose frontend has the reply. */
     public void forget(long id) {
         committed.remove(id);
-        unheard.remove(id);
+        unacknowledged.remove(id);
     }
 
     /** Keeps only the reply of a transaction whose participants are released, for a late frontend. */
@@ -241,10 +241,10 @@ public final class TransactionTable {
         if (outcome == null) {
             return;
         }
-        unheard.put(id, new Unacknowledged(nowMillis, new Outcome(List.of(), List.of(), outcome.reply)));
-        while (unheard.size() > UNHEARD_MAX
-                || nowMillis - unheard.firstEntry().getValue().sinceMillis > ABORT_RETENTION_MILLIS) {
-            forgottenMillis = unheard.pollFirstEntry().getValue().sinceMillis;
+        unacknowledged.put(id, new Unacknowledged(nowMillis, new Outcome(List.of(), List.of(), outcome.reply)));
+        while (unacknowledged.size() > UNACKNOWLEDGED_MAX
+                || nowMillis - unacknowledged.firstEntry().getValue().sinceMillis > ABORT_RETENTION_MILLIS) {
+            forgottenMillis = unacknowledged.pollFirstEntry().getValue().sinceMillis;
         }
     }
 
@@ -281,8 +281,8 @@ public final class TransactionTable {
                 write(one.getValue(), out);
             }
             out.writeLong(forgottenMillis);
-            out.writeInt(unheard.size());
-            for (Map.Entry<Long, Unacknowledged> one : unheard.entrySet()) {
+            out.writeInt(unacknowledged.size());
+            for (Map.Entry<Long, Unacknowledged> one : unacknowledged.entrySet()) {
                 out.writeLong(one.getKey());
                 out.writeLong(one.getValue().sinceMillis);
                 write(one.getValue().outcome, out);
@@ -302,7 +302,7 @@ public final class TransactionTable {
         transactions.restore(saved);
         Outcome none = new Outcome(List.of(), List.of(), null);
         transactions.committed.replaceAll((_, _) -> none);
-        transactions.unheard.replaceAll((_, one) -> new Unacknowledged(one.sinceMillis, none));
+        transactions.unacknowledged.replaceAll((_, one) -> new Unacknowledged(one.sinceMillis, none));
         return transactions.toBytes();
     }
 
@@ -349,7 +349,7 @@ public final class TransactionTable {
             }
             forgottenMillis = in.readLong();
             for (int i = in.readInt(); i > 0; i--) {
-                unheard.put(in.readLong(), new Unacknowledged(in.readLong(), readOutcome(in)));
+                unacknowledged.put(in.readLong(), new Unacknowledged(in.readLong(), readOutcome(in)));
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("malformed transaction table in snapshot", e);

@@ -106,7 +106,7 @@ class AllTypesFileTest {
                 List<String> held = contents(redis);
                 assertThat(redis.call("SAVE")).isEqualTo(new Reply.Status("OK"));
                 check(redis.dump());
-                RdbReader.load(redis.dump(), ours.keyspace(), new Nobody());
+                RdbReader.load(redis.dump(), ours.keyspace(), new IgnoringListener());
                 List<String> loaded = contents(ours);
                 assertThat(withoutLag(loaded)).as("seed " + seed).isEqualTo(withoutLag(held));
                 compareWithRedis8(loaded, redis.dump());
@@ -314,12 +314,12 @@ class AllTypesFileTest {
         Process process = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), file.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        assertThat(said).contains("RDB looks OK");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(output).contains("RDB looks OK");
     }
 
-    private static final class Nobody implements RdbListener {
+    private static final class IgnoringListener implements RdbListener {
         @Override
         public void field(String name, byte[] value) {}
 

@@ -113,7 +113,7 @@ class AllTypesTest {
         restored.database = database;
         restored.seed = original.seed - done.size();
         restored.state.keyspace().time(time, time);
-        RdbReader.load(file, restored.state.keyspace(), new Nobody());
+        RdbReader.load(file, restored.state.keyspace(), new IgnoringListener());
         assertThat(restored.digest()).as(at + ", loaded").isEqualTo(before);
         for (int i = 0; i < done.size(); i++) {
             String reply = restored.run(done.get(i));
@@ -253,7 +253,7 @@ class AllTypesTest {
         }
     }
 
-    private static final class Nobody implements RdbListener {
+    private static final class IgnoringListener implements RdbListener {
         @Override
         public void field(String name, byte[] value) {}
 

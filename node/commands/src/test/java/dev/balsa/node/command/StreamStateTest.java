@@ -69,7 +69,7 @@ class StreamStateTest {
                 try (StateSnapshot snapshot = one.snapshot()) {
                     RdbWriter.save(snapshot.data(), file, RdbSaveOptions.plain(1, 1));
                 }
-                RdbReader.load(file, restored.keyspace(), new Nobody());
+                RdbReader.load(file, restored.keyspace(), new IgnoringListener());
                 assertThat(digest(restored)).as("seed %d", seed).isEqualTo(digest(one));
             }
         } finally {
@@ -77,7 +77,7 @@ class StreamStateTest {
         }
     }
 
-    private static final class Nobody implements RdbListener {
+    private static final class IgnoringListener implements RdbListener {
         @Override
         public void field(String name, byte[] value) {}
 

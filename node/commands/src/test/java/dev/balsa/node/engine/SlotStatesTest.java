@@ -49,7 +49,7 @@ class SlotStatesTest {
      * @param leader the source's leader; each leader makes one attempt, which has the leader's number
      * @param pieces the pieces sent, one decimal digit per leader; {@code last} is what each saw at its fence, 0 = none
      *     yet
-     * @param sent the messages to the target, one bit each; {@code heard} holds the replies
+     * @param sent the messages to the target, one bit each; {@code received} holds the replies
      */
     private record World(
             int source,
@@ -62,7 +62,7 @@ class SlotStatesTest {
             int dirty,
             int last,
             long sent,
-            int heard) {}
+            int received) {}
 
     private final List<byte[]> states = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
@@ -137,7 +137,7 @@ class SlotStatesTest {
                     3,
                     now.last,
                     now.sent,
-                    now.heard));
+                    now.received));
         }
         if (now.written < WRITES && holds(now.target)) {
             all.add(new World(
@@ -151,7 +151,7 @@ class SlotStatesTest {
                     now.dirty,
                     now.last,
                     now.sent,
-                    now.heard));
+                    now.received));
         }
         if (now.leader == 1) {
             all.add(new World(
@@ -165,7 +165,7 @@ class SlotStatesTest {
                     now.dirty,
                     now.last,
                     now.sent,
-                    now.heard));
+                    now.received));
         }
         lead(now, all);
         for (int attempt = 1; attempt <= 2; attempt++) {
@@ -188,7 +188,7 @@ class SlotStatesTest {
                 slots -> slots.outgoing() == null ? 0 : (int) slots.outgoing().attempt())[1];
         if (waiting == 0) {
             int pieces = now.pieces / (attempt == 1 ? 1 : 10) % 10;
-            boolean there = pieces > 0 && (now.heard >>> bit(attempt, pieces) & 1) == 1;
+            boolean there = pieces > 0 && (now.received >>> bit(attempt, pieces) & 1) == 1;
             if (there && digit(now.last, attempt) == 0) {
                 int[] fenced = ask(now.source, "fence" + attempt, slots -> slots.fence(attempt, 1, SLOT) ? 1 : 0);
                 if (fenced[1] == 1) {
@@ -203,7 +203,7 @@ class SlotStatesTest {
         }
         all.add(sent(now, message(waiting, 0, NOTHING, 3)));
         for (Outcome outcome : new Outcome[] {Outcome.OWNED, Outcome.REFUSED}) {
-            boolean reported = (now.heard >>> bit(waiting, 4 + outcome.ordinal()) & 1) == 1;
+            boolean reported = (now.received >>> bit(waiting, 4 + outcome.ordinal()) & 1) == 1;
             if (reported || mistake == Mistake.RESUMES_BY_A_TIMEOUT && outcome == Outcome.REFUSED) {
                 all.add(source(
                         now,
@@ -219,14 +219,14 @@ class SlotStatesTest {
 
     /** Adds the messages that an attempt sends, whether or not its sender is still the leader. */
     private void send(World now, int attempt, List<World> all) {
-        boolean begun = (now.heard >>> bit(attempt, 0) & 1) == 1;
+        boolean begun = (now.received >>> bit(attempt, 0) & 1) == 1;
         int pieces = now.pieces / (attempt == 1 ? 1 : 10) % 10;
         boolean fenced = digit(now.last, attempt) != 0;
         if (now.leader == attempt && pieces == 0) {
             all.add(sent(now, message(attempt, 0, NOTHING, 0)));
         }
         boolean changed = (now.dirty & attempt) != 0;
-        boolean there = pieces == 0 ? begun : (now.heard >>> bit(attempt, pieces) & 1) == 1;
+        boolean there = pieces == 0 ? begun : (now.received >>> bit(attempt, pieces) & 1) == 1;
         if (there && !fenced && pieces < 2 && (pieces == 0 || changed)) {
             World next = sent(now, message(attempt, pieces + 1, now.value, 1));
             all.add(new World(
@@ -240,7 +240,7 @@ class SlotStatesTest {
                     next.dirty & ~attempt,
                     next.last,
                     next.sent,
-                    next.heard));
+                    next.received));
         }
         if (fenced) {
             int value = digit(now.last, attempt) - 1;
@@ -262,7 +262,7 @@ class SlotStatesTest {
                 now.dirty,
                 now.last + (value + 1) * (attempt == 1 ? 1 : 10),
                 now.sent,
-                now.heard);
+                now.received);
     }
 
     private static int digit(int of, int attempt) {
@@ -296,7 +296,7 @@ class SlotStatesTest {
                 now.dirty,
                 now.last,
                 now.sent | 1L << message,
-                now.heard);
+                now.received);
     }
 
     private static World source(World now, int state) {
@@ -311,7 +311,7 @@ class SlotStatesTest {
                 now.dirty,
                 now.last,
                 now.sent,
-                now.heard);
+                now.received);
     }
 
     // -- the target -----------------------------------------------------------------------------------------------
@@ -328,13 +328,13 @@ class SlotStatesTest {
             return target(now, taken[0], drops ? -1 : now.copied, taken[1] > 0 ? bit(attempt, 0) : -1);
         }
         if (place == 1) {
-            int[] said = mistake == Mistake.FORGETS_A_REFUSAL && !holds(now.target)
+            int[] outcomes = mistake == Mistake.FORGETS_A_REFUSAL && !holds(now.target)
                     ? new int[] {now.target, Outcome.REFUSED.ordinal()}
                     : ask(
                             now.target,
                             "refuse" + attempt,
                             slots -> slots.refuse(0, attempt).ordinal());
-            return target(now, said[0], now.copied, bit(attempt, 4 + said[1]));
+            return target(now, outcomes[0], now.copied, bit(attempt, 4 + outcomes[1]));
         }
         boolean owns = place >= 8;
         int piece = owns ? (place - 8) / 4 + 1 : (place - 2) / 3 + 1;
@@ -342,11 +342,11 @@ class SlotStatesTest {
         int[] taken = ask(now.target, "piece" + attempt + piece, slots -> takes(slots, attempt, piece) ? 1 : 0);
         int copied = taken[1] == 1 && value != NOTHING ? value : now.copied;
         if (owns) {
-            int[] said = ask(
+            int[] outcomes = ask(
                     taken[0],
                     (taken[1] == 1 ? "own" : "refuse") + attempt,
                     slots -> (taken[1] == 1 ? slots.own(0, attempt) : slots.refuse(0, attempt)).ordinal());
-            return target(now, said[0], copied, bit(attempt, 4 + said[1]));
+            return target(now, outcomes[0], copied, bit(attempt, 4 + outcomes[1]));
         }
         int[] has = ask(taken[0], "has" + attempt + piece, slots -> slots.has(0, attempt, piece) ? 1 : 0);
         return target(now, taken[0], copied, has[1] == 1 ? bit(attempt, piece) : -1);
@@ -374,7 +374,7 @@ class SlotStatesTest {
                 now.dirty,
                 now.last,
                 now.sent,
-                answer < 0 ? now.heard : now.heard | 1 << answer);
+                answer < 0 ? now.received : now.received | 1 << answer);
     }
 
     // -- the real class, with each step memoized ------------------------------------------------------------------
@@ -384,8 +384,8 @@ class SlotStatesTest {
         return known.computeIfAbsent(state + step, _ -> {
             SlotStates slots = new SlotStates();
             slots.restore(states.get(state));
-            int said = body.apply(slots);
-            return new int[] {number(slots), said};
+            int outcomes = body.apply(slots);
+            return new int[] {number(slots), outcomes};
         });
     }
 

@@ -100,7 +100,7 @@ class SessionTableTest {
     }
 
     @Test
-    void the_newest_replies_are_kept_and_what_was_dropped_is_said() {
+    void the_newest_replies_are_kept_and_dropped_ones_are_reported() {
         senders.open(7, 2, 0);
         for (int number = 1; number <= 100_000; number++) {
             ran(senders, 7, number, ":" + number, 0);

@@ -29,7 +29,7 @@ public final class ScriptVerdicts {
 
     private final EntryReader reader = new EntryReader();
     private final Args args = new Args();
-    private final Map<Asked, byte[]> heard = new HashMap<>();
+    private final Map<Asked, byte[]> received = new HashMap<>();
 
     private record Asked(long script, long call) {}
 
@@ -69,7 +69,7 @@ public final class ScriptVerdicts {
 
     private synchronized void onEntry(ByteBuffer entry) {
         if (isRead(entry)) {
-            var _ = heard.putIfAbsent(asked(), args.copy(3));
+            var _ = received.putIfAbsent(asked(), args.copy(3));
             notifyAll();
         }
     }
@@ -83,7 +83,7 @@ public final class ScriptVerdicts {
 
     private synchronized void forget(ByteBuffer entry) {
         if (isRead(entry)) {
-            heard.remove(asked());
+            received.remove(asked());
         }
     }
 
@@ -97,7 +97,7 @@ public final class ScriptVerdicts {
 
     /** Returns whether a script may write, or null if there is no verdict yet. */
     public synchronized @Nullable Boolean on(long script) {
-        byte[] word = heard.get(new Asked(script, MAY_WRITE));
+        byte[] word = received.get(new Asked(script, MAY_WRITE));
         return word == null ? null : isGo(word);
     }
 
@@ -108,7 +108,7 @@ public final class ScriptVerdicts {
 
     /** Returns the reply to a call or, if {@code call} is negative, a memory verdict; null if there is none yet. */
     public synchronized byte @Nullable [] answer(long script, long call) {
-        return heard.get(new Asked(script, call));
+        return received.get(new Asked(script, call));
     }
 
     /** Kills the running script unless it may continue. */
@@ -123,7 +123,7 @@ public final class ScriptVerdicts {
         Asked asked = new Asked(script, call);
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         long left = millis;
-        while (left > 0 && !heard.containsKey(asked)) {
+        while (left > 0 && !received.containsKey(asked)) {
             try {
                 wait(left);
             } catch (InterruptedException e) {

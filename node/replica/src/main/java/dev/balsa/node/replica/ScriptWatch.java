@@ -40,7 +40,7 @@ final class ScriptWatch {
     private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long TURNS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long WORD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A replica that has had no leader for this long, and is not a member, was removed from its group. */
     private static final long REMOVED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -73,7 +73,7 @@ final class ScriptWatch {
     private boolean closed;
     private long beganNanos;
     private long turnNanos;
-    private long saidNanos;
+    private long proposedNanos;
     private long beganWaitingNanos;
     /** The last time at which the waiting script saw a leader; 0 before it has waited. */
     private long ledNanos;
@@ -179,7 +179,7 @@ final class ScriptWatch {
         beganNanos = 0;
         beganWaitingNanos = 0;
         ledNanos = 0;
-        saidNanos = 0;
+        proposedNanos = 0;
     }
 
     void ended() {
@@ -230,7 +230,7 @@ final class ScriptWatch {
         } else if (killed || logged && Boolean.FALSE.equals(verdicts.on(running.id()))) {
             ScriptVerdicts.endUnless(false);
         } else if (asked && running.used() >= ScriptVerdicts.UNASKED_INSTRUCTIONS) {
-            say(running, false);
+            propose(running, false);
         }
     }
 
@@ -240,7 +240,7 @@ final class ScriptWatch {
             return;
         }
         while (verdicts.on(running.id()) == null) {
-            say(running, killers.isEmpty());
+            propose(running, killers.isEmpty());
             awaitVerdict(running, ScriptVerdicts.MAY_WRITE);
         }
         endIfAsked(running);
@@ -284,14 +284,14 @@ final class ScriptWatch {
         if (!logged || running.mayDiverge()) {
             return own.get();
         }
-        saidNanos = 0;
+        proposedNanos = 0;
         byte[] reported = verdicts.answer(running.id(), call);
         while (reported == null) {
-            say(() -> ScriptVerdicts.answer(running.id(), call, own.get(), clock.nowMillis(), seeds.next()));
+            propose(() -> ScriptVerdicts.answer(running.id(), call, own.get(), clock.nowMillis(), seeds.next()));
             awaitVerdict(running, call);
             reported = verdicts.answer(running.id(), call);
         }
-        saidNanos = 0;
+        proposedNanos = 0;
         return reported;
     }
 
@@ -300,17 +300,17 @@ final class ScriptWatch {
         return ScriptVerdicts.isGo(answer(running, -times, () -> ScriptVerdicts.word(FreeHeap.has(bytes))));
     }
 
-    private void say(RunningScript running, boolean mayWrite) {
-        say(() -> ScriptVerdicts.entry(running.id(), mayWrite, clock.nowMillis(), seeds.next()));
+    private void propose(RunningScript running, boolean mayWrite) {
+        propose(() -> ScriptVerdicts.entry(running.id(), mayWrite, clock.nowMillis(), seeds.next()));
     }
 
     /** Proposes a verdict if this replica is the leader, and repeats it once a second in case it was lost. */
-    private void say(Supplier<ByteBuffer> word) {
+    private void propose(Supplier<ByteBuffer> verdict) {
         RaftGroup group = log;
         long now = System.nanoTime();
-        if (group != null && leads() && (saidNanos == 0 || now - saidNanos > WORD_NANOS)) {
-            saidNanos = now;
-            group.propose(word.get(), _ -> {});
+        if (group != null && leads() && (proposedNanos == 0 || now - proposedNanos > RETRY_NANOS)) {
+            proposedNanos = now;
+            group.propose(verdict.get(), _ -> {});
         }
     }
 

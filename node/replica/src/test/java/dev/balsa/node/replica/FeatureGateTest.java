@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FeatureGateTest extends LoopSteps {
     private static final MemberFormats OLD = new MemberFormats(ClusterVersion.V1.advertised(), true);
     private static final MemberFormats NEW = new MemberFormats(ClusterVersion.V2.advertised(), true);
-    private static final MemberFormats NOT_HEARD = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
+    private static final MemberFormats NOT_REPORTED = new MemberFormats(ClusterVersion.NEWEST.advertised(), false);
     private static final Args PREPARE = Args.of("BALSA PREPARE 1 2 3 4 5 6 7 8 9 10 11".split(" ", -1));
 
     private volatile ClusterVersion allowed = ClusterVersion.NEWEST;
@@ -68,7 +68,7 @@ class FeatureGateTest extends LoopSteps {
         raft.formats = OLD;
         lead(group);
         assertThat(stored()).isEqualTo("0.10000000000000001");
-        leadAgain(NOT_HEARD);
+        leadAgain(NOT_REPORTED);
         assertThat(stored()).isEqualTo("0.10000000000000001");
         leadAgain(NEW);
         assertThat(stored()).isEqualTo("0.1");
@@ -79,7 +79,7 @@ class FeatureGateTest extends LoopSteps {
     void version_begins_when_every_member_has_it_and_outlasts_a_silent_member(ClusterVersion version) {
         lead(group);
         stored();
-        leadAgain(NOT_HEARD);
+        leadAgain(NOT_REPORTED);
         stored();
         assertThat(group.state().version()).isEqualTo(ClusterVersion.V2);
 
@@ -90,7 +90,7 @@ class FeatureGateTest extends LoopSteps {
             ScriptedRaft.Proposed next = raft.proposed.remove();
             group.apply(++index, term, next.entry(), next.proposal());
         });
-        leadAgain(NOT_HEARD);
+        leadAgain(NOT_REPORTED);
         submit(Args.of("INCREX", "n"));
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         assertThat(group.state().version()).isEqualTo(version);
@@ -101,7 +101,7 @@ class FeatureGateTest extends LoopSteps {
         raft.formats = NEW;
         lead(group);
         assertThat(stored()).isEqualTo("0.1");
-        leadAgain(NOT_HEARD);
+        leadAgain(NOT_REPORTED);
         assertThat(stored()).isEqualTo("0.1");
     }
 
@@ -165,7 +165,7 @@ class FeatureGateTest extends LoopSteps {
 
     @Test
     void a_member_that_is_only_down_does_not_make_frontends_give_up_transactions() {
-        raft.formats = NOT_HEARD;
+        raft.formats = NOT_REPORTED;
         lead(group);
         Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
         submit(lend);

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 final class MigrationTasks {
     private static final int ENDED_KEPT = 100;
     private static final int ID_BYTES = 20;
-    private static final int LOOK_MILLIS = 100;
+    private static final int POLL_MILLIS = 100;
     private static final int BOOTSTRAP_ROUNDS = 300;
 
     private final MetadataStore metadata;
@@ -117,7 +117,7 @@ final class MigrationTasks {
         BitSet taken = new BitSet();
         // The requests of a resharding are no tasks, and the service gives the better reason.
         if (metadata.readRetrying().groups().isDone()) {
-            shown().values().forEach(one -> one.requests().values().forEach(taken::or));
+            slotReports().values().forEach(one -> one.requests().values().forEach(taken::or));
         }
         for (MigrationRequest request : requests) {
             if (taken.intersects(request.slots())) {
@@ -152,7 +152,7 @@ final class MigrationTasks {
         ClusterMap map = metadata.map(state);
         int id = state.groups().nextId(map.groupIds());
         apply(new Change.AddGroup(id, node));
-        for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
+        for (int poll = 0; poll < BOOTSTRAP_ROUNDS; poll++) {
             state = metadata.readRetrying();
             ClusterMap.Group added = metadata.map(state).group(id);
             ClusterSpec now = state.groups();
@@ -163,7 +163,7 @@ final class MigrationTasks {
                 apply(new Change.PreferLeader(List.of(id), node));
                 return added;
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         throw new IllegalStateException(map.name(node) + " leads no group, and the bootstrap of a new group for it"
                 + " timed out: check that all nodes are up (balsa status), and try again");
@@ -198,8 +198,8 @@ final class MigrationTasks {
     synchronized List<Task> tasks() throws IOException, InterruptedException {
         if (tasks.stream().anyMatch(task -> task.state() == State.RUNNING)) {
             // Two queries, because slots that change groups during one query appear in none of its reports.
-            List<Map<ClusterMap.Group, SlotReport>> looks = List.of(shown(), shown());
-            tasks.replaceAll(task -> task.state() == State.RUNNING ? updated(task, looks) : task);
+            List<Map<ClusterMap.Group, SlotReport>> polls = List.of(slotReports(), slotReports());
+            tasks.replaceAll(task -> task.state() == State.RUNNING ? updated(task, polls) : task);
         }
         List<Task> ended =
                 tasks.stream().filter(task -> task.state() != State.RUNNING).toList();
@@ -207,13 +207,13 @@ final class MigrationTasks {
         return List.copyOf(tasks.reversed());
     }
 
-    private Task updated(Task task, List<Map<ClusterMap.Group, SlotReport>> looks) {
+    private Task updated(Task task, List<Map<ClusterMap.Group, SlotReport>> polls) {
         BitSet missing = (BitSet) task.request().slots().clone();
-        for (Map<ClusterMap.Group, SlotReport> look : looks) {
-            look.forEach((group, shown) -> missing.andNot(
+        for (Map<ClusterMap.Group, SlotReport> poll : polls) {
+            poll.forEach((group, slotReports) -> missing.andNot(
                     group.id() == task.group()
-                            ? shown.held()
-                            : shown.requests().getOrDefault(task.group(), new BitSet())));
+                            ? slotReports.held()
+                            : slotReports.requests().getOrDefault(task.group(), new BitSet())));
         }
         if (!missing.isEmpty()) {
             return task.ended(State.CANCELLED);
@@ -237,7 +237,7 @@ final class MigrationTasks {
 
     private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
         if (unwanted.isEmpty()) { return; }
- for (Map.Entry<ClusterMap.Group, SlotReport> source : shown().entrySet()) {
+ for (Map.Entry<ClusterMap.Group, SlotReport> source : slotReports().entrySet()) {
             for (Task task : unwanted) {
                 if (source.getValue().requests().containsKey(task.group())) {
                     cluster.call(
@@ -248,7 +248,7 @@ final class MigrationTasks {
         }
     }
 
-    private Map<ClusterMap.Group, SlotReport> shown() throws IOException, InterruptedException {
+    private Map<ClusterMap.Group, SlotReport> slotReports() throws IOException, InterruptedException {
         return cluster.slotReports(cluster.leaders().map());
     }
 }

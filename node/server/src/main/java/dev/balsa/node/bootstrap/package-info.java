@@ -1,4 +1,6 @@
-/** What a node establishes from its directory and configuration before its replicas start: identity, version and map. */
+/**
+ * What a node establishes from its directory and configuration before its replicas start: identity, version and map.
+ */
 @NullMarked
 package dev.balsa.node.bootstrap;
 

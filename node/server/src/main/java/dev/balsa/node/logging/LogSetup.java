@@ -13,9 +13,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * The default logging configuration: one line per event on standard output. The command line then applies {@code loglevel}
- * and {@code logfile}. Logback loads this class as a service; an XML configuration would add a tenth to the startup
- * time. A {@code logback-test.xml} or {@code -Dlogback.configurationFile} takes precedence.
+ * The default logging configuration: one line per event on standard output. The command line then applies {@code
+ * loglevel} and {@code logfile}. Logback loads this class as a service; an XML configuration would add a tenth to the
+ * startup time. A {@code logback-test.xml} or {@code -Dlogback.configurationFile} takes precedence.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {

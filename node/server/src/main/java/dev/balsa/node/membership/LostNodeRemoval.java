@@ -55,7 +55,7 @@ public final class LostNodeRemoval implements Controller {
                 map = Placement.left(map, node.id(), state.groups().policy().spread(), Map.of());
             }
         }
-        // A survivor may have heard of a map that the log lacks, and adopts only a higher epoch.
+        // A survivor may have received a map that the log lacks, and adopts only a higher epoch.
         if (metadata.compareAndSetMap(map) && map.epoch() >= recovery.epoch()) {
             new RecoveryFile(recovery, RecoveryFile.Stage.DONE).write(directory);
             done = true;

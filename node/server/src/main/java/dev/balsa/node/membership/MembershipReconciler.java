@@ -206,16 +206,16 @@ public final class MembershipReconciler implements Controller {
         return others.ask
                 .apply(asked.clusterAddress(), InternalCommand.MAP.args())
                 .thenCompose(reply -> {
-                    ClusterMap heard = RespReply.parse(reply) instanceof RespReply.Bulk bulk
+                    ClusterMap reported = RespReply.parse(reply) instanceof RespReply.Bulk bulk
                             ? ClusterMapCodec.decode(bulk.bytes())
                             : ClusterMap.EMPTY;
                     // The address may belong to a different cluster by now.
-                    boolean known = heard.node(asked.id()) != null;
-                    if (known && heard.node(self.id()) == null && isNew()) {
-                        return enter(heard, asked);
+                    boolean known = reported.node(asked.id()) != null;
+                    if (known && reported.node(self.id()) == null && isNew()) {
+                        return enter(reported, asked);
                     }
                     if (known) {
-                        take(heard);
+                        take(reported);
                     }
                     return CompletableFuture.completedFuture(reply);
                 });

@@ -133,15 +133,15 @@ public final class ConsistentCuts {
 
     private long ofAll() {
         effects.forEach(stream::hold);
-        List<WriteHold.Position> stands = positions(HOLD_MILLIS, false);
-        for (int round = 0; round < RETURN_ROUNDS_MAX && isTorn(stands); round++) {
+        List<WriteHold.Position> positions = positions(HOLD_MILLIS, false);
+        for (int round = 0; round < RETURN_ROUNDS_MAX && isTorn(positions); round++) {
             var _ = positions(HOLD_MILLIS, true);
-            stands = positions(HOLD_MILLIS, false);
+            positions = positions(HOLD_MILLIS, false);
         }
-        Map<Integer, Long> before = indexes(stands);
+        Map<Integer, Long> before = indexes(positions);
         long millis = System.currentTimeMillis();
         Map<Integer, Long> after = indexes(positions(0, false));
-        if (before.size() < effects.size() || !before.equals(after) || isTorn(stands)) {
+        if (before.size() < effects.size() || !before.equals(after) || isTorn(positions)) {
             return -1;
         }
         for (GroupEffects group : effects) {
@@ -159,10 +159,10 @@ public final class ConsistentCuts {
         return hasAllGroups() ? stream.mark(last, what(millis, reported)) : -1;
     }
 
-    private static boolean isTorn(List<WriteHold.Position> stands) {
+    private static boolean isTorn(List<WriteHold.Position> positions) {
         Set<Long> prepared =
-                stands.stream().flatMap(stand -> stand.prepared().stream()).collect(Collectors.toSet());
-        return stands.stream().anyMatch(stand -> !Collections.disjoint(prepared, stand.committed()));
+                positions.stream().flatMap(position -> position.prepared().stream()).collect(Collectors.toSet());
+        return positions.stream().anyMatch(position -> !Collections.disjoint(prepared, position.committed()));
     }
 
     /** Queries the leaders for the position of each group. */
@@ -186,8 +186,8 @@ public final class ConsistentCuts {
                 .toList();
     }
 
-    private static Map<Integer, Long> indexes(List<WriteHold.Position> stands) {
-        return stands.stream()
+    private static Map<Integer, Long> indexes(List<WriteHold.Position> positions) {
+        return positions.stream()
                 .collect(Collectors.toMap(WriteHold.Position::group, WriteHold.Position::index, Math::max));
     }
 }

@@ -42,7 +42,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     /** After this many pieces, the link yields the loop. */
     private static final int PIECES_AT_ONCE = 16;
 
-    private static final int HEARD_BYTES_MAX = 64 << 10;
+    private static final int RECEIVED_BYTES_MAX = 64 << 10;
 
     /** The options that the replica has sent with REPLCONF. */
     static final class Greeting {
@@ -89,7 +89,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private final RdbDialect dialect;
     private final @Nullable DialectFilter filter;
     private final Set<String> losses = new ConcurrentSkipListSet<>();
-    private byte[] heard = {};
+    private byte[] received = {};
     private @Nullable FullCopy copy;
     private long copied;
     private volatile boolean begun;
@@ -100,7 +100,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     private volatile long position;
     private volatile long acknowledged;
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long lastContactNanos = System.nanoTime();
     private volatile OutputLimit limit = new OutputLimit(0, 0, 0);
     private long softSinceNanos;
 
@@ -240,7 +240,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
                 copy == null ? "" : ", after a full copy of " + copy.length() + " bytes");
         write(line);
         begun = true;
-        heardNanos = System.nanoTime();
+        lastContactNanos = System.nanoTime();
         send();
     }
 
@@ -255,7 +255,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         channel.eventLoop().execute(() -> {
             if (!begun) {
                 write("\n");
-            } else if (greeting.answers && copy == null && System.nanoTime() - heardNanos > timeoutNanos) {
+            } else if (greeting.answers && copy == null && System.nanoTime() - lastContactNanos > timeoutNanos) {
                 cut("timeout: no ACK within repl-timeout");
             }
             // The connection's own handler stops reading while a command is in progress.
@@ -265,7 +265,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     @Override
     public String state() {
-        long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - heardNanos) : 0;
+        long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - lastContactNanos) : 0;
         String at =
                 String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "");
         return "ip=" + (greeting.host.isEmpty() ? at : greeting.host) + ",port=" + greeting.port + ",state="
@@ -328,7 +328,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         }
         copy = null;
         of.release();
-        heardNanos = System.nanoTime();
+        lastContactNanos = System.nanoTime();
         if (greeting.copyOnly) {
             begun = false;
             var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -348,25 +348,25 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
-            int known = heard.length;
-            heard = Arrays.copyOf(heard, known + bytes.readableBytes());
-            bytes.readBytes(heard, known, heard.length - known);
+            int known = received.length;
+            received = Arrays.copyOf(received, known + bytes.readableBytes());
+            bytes.readBytes(received, known, received.length - known);
         } finally {
             bytes.release();
         }
         int at = 0;
-        int length = decoder.decode(heard, at, heard.length, args);
+        int length = decoder.decode(received, at, received.length, args);
         while (length > 0) {
             if (args.count() >= 3 && args.is(0, "REPLCONF") && args.is(1, "ACK")) {
                 acknowledged = Long.parseLong(args.text(2));
                 loading = false;
-                heardNanos = System.nanoTime();
+                lastContactNanos = System.nanoTime();
             }
             at += length;
-            length = at == heard.length ? 0 : decoder.decode(heard, at, heard.length, args);
+            length = at == received.length ? 0 : decoder.decode(received, at, received.length, args);
         }
-        heard = Arrays.copyOfRange(heard, at, heard.length);
-        if (length < 0 || heard.length > HEARD_BYTES_MAX) {
+        received = Arrays.copyOfRange(received, at, received.length);
+        if (length < 0 || received.length > RECEIVED_BYTES_MAX) {
             cut("protocol error on the replication link");
         }
     }

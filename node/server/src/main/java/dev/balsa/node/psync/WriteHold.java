@@ -58,15 +58,15 @@ final class WriteHold {
         }
     }
 
-    private static void write(RespWriter reply, List<Position> stands) {
-        reply.array(stands.size());
-        for (Position stand : stands) {
-            reply.array(3L + stand.prepared.size() + stand.committed.size());
-            reply.integer(stand.group);
-            reply.integer(stand.index);
-            reply.integer(stand.prepared.size());
-            stand.prepared.forEach(reply::integer);
-            stand.committed.forEach(reply::integer);
+    private static void write(RespWriter reply, List<Position> positions) {
+        reply.array(positions.size());
+        for (Position position : positions) {
+            reply.array(3L + position.prepared.size() + position.committed.size());
+            reply.integer(position.group);
+            reply.integer(position.index);
+            reply.integer(position.prepared.size());
+            position.prepared.forEach(reply::integer);
+            position.committed.forEach(reply::integer);
         }
     }
 
@@ -101,7 +101,7 @@ final class WriteHold {
     CompletableFuture<List<Position>> hold(long millis, boolean settlementsOnly) {
         long mine = number.incrementAndGet();
         boolean pauses = millis > 0 && !settlementsOnly;
-        List<CompletableFuture<Position>> stands = new ArrayList<>();
+        List<CompletableFuture<Position>> positions = new ArrayList<>();
         for (Replica group : groups) {
             if (!group.isLeader()) {
                 continue;
@@ -114,15 +114,15 @@ final class WriteHold {
             } else if (settlementsOnly && held.contains(group)) {
                 group.resumeWrites();
             }
-            stands.add(quiet.thenCompose(_ -> newest(group))
+            positions.add(quiet.thenCompose(_ -> newest(group))
                     .thenCompose(index -> group.between(now -> new Position(
                             group.id(),
                             index,
                             now.transactions().preparedTerms().keySet(),
                             Set.copyOf(now.transactions().committed().keySet())))));
         }
-        CompletableFuture<List<Position>> all = CompletableFuture.allOf(stands.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> stands.stream().map(CompletableFuture::join).toList());
+        CompletableFuture<List<Position>> all = CompletableFuture.allOf(positions.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> positions.stream().map(CompletableFuture::join).toList());
         if (millis == 0) {
             return all.whenComplete((_, _) -> end(mine));
         }

@@ -22,14 +22,14 @@ class SettingsTest {
 
     @Test
     void several_settings_change_together_and_reach_their_listeners() {
-        List<String> heard = new ArrayList<>();
+        List<String> received = new ArrayList<>();
         settings.onChange("timeout", value -> {
-            heard.add(value);
+            received.add(value);
             return null;
         });
         assertThat(settings.set(List.of(new Change("timeout", "7"), new Change("maxmemory", "1mb"))))
                 .isNull();
-        assertThat(heard).containsExactly("0", "7");
+        assertThat(received).containsExactly("0", "7");
         assertThat(settings.matching(List.of("maxmem*", "timeout")))
                 .containsEntry("maxmemory", "1048576")
                 .containsEntry("timeout", "7")
@@ -38,9 +38,9 @@ class SettingsTest {
 
     @Test
     void one_bad_value_leaves_all_as_they_were() {
-        List<String> heard = new ArrayList<>();
+        List<String> received = new ArrayList<>();
         settings.onChange("timeout", value -> {
-            heard.add(value);
+            received.add(value);
             return null;
         });
         settings.onChange("maxmemory", value -> value.equals("0") ? null : "not now");
@@ -50,7 +50,7 @@ class SettingsTest {
         assertThat(settings.set(List.of(new Change("timeout", "8"), new Change("maxmemory", "5"))))
                 .isEqualTo("ERR CONFIG SET failed (possibly related to argument 'maxmemory') - not now");
         assertThat(settings.value("timeout")).isEqualTo("0");
-        assertThat(heard).containsExactly("0", "8", "0");
+        assertThat(received).containsExactly("0", "8", "0");
     }
 
     @Test

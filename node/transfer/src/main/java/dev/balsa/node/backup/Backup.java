@@ -90,15 +90,15 @@ public record Backup(
         if (EncryptedStore.isEncrypted(manifest)) {
             throw new UserError("the backup " + id + " is encrypted: specify its key with --key-file");
         }
-        Map<String, String> said = new HashMap<>();
+        Map<String, String> values = new HashMap<>();
         new String(manifest, StandardCharsets.US_ASCII)
                 .lines()
                 .filter(line -> line.startsWith(REMARK))
                 .forEach(line -> {
                     String[] parts = line.substring(REMARK.length()).split(" ", 2);
-                    said.put(parts[0], parts.length < 2 ? "" : parts[1]);
+                    values.put(parts[0], parts.length < 2 ? "" : parts[1]);
                 });
-        String version = said.getOrDefault("backup", "");
+        String version = values.getOrDefault("backup", "");
         if (version.matches("[0-9]{1,9}") && Integer.parseInt(version) > VERSION) {
             throw new IOException(
                     "the backup " + id + " was written by a newer release of Balsa: use that release to read it");
@@ -106,14 +106,14 @@ public record Backup(
         try {
             return new Backup(
                     id,
-                    Instant.ofEpochMilli(Long.parseLong(said.getOrDefault("moment", ""))),
-                    said.getOrDefault("stream", ""),
-                    Long.parseLong(said.getOrDefault("from", "")),
-                    Long.parseLong(said.getOrDefault("to", "")),
-                    Part.of(said.getOrDefault("data", "")),
-                    Part.of(said.getOrDefault("changes", "")),
-                    said.containsKey("users") ? Part.of(said.getOrDefault("users", "")) : null,
-                    Integer.parseInt(said.getOrDefault("revision", "1")));
+                    Instant.ofEpochMilli(Long.parseLong(values.getOrDefault("moment", ""))),
+                    values.getOrDefault("stream", ""),
+                    Long.parseLong(values.getOrDefault("from", "")),
+                    Long.parseLong(values.getOrDefault("to", "")),
+                    Part.of(values.getOrDefault("data", "")),
+                    Part.of(values.getOrDefault("changes", "")),
+                    values.containsKey("users") ? Part.of(values.getOrDefault("users", "")) : null,
+                    Integer.parseInt(values.getOrDefault("revision", "1")));
         } catch (NumberFormatException | IOException e) {
             throw new IOException("the backup " + id + " is damaged: its manifest is incomplete", e);
         }

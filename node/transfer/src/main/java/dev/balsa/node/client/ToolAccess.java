@@ -35,7 +35,10 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
         return ClusterSpec.of(MetadataMessages.Result.of(reply).current());
     }
 
-    /** The node that the user has named may learn of a map later than the others. An address may have passed to another cluster. */
+    /**
+     * The node that the user has named may learn of a map later than the others. An address may have passed to another
+     * cluster.
+     */
     @Override
     public ClusterReport report() {
         ClusterReport report = reports.get();

@@ -150,7 +150,7 @@ class RedisDataTest {
     }
 
     @Test
-    void more_databases_than_there_are_is_said_before_anything_else() throws IOException {
+    void too_many_databases_are_reported_first() throws IOException {
         try (Staging staging = Staging.load(RedisData.at(resource("32-databases.rdb")), new Recorded())) {
             assertThatThrownBy(() -> staging.fitsInto(16))
                     .hasMessageContaining("database 31")

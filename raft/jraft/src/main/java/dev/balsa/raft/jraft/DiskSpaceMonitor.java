@@ -105,7 +105,7 @@ final class DiskSpaceMonitor {
             return;
         }
         check();
-        others.values().removeIf(heardTicks -> ticks - heardTicks > FORGET_TICKS);
+        others.values().removeIf(reportedTicks -> ticks - reportedTicks > FORGET_TICKS);
         boolean leads = group.leadership().isLeader();
         majorityFull = leads && !others.isEmpty() ? missingMajority() : null;
         if (full != null ? ticks >= reportTicks : reportedFull) {

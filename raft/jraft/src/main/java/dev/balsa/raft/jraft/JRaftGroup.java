@@ -49,7 +49,7 @@ final class JRaftGroup
                 DiskSpaceMonitor.Group {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftGroup.class);
     private static final byte[] NO_CONTEXT = new byte[0];
-    private static final Leadership NOBODY = new Leadership(0, null, false);
+    private static final Leadership NO_LEADER = new Leadership(0, null, false);
 
     private final HostResources host;
     private final Consumer<JRaftGroup> onClosed;
@@ -72,7 +72,7 @@ final class JRaftGroup
     private final ApplyWatchdog watchdog;
     private final long stallTicks;
     /** Holds the leader's address, not its name. Modified under the monitor. */
-    private volatile Leadership leadership = NOBODY;
+    private volatile Leadership leadership = NO_LEADER;
 
     private String leaderName = "";
     /** True if this replica is the only voter, so every acknowledged write has been applied here. */

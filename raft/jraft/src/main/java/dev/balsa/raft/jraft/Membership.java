@@ -41,7 +41,7 @@ final class Membership {
 
     private static final int CATCH_UP_LOOK_MILLIS = 10;
     /** The tolerated lag of the target's commit index, which only advances with the next entry or heartbeat. */
-    private static final long UNHEARD_MAX = 256;
+    private static final long LAG_MAX = 256;
 
     private final HostResources host;
     private final Group group;
@@ -127,7 +127,7 @@ final class Membership {
                 if (!(answer instanceof ReadIndexResponse response)) {
                     return false;
                 }
-                if (response.getSuccess() && response.getIndex() + UNHEARD_MAX >= index) {
+                if (response.getSuccess() && response.getIndex() + LAG_MAX >= index) {
                     return true;
                 }
                 TimeUnit.MILLISECONDS.sleep(CATCH_UP_LOOK_MILLIS);

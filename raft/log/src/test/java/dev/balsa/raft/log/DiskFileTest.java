@@ -56,7 +56,7 @@ final class DiskFileTest {
             assertThat(read.array()).containsExactly(1, 2, 3);
         } finally {
             assertThat(Thread.interrupted())
-                    .as("kept for whoever it was meant for")
+                    .as("the interrupt flag is preserved")
                     .isTrue();
         }
     }

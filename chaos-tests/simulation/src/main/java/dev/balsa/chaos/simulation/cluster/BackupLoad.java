@@ -82,7 +82,7 @@ final class BackupLoad extends Sessions {
             try {
                 var _ = restoredLengths(archive, point);
             } catch (UserError none) {
-                cluster.log().say(String.valueOf(none.getMessage()));
+                cluster.log().trace(String.valueOf(none.getMessage()));
             }
         }
     }

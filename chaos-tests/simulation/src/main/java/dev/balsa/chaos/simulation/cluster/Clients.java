@@ -120,11 +120,11 @@ final class Clients implements Load {
     private boolean run(Client client, Workload.Operation operation, int process, Recorder history) {
         String f = operation.f();
         history.invoke(process, f, operation.argument());
-        say(process, "invokes", f, operation.argument());
+        addEvent(process, "invokes", f, operation.argument());
         try {
             Value result = operation.body().run(client);
             history.ok(process, f, result);
-            say(process, "ok", f, result);
+            addEvent(process, "ok", f, result);
             successes++;
             return true;
         } catch (Refused refused) {
@@ -138,14 +138,14 @@ final class Clients implements Load {
                 history.fail(process, f, operation.argument(), lastError);
             }
         }
-        say(process, client.unsure() ? "unknown" : "failed", f, Value.text(lastError));
+        addEvent(process, client.unsure() ? "unknown" : "failed", f, Value.text(lastError));
         // After an error, a transaction may be open.
         return lastError.isEmpty();
     }
 
-    private void say(int process, String event, String f, Value value) {
+    private void addEvent(int process, String event, String f, Value value) {
         if (cluster.log().isShown()) {
-            cluster.log().say(load.name() + " " + process + " " + event + " " + f + " " + shown(Edn.write(value)));
+            cluster.log().trace(load.name() + " " + process + " " + event + " " + f + " " + shown(Edn.write(value)));
         }
     }
 

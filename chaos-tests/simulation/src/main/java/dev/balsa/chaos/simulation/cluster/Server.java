@@ -103,7 +103,7 @@ final class Server {
             Thread _ = started.spawn(() -> {
                 Thread.sleep(bootMillis);
                 String exit = run();
-                log.say("exits: " + exit);
+                log.trace("exits: " + exit);
                 started.kill();
                 retired = directory != null && (isRemoved(directory) || exit.startsWith(JOIN_REFUSED));
                 start(RESTART_MILLIS);

@@ -34,7 +34,7 @@ final class Session implements AutoCloseable {
     /** Sends commands without waiting for their replies. */
     void send(List<List<String>> commands) throws IOException {
         if (log.isShown()) {
-            commands.forEach(command -> log.say(name + " > " + shown(command)));
+            commands.forEach(command -> log.trace(name + " > " + shown(command)));
         }
         client.send(commands.stream()
                 .map(command -> command.stream()
@@ -61,7 +61,7 @@ final class Session implements AutoCloseable {
     RespReply receive(List<String> command) throws IOException {
         RespReply reply = await(command);
         if (log.isShown()) {
-            log.say(name + " < " + shown(plain(reply)));
+            log.trace(name + " < " + shown(plain(reply)));
         }
         if (reply instanceof RespReply.Error(String line) && Answers.isInternal(line)) {
             throw new Violation(server + " replies to " + shown(command) + " with " + line);

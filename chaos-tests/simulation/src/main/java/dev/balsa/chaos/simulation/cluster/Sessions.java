@@ -62,7 +62,7 @@ abstract class Sessions implements Load {
                     try {
                         converse(client);
                     } catch (IOException e) {
-                        cluster.log().say(client + " has lost its connection: " + e.getMessage());
+                        cluster.log().trace(client + " has lost its connection: " + e.getMessage());
                     }
                     Thread.sleep(BACKOFF_MILLIS);
                 }

@@ -44,7 +44,7 @@ final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /** Adds a line in the name of the running process. */
-    void say(String text) {
+    void trace(String text) {
         if (out != null) {
             out.accept(String.format(Locale.ROOT, "%10.6f %-9s %s", (double) scheduler.nanos() / 1e9, speaker(), text));
         }
@@ -58,7 +58,7 @@ final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     protected void append(ILoggingEvent event) {
         Throwable cause = event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
         if (out != null) {
-            say(event.getLevel() + " " + event.getFormattedMessage() + (cause == null ? "" : ": " + cause));
+            trace(event.getLevel() + " " + event.getFormattedMessage() + (cause == null ? "" : ": " + cause));
         }
         boolean isIo = cause instanceof CompletionException && cause.getCause() instanceof IOException;
         boolean isBug =

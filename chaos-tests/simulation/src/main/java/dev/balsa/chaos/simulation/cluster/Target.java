@@ -71,7 +71,7 @@ final class Target {
                     .findAny()
                     .orElse(null);
         } catch (ExecutionException | TimeoutException e) {
-            cluster.log().say("no server has reached the state " + state);
+            cluster.log().trace("no server has reached the state " + state);
         } finally {
             disarm.run();
         }
@@ -93,14 +93,14 @@ final class Target {
     }
 
     <T> T announced(T subject) {
-        cluster.log().say("FAULT " + injection.fault() + " " + subject);
+        cluster.log().trace("FAULT " + injection.fault() + " " + subject);
         return subject;
     }
 
     /** Waits for the duration of the fault, and then heals it. */
     void until(Runnable heal) throws InterruptedException {
         Thread.sleep(injection.forMillis());
-        cluster.log().say("HEAL " + injection.fault());
+        cluster.log().trace("HEAL " + injection.fault());
         heal.run();
     }
 
@@ -115,7 +115,7 @@ final class Target {
         try (Client client = Client.connect(node.address(Server.PORT), false, 1_000)) {
             Value _ = client.read(command);
         } catch (IOException | Refused e) {
-            cluster.log().say(command[0] + " fails: " + e.getMessage());
+            cluster.log().trace(command[0] + " fails: " + e.getMessage());
         }
     }
 
@@ -138,7 +138,7 @@ final class Target {
         ConnectOptions options = new ConnectOptions("", "", null);
         try {
             cluster.log()
-                    .say(request + ": "
+                    .trace(request + ": "
                             + new AdminClient(() -> StatusQuery.ask(address, options), options)
                                     .submit(change, false)
                                     .lines());
@@ -146,7 +146,7 @@ final class Target {
             if (Answers.isInternal(String.valueOf(refusal.getMessage()))) {
                 throw new Violation(request + " has crashed: " + refusal.getMessage());
             }
-            cluster.log().say(request + ": " + refusal.getMessage());
+            cluster.log().trace(request + ": " + refusal.getMessage());
         }
         awaitControllers();
     }

@@ -51,7 +51,7 @@ final class Trial {
         new Nemesis(cluster, loads).run(scenario);
         scheduler.preempt(Integer.MAX_VALUE, 1);
         cluster.knobs().restoreLimits();
-        cluster.log().say("all faults have ended");
+        cluster.log().trace("all faults have ended");
 
         for (Load load : loads) {
             load.stop();
@@ -79,7 +79,7 @@ final class Trial {
             for (Replica replica : cluster.replicas(server)) {
                 SlotStates slots = replica.state().slots();
                 cluster.log()
-                        .say(server + " " + replica.raft().name() + ": "
+                        .trace(server + " " + replica.raft().name() + ": "
                                 + replica.raft().leadership()
                                 + ", members " + replica.raft().peers() + ", index " + replica.appliedIndex()
                                 + ", slots "
@@ -88,7 +88,7 @@ final class Trial {
             server.signal(process -> process.threads().stream()
                     .map(Trial::productFrames)
                     .filter(frames -> !frames.isEmpty())
-                    .forEach(frames -> cluster.log().say(server + " waits in " + frames)));
+                    .forEach(frames -> cluster.log().trace(server + " waits in " + frames)));
         }
     }
 

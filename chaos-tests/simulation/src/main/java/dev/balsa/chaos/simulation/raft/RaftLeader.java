@@ -41,7 +41,7 @@ final class RaftLeader {
         /** The acknowledged index that the commit barrier has released. */
         long counted;
 
-        long heardNanos = now();
+        long lastContactNanos = now();
         long snapshotDueNanos = now();
 
         Follower(String member) {
@@ -92,13 +92,13 @@ final class RaftLeader {
                         follower.member,
                         follower.acknowledged,
                         log.lastIndex() - follower.acknowledged,
-                        log.members().contains(follower.member) && isHeard(follower.member)))
+                        log.members().contains(follower.member) && isInContact(follower.member)))
                 .toList();
     }
 
-    private boolean isHeard(String member) {
+    private boolean isInContact(String member) {
         Follower follower = followers.get(member);
-        return follower == null || now() - follower.heardNanos < node.timeoutNanos();
+        return follower == null || now() - follower.lastContactNanos < node.timeoutNanos();
     }
 
     // -- replication ------------------------------------------------------------------------------------------------
@@ -114,7 +114,7 @@ final class RaftLeader {
         if (stopped) {
             return;
         }
-        if (!node.isQuorum(this::isHeard) && replica.random().nextInt(heartbeatsAlone) == 0) {
+        if (!node.isQuorum(this::isInContact) && replica.random().nextInt(heartbeatsAlone) == 0) {
             node.loseLeader();
             return;
         }
@@ -158,7 +158,7 @@ final class RaftLeader {
             node.enterTerm(ack.term());
             return;
         }
-        follower.heardNanos = now();
+        follower.lastContactNanos = now();
         if (!ack.matches()) {
             follower.next = Math.max(follower.acknowledged, Math.min(follower.next - 1, ack.index())) + 1;
         } else if (ack.index() > follower.acknowledged) {

@@ -24,7 +24,7 @@ final class RaftNode {
     /** The supporters of this replica's current pre-vote or vote. */
     private Set<String> supporters = new HashSet<>();
 
-    private long heardNanos;
+    private long lastContactNanos;
 
     /** The AppendEntries request. */
     record Append(
@@ -46,7 +46,7 @@ final class RaftNode {
         this.self = replica.self();
         this.elections = elections;
         this.commitIndex = log.snapshot().index();
-        this.heardNanos = replica.machine().nanos();
+        this.lastContactNanos = replica.machine().nanos();
     }
 
     ReplicaModel replica() {
@@ -102,7 +102,7 @@ final class RaftNode {
     }
 
     private boolean hasLiveLeader() {
-        return leading != null || (leader != null && replica.machine().nanos() - heardNanos < timeoutNanos());
+        return leading != null || (leader != null && replica.machine().nanos() - lastContactNanos < timeoutNanos());
     }
 
     private void campaign(boolean preVote) {
@@ -210,7 +210,7 @@ final class RaftNode {
         if (term < log.term) {
             return false;
         }
-        heardNanos = replica.machine().nanos();
+        lastContactNanos = replica.machine().nanos();
         if (leader == null) {
             supporters = new HashSet<>();
             leader = sender;

@@ -42,7 +42,7 @@ final class BalanceCommand extends ChangeCommand {
             submit(new Change.SetBalance(
                     PlacementPolicy.Balance.valueOf(mode.name().toUpperCase(Locale.ROOT))));
         }
-        say("balance: " + Balancing.next(cluster.report()));
+        println("balance: " + Balancing.next(cluster.report()));
         return 0;
     }
 }

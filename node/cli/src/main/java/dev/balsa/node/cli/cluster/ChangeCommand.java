@@ -21,7 +21,7 @@ abstract class ChangeCommand extends Subcommand implements Callable<Integer> {
 
     Outcome.Plan submit(Change change) throws InterruptedException {
         Outcome.Plan plan = cluster.admin().submit(change, dryRun);
-        plan.lines().forEach(this::say);
+        plan.lines().forEach(this::println);
         plan.warnings().forEach(this::printError);
         return plan;
     }

@@ -37,7 +37,7 @@ final class DrainCommand extends LongChangeCommand {
         Change change = new Change.Drain(node, !undo);
         submit(change);
         if (!undo && await(change, remaining -> ": " + remaining + ". Draining continues in the background")) {
-            say(report.map().name(node) + " leads no group");
+            println(report.map().name(node) + " leads no group");
         }
         return 0;
     }

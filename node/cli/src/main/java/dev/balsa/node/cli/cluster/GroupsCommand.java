@@ -33,7 +33,7 @@ final class GroupsCommand extends LongChangeCommand {
     public Integer call() throws InterruptedException {
         Change change = new Change.SetGroups(count, force);
         if (submit(change).changes() && follow(change, "; resharding continues in the background")) {
-            say("done; the cluster map is updated");
+            println("done; the cluster map is updated");
         }
         return 0;
     }

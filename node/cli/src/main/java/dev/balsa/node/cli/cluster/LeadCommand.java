@@ -51,7 +51,7 @@ final class LeadCommand extends LongChangeCommand {
         Change change = new Change.PreferLeader(List.of(group), node);
         submit(change);
         if (await(change, remaining -> ": " + remaining + ". The leadership transfer is retried in the background")) {
-            say(report.map().name(node) + " leads group " + group);
+            println(report.map().name(node) + " leads group " + group);
         }
         return 0;
     }

@@ -32,7 +32,7 @@ abstract class LongChangeCommand extends ChangeCommand {
 
     /** Like {@link #await(Change, Consumer, UnaryOperator)}, and prints the progress. */
     boolean follow(Change change, String afterTimeout) throws InterruptedException {
-        ChangeProgress printer = new ChangeProgress(this::say);
+        ChangeProgress printer = new ChangeProgress(this::println);
         return await(change, now -> printer.update(now.detail(), now.steps(), now.bytes()), _ -> afterTimeout);
     }
 

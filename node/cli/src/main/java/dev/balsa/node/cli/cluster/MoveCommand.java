@@ -39,7 +39,7 @@ final class MoveCommand extends LongChangeCommand {
         Change change = new Change.MoveSlots(parse(slots), target);
         boolean moves = submit(change).changes();
         if (follow(change, "; the migration continues in the background") && moves) {
-            say("done; group " + target + " owns the slots");
+            println("done; group " + target + " owns the slots");
         }
         return 0;
     }

@@ -50,13 +50,13 @@ final class OkToStopCommand extends Subcommand implements Callable<Integer> {
                     .retry(() -> cluster.admin().submit(new Change.AllowStop(node), false), _ -> {})
                     .warnings()
                     .forEach(this::printError);
-            say("yes");
+            println("yes");
             return 0;
         } catch (Refusal refusal) {
             if (refusal.code() != Refusal.Code.QUORUM && refusal.code() != Refusal.Code.CONFLICT) {
                 throw refusal;
             }
-            say("no: " + refusal.getMessage());
+            println("no: " + refusal.getMessage());
             return 1;
         }
     }

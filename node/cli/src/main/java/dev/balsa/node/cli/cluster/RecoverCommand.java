@@ -89,7 +89,7 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         try (DirectoryLock _ = DirectoryLock.take(stopped)) {
             if (confirm(plan)) {
                 new RecoveryFile(plan.recovery(), RecoveryFile.Stage.REQUESTED).write(stopped);
-                say("start the node with its usual configuration to complete the recovery. The node cancels the"
+                println("start the node with its usual configuration to complete the recovery. The node cancels the"
                         + " recovery if it finds a quorum then");
             }
         }
@@ -103,7 +103,7 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
             report = Objects.requireNonNullElseGet(await(ELECTION, ClusterReport::hasLeaders), cluster::report);
         }
         if (report.hasLeaders()) {
-            say("nothing to do: every group has a leader. 'balsa cluster remove' removes a node that is gone");
+            println("nothing to do: every group has a leader. 'balsa cluster remove' removes a node that is gone");
             return 0;
         }
         RecoveryPlan plan = RecoveryPlan.of(report, Instant.now());
@@ -116,7 +116,7 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
         RecoveryCheck.requireCurrent(recovery, current.map(), current.statuses());
         long requestedNanos = System.nanoTime();
         request(Objects.requireNonNull(report.map().node(recovery.survivors().getFirst())), recovery, access);
-        say("the survivors are restarting and applying their logs");
+        println("the survivors are restarting and applying their logs");
         ClusterReport recovered = await(
                 Duration.ofSeconds(timeout), now -> isDone(now, recovery) || isCanceled(now, recovery, requestedNanos));
         if (recovered == null) {
@@ -127,14 +127,14 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
             throw new UserError("the recovery was canceled, because lost nodes have returned: see 'balsa status'");
         }
         requireAllSlots(access);
-        say("recovered: " + Health.of(recovered).summary());
-        say("next: start the replacement nodes with empty directories, and resynchronize feed consumers");
+        println("recovered: " + Health.of(recovered).summary());
+        println("next: start the replacement nodes with empty directories, and resynchronize feed consumers");
         return 0;
     }
 
     @SuppressWarnings("SystemConsoleNull") // A minimal runtime has a console only for terminals.
     private boolean confirm(RecoveryPlan plan) {
-        plan.lines().forEach(this::say);
+        plan.lines().forEach(this::println);
         if (dryRun || confirmed) {
             return !dryRun;
         }
@@ -152,7 +152,7 @@ final class RecoverCommand extends Subcommand implements Callable<Integer> {
                 client.ask(InternalCommand.RECOVER.array(recovery.text()));
             } catch (IOException e) {
                 // The node may close the connection before its reply. The wait shows whether it has restarted.
-                say("no reply from the node: " + IoErrors.reason(e));
+                println("no reply from the node: " + IoErrors.reason(e));
             }
         }
     }

@@ -44,7 +44,7 @@ final class ReplicasCommand extends LongChangeCommand {
         Change change =
                 new Change.SetReplicas(count.equals("all") ? 0 : Integer.parseInt(count), Optional.ofNullable(whole));
         if (submit(change).changes() && follow(change, "; the replicas continue to move in the background")) {
-            say("done");
+            println("done");
         }
         return 0;
     }

@@ -56,9 +56,9 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
         Scratch.requireWritable(spool);
         Archive archive = place.archive();
         new ContinuousBackup(
-                        origin.originEvenIfDown(this::say),
+                        origin.originEvenIfDown(this::println),
                         archive,
-                        new ContinuousBackup.Plan(every, keep, true, spool), this::say, this::say)
+                        new ContinuousBackup.Plan(every, keep, true, spool), this::println, this::println)
                 .run();
         return 0;
     }

@@ -23,7 +23,7 @@ final class BackupListCommand extends Subcommand implements Callable<Integer> {
         Archive.Catalog catalog = place.archive().catalog();
         for (Backup backup : catalog.backups()) {
             Instant end = catalog.log().end(backup);
-            say(String.format(
+            println(String.format(
                     Locale.ROOT,
                     "%s  %s  %10s%s",
                     backup.id(),

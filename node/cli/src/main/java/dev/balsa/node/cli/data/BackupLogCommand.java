@@ -67,7 +67,7 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
         new LogSearch(place.archive(), from == null ? Instant.MIN : from, to == null ? Instant.MAX : to, this::show)
                 .run();
         if (!found) {
-            say("no change in the retained log matches");
+            println("no change in the retained log matches");
         }
         return found ? 0 : 1;
     }
@@ -80,7 +80,7 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
                 && concernsKeys(command)) {
             found = true;
             int affected = flush == null || flush.database() == SlotsEmptied.ALL ? database : flush.database();
-            say(before + "  db " + affected + "  " + CommandText.of(command));
+            println(before + "  db " + affected + "  " + CommandText.of(command));
         }
     }
 

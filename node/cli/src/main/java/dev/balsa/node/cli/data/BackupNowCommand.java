@@ -39,14 +39,14 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
         quiet();
         Archive archive = place.archive();
         Backup backup = BackupRun.run(origin.origin(), archive, this::report);
-        say("backup " + backup.id() + ": the state as of " + backup.recoveryPoint() + ", "
+        println("backup " + backup.id() + ": the state as of " + backup.recoveryPoint() + ", "
                 + Length.size(backup.bytes()));
         if (backup.users() == null) {
-            say("warning: the backup has no users, because this account lacks +acl|list");
+            println("warning: the backup has no users, because this account lacks +acl|list");
         }
         int gone = keep == null ? 0 : archive.prune(keep);
         if (gone > 0) {
-            say("deleted " + (gone == 1 ? "1 old backup" : gone + " old backups"));
+            println("deleted " + (gone == 1 ? "1 old backup" : gone + " old backups"));
         }
         return 0;
     }
@@ -54,7 +54,7 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     private void report(long bytes) {
         if (System.nanoTime() - reportedNanos > REPORT_NANOS) {
             reportedNanos = System.nanoTime();
-            say("  " + Length.size(bytes));
+            println("  " + Length.size(bytes));
         }
     }
 }

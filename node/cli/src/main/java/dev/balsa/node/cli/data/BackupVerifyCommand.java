@@ -42,10 +42,10 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
         quiet();
         Archive archive = place.archive();
         try (Fetched fetched =
-                        Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::say);
+                        Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::println);
                 Staging staging = fetched.load()) {
             fetched.requireComplete();
-            say("backup verified: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
+            println("backup verified: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
                     + fetched.recoveryPoint());
         }
         return 0;

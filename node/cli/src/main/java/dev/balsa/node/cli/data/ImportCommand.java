@@ -58,8 +58,8 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
         PrintWriter out = spec.commandLine().getOut();
         try (Staging staging = read(out);
                 ImportLink link = new ImportLink(cluster.address(), cluster.access(), out)) {
-            say(staging.toString());
-            ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, 0), this::say);
+            println(staging.toString());
+            ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, 0), this::println);
             try {
                 run.run();
             } catch (IOException e) {

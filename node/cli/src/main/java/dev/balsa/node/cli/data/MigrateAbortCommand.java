@@ -21,7 +21,7 @@ final class MigrateAbortCommand extends Subcommand implements Callable<Integer> 
         try (MigrationTarget target = options.target()) {
             boolean followed = target.isFollowing();
             target.end();
-            say(target + (followed ? " now accepts writes" : " has no migration in progress"));
+            println(target + (followed ? " now accepts writes" : " has no migration in progress"));
         }
         return 0;
     }

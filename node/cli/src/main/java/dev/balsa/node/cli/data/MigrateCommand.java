@@ -65,7 +65,7 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
         quiet();
         Typos.rejectMisspelledSubcommand(spec);
         boolean scans = isScan(way);
-        Thread interrupted = new Thread(() -> say(
+        Thread interrupted = new Thread(() -> println(
                 scans
                         ? "stopped    the target has only some of the keys: run the" + " command again with --replace"
                         : "stopped    a replicating target stays read-only: run the same"
@@ -73,9 +73,9 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
         Runtime.getRuntime().addShutdownHook(interrupted);
         try (MigrationTarget target = options.target()) {
             if (scans) {
-                new ScanCopy(options.source(), options.sourceAccess(), target, replace, this::say).run();
+                new ScanCopy(options.source(), options.sourceAccess(), target, replace, this::println).run();
             } else {
-                new Migration(options.source(), options.sourceAccess(), target, directory, replace, this::say).run();
+                new Migration(options.source(), options.sourceAccess(), target, directory, replace, this::println).run();
             }
         } finally {
             Runtime.getRuntime().removeShutdownHook(interrupted);

@@ -34,7 +34,7 @@ final class MigrateVerifyCommand extends Subcommand implements Callable<Integer>
         try (MigrationTarget target = options.target();
                 Scratch scratch = Scratch.in(spool)) {
             boolean same = new LiveComparison(
-                            options.source(), options.sourceAccess(), target, scratch.directory(), this::say)
+                            options.source(), options.sourceAccess(), target, scratch.directory(), this::println)
                     .run();
             return same ? 0 : 1;
         }

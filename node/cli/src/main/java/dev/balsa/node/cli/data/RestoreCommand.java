@@ -153,11 +153,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         }
         Instant until = at == null ? Instant.MAX : at;
         try (Fetched fetched = Fetched.of(
-                        place.archive(), new Restoration.RestoreTarget(id, until, before), spool, this::say);
+                        place.archive(), new Restoration.RestoreTarget(id, until, before), spool, this::println);
                 Staging all = fetched.load();
                 Staging matches = keys.isEmpty() ? null : all.matching(keys)) {
             Staging staging = matches == null ? all : matches;
-            say((staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of " + fetched.recoveryPoint());
+            println((staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of " + fetched.recoveryPoint());
             List<String> users = fetched.users();
             if (users == null && (restoresUsers || aclFile != null)) {
                 throw new UserError("this backup has no users: leave out --users and --aclfile. Nothing was restored");
@@ -192,7 +192,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
             Files.deleteIfExists(draft);
         }
         if (exists) {
-            say("replaced " + file);
+            println("replaced " + file);
         }
     }
 
@@ -214,9 +214,9 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                             .toArray(byte[][]::new));
                 }
             }
-            say("restored " + lines.size() + " users");
+            println("restored " + lines.size() + " users");
         } else if (aclFile == null && lines.size() > 1) {
-            say("the backup also has " + lines.size() + " users: --users or --aclfile restores them");
+            println("the backup also has " + lines.size() + " users: --users or --aclfile restores them");
         }
     }
 
@@ -237,7 +237,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                 : Math.max(0, Duration.between(moment, Instant.now()).toMillis());
         try (ImportLink link =
                 new ImportLink(to.address(), to.access(), spec.commandLine().getOut())) {
-            ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, later), this::say);
+            ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, later), this::println);
             try {
                 run.run();
             } catch (IOException e) {

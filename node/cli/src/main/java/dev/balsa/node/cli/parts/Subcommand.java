@@ -32,7 +32,7 @@ public abstract class Subcommand {
     }
 
     /** Prints a line and flushes it. */
-    protected void say(String line) {
+    protected void println(String line) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);
         out.flush();

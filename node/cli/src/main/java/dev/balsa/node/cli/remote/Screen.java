@@ -88,9 +88,9 @@ public final class Screen {
             Process stty = new ProcessBuilder("stty", "size")
                     .redirectInput(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            Scanner said = new Scanner(stty.getInputStream(), StandardCharsets.US_ASCII);
-            int high = said.nextInt();
-            int wide = said.nextInt();
+            Scanner output = new Scanner(stty.getInputStream(), StandardCharsets.US_ASCII);
+            int high = output.nextInt();
+            int wide = output.nextInt();
             // A terminal of unknown size reports 0.
             rows = high > 1 ? high : rows;
             columns = wide > 1 ? wide : columns;

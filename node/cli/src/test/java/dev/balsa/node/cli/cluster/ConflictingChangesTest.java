@@ -101,14 +101,14 @@ class ConflictingChangesTest {
                 .map(line -> CompletableFuture.supplyAsync(() -> cluster(line), Thread::startVirtualThread))
                 .toList();
 
-        List<String> said = racing.stream().map(CompletableFuture::join).toList();
+        List<String> output = racing.stream().map(CompletableFuture::join).toList();
 
-        assertThat(said)
+        assertThat(output)
                 .filteredOn(line -> line.contains("wait until that has finished"))
-                .as("%s", said)
+                .as("%s", output)
                 .hasSize(2);
         // A refused migration is withdrawn.
         assertThat(cluster("cancel --dry-run").contains("group 2: 5061\n"))
-                .isEqualTo(said.getLast().startsWith("1 slots are moving"));
+                .isEqualTo(output.getLast().startsWith("1 slots are moving"));
     }
 }

@@ -126,10 +126,10 @@ class RepeatedCommandsTest {
     }
 
     private static Run balsa(String... words) {
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed, true);
         int status = Balsa.commandLine().setOut(out).setErr(out).execute(words);
-        return new Run(status, said.toString());
+        return new Run(status, printed.toString());
     }
 
     private Run cluster(String step) {
@@ -151,8 +151,8 @@ class RepeatedCommandsTest {
 
         assertThat(racing.stream().map(run -> run.join().output()))
                 .satisfiesExactlyInAnyOrder(
-                        said -> assertThat(said).contains("was removed"),
-                        said -> assertThat(said).contains("cannot be removed now"));
+                        printed -> assertThat(printed).contains("was removed"),
+                        printed -> assertThat(printed).contains("cannot be removed now"));
     }
 
     /** Two nodes lack a group now. */

@@ -262,14 +262,14 @@ class UndeclaredKeysTest {
     }
 
     private static String groups(int port, String... options) {
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output, true);
         int _ = Balsa.commandLine()
                 .setOut(out)
                 .setErr(out)
                 .execute(Stream.concat(
                                 Stream.of("cluster", "groups", "2", "--addr", "127.0.0.1:" + port), Stream.of(options))
                         .toArray(String[]::new));
-        return said.toString();
+        return output.toString();
     }
 }

@@ -102,10 +102,10 @@ class ImportCommandTest {
                     .isZero();
             assertThat(ask(client, "MGET", "balance", "new")).isEqualTo("[\"250\", \"y\"]");
         }
-        String nobody = "127.0.0.1:" + Ports.free();
-        assertThat(run("import", resource("stream-length.rdb"), "--addr", nobody, "--pass", "dummy-secret"))
+        String unused = "127.0.0.1:" + Ports.free();
+        assertThat(run("import", resource("stream-length.rdb"), "--addr", unused, "--pass", "dummy-secret"))
                 .isEqualTo(2);
-        assertThat(out.toString()).contains(nobody).doesNotContain("dummy-secret");
+        assertThat(out.toString()).contains(unused).doesNotContain("dummy-secret");
     }
 
     private int run(String... arguments) {

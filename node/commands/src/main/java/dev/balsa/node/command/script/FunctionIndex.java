@@ -241,7 +241,7 @@ final class FunctionIndex {
             @Nullable String name = null;
             @Nullable String description = null;
             @Nullable LuaFunction body = null;
-            @Nullable ScriptFlags said = ScriptFlags.of(List.of());
+            @Nullable ScriptFlags declared = ScriptFlags.of(List.of());
             for (int at = table.next(0); at != 0; at = table.next(at)) {
                 if (!LuaReply.isText(table.keyAt(at))) {
                     return "named argument key given to redis.register_function is not a string";
@@ -271,8 +271,8 @@ final class FunctionIndex {
                             return "flags argument to redis.register_function must be a table representing function"
                                     + " flags";
                         }
-                        said = flags(words);
-                        if (said == null) {
+                        declared = flags(words);
+                        if (declared == null) {
                             return "unknown flag given";
                         }
                     }
@@ -284,9 +284,9 @@ final class FunctionIndex {
             if (name == null) {
                 return "redis.register_function must get a function name argument";
             }
-            return body == null || said == null
+            return body == null || declared == null
                     ? "redis.register_function must get a callback argument"
-                    : add(name, description, said, body);
+                    : add(name, description, declared, body);
         }
 
         private static @Nullable ScriptFlags flags(LuaTable words) {
@@ -300,7 +300,7 @@ final class FunctionIndex {
             return ScriptFlags.of(texts);
         }
 
-        private String add(String name, @Nullable String description, ScriptFlags said, LuaFunction body) {
+        private String add(String name, @Nullable String description, ScriptFlags declared, LuaFunction body) {
             if (!isName(name)) {
                 return NAME_RULE;
             }
@@ -308,7 +308,7 @@ final class FunctionIndex {
                 return "Function already exists in the library";
             }
             bodies.put(key(name), body);
-            functions.put(key(name), new Registered(name, description, said));
+            functions.put(key(name), new Registered(name, description, declared));
             return "";
         }
     }

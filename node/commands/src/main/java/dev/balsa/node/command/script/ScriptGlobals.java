@@ -23,7 +23,7 @@ final class ScriptGlobals {
     private static final LuaString KEYS = LuaString.of("KEYS");
     private static final LuaString ARGV = LuaString.of("ARGV");
     private static final LuaString INDEX = LuaString.of("__index");
-    private static final Object NOBODY = Nil.NIL;
+    private static final Object UNSET = Nil.NIL;
 
     private final Budget budget = new Budget(Limits.DEFAULT);
     private final Library library;
@@ -33,8 +33,8 @@ final class ScriptGlobals {
     /** For functions: the metatable whose {@code __index} selects the visible globals, and its two possible values. */
     private @Nullable LuaTable switching;
 
-    private Object whileRunning = NOBODY;
-    private Object whileOpening = NOBODY;
+    private Object whileRunning = UNSET;
+    private Object whileOpening = UNSET;
     private FunctionIndex.@Nullable Opening opening;
 
     private ScriptGlobals(ClusterVersion version) {

@@ -98,7 +98,7 @@ public final class SlotCommands {
                                         ? slots.arrivalMillis((int) number(args, 3))
                                         : -1);
             case "4KEPT" -> call.reply().integer(slots.kept(number(args, 3)) ? 1 : 0);
-            case "5REFUSE" -> say(call, slots.refuse((int) number(args, 3), number(args, 4)));
+            case "5REFUSE" -> replyWith(call, slots.refuse((int) number(args, 3), number(args, 4)));
             default -> {
                 if (args.count() >= 8 && args.is(2, "OWN")) {
                     own(call);
@@ -113,7 +113,7 @@ public final class SlotCommands {
         return Math.max(0, args.number(i));
     }
 
-    private static void say(Call call, SlotStates.Outcome outcome) {
+    private static void replyWith(Call call, SlotStates.Outcome outcome) {
         call.reply().simple(outcome.name());
     }
 
@@ -264,7 +264,7 @@ public final class SlotCommands {
         long attempt = number(args, 4);
         // A duplicate or out-of-order batch is not applied.
         if (!state.slots().tryAccept(source, attempt, (int) number(args, 5))) {
-            say(call, state.slots().refuse(source, attempt));
+            replyWith(call, state.slots().refuse(source, attempt));
             return;
         }
         put(call, 8);
@@ -277,7 +277,7 @@ public final class SlotCommands {
                             source,
                             Math.max(state.keyspace().logMillis(), number(args, 7)));
         }
-        say(call, state.slots().own(source, attempt));
+        replyWith(call, state.slots().own(source, attempt));
     }
 
     /** Keys that have expired for the source's clients stay expired, even if this group's log time is behind. */

@@ -5,7 +5,9 @@ import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.proto.command.CommandFlag;
 
-/** The rows of one family of filters or sketches. The key is the first argument, and a write causes no keyspace event. */
+/**
+ * The rows of one family of filters or sketches. The key is the first argument, and a write causes no keyspace event.
+ */
 record SketchRows(String group) {
     Row write(String name, int arity, Command.Body body, CommandFlag... flags) {
         return ModuleRows.write(group, name, arity, body, flags)

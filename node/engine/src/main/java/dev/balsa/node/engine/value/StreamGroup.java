@@ -30,7 +30,7 @@ public final class StreamGroup {
     private static final int DELIVERED_AT = 0;
     private static final int DELIVERIES = 1;
     private static final int CONSUMER = 2;
-    private static final int NOBODY = -1;
+    private static final int NO_CONSUMER = -1;
 
     /** The consumer of an entry that XNACK has released. Its DELIVERED_AT holds the number of the release. */
     private static final int RELEASED = -2;
@@ -300,7 +300,7 @@ public final class StreamGroup {
         if (number == RELEASED) {
             releasedCount--;
             space.heapChanged(-SORTED_BYTES);
-        } else if (number != NOBODY) {
+        } else if (number != NO_CONSUMER) {
             IdMap ids = forWrite(number).pending();
             ids.remove(ids.find(pending.ms(place), pending.seq(place)));
         }
@@ -328,14 +328,14 @@ public final class StreamGroup {
         }
         long place = pending.insert(id.ms(), id.seq());
         delivered(place, millis, deliveries);
-        pending.set(place, CONSUMER, NOBODY);
+        pending.set(place, CONSUMER, NO_CONSUMER);
         return true;
     }
 
     /** Sets the consumer of a restored ID; false if the ID is not pending or belongs to another consumer. */
     public boolean restoreOwner(StreamId id, StreamConsumer consumer) {
         long place = pending.find(id.ms(), id.seq());
-        if (place == IdMap.NONE || pending.get(place, CONSUMER) != NOBODY) {
+        if (place == IdMap.NONE || pending.get(place, CONSUMER) != NO_CONSUMER) {
             return false;
         }
         pending.set(place, CONSUMER, consumer.number);
@@ -346,7 +346,7 @@ public final class StreamGroup {
     /** Releases a restored id; false if it is not pending, or has a consumer. */
     public boolean restoreReleased(StreamId id) {
         long place = pending.find(id.ms(), id.seq());
-        if (place == IdMap.NONE || pending.get(place, CONSUMER) != NOBODY) {
+        if (place == IdMap.NONE || pending.get(place, CONSUMER) != NO_CONSUMER) {
             return false;
         }
         release(place, deliveries(place));
@@ -360,7 +360,7 @@ public final class StreamGroup {
             long ms = pending.ms(place);
             long seq = pending.seq(place);
             long next = pending.next(place);
-            if (pending.get(place, CONSUMER) == NOBODY) {
+            if (pending.get(place, CONSUMER) == NO_CONSUMER) {
                 long nextMs = next == IdMap.NONE ? 0 : pending.ms(next);
                 long nextSeq = next == IdMap.NONE ? 0 : pending.seq(next);
                 pending.remove(pending.find(ms, seq));

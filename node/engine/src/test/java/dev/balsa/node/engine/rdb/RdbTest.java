@@ -51,15 +51,15 @@ class RdbTest {
                         RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes()).withFields(AuxFields.of(fields));
                 DataDigest digest = digest(keyspace);
                 Path file = save(keyspace, compress ? options.withCompression() : options);
-                Fields heard = new Fields();
-                long keys = RdbReader.load(file, loaded, heard);
+                Fields received = new Fields();
+                long keys = RdbReader.load(file, loaded, received);
 
                 assertThat(keys).isEqualTo(digest.keys());
                 assertThat(digest(loaded)).isEqualTo(digest);
                 assertThat(loaded.database(3).sizeWithExpiry())
                         .isEqualTo(keyspace.database(3).sizeWithExpiry());
-                assertThat(heard.fields.get("balsa-index")).isEqualTo(new byte[] {0, -1, 10, 13});
-                assertThat(heard.fields.get("ctime"))
+                assertThat(received.fields.get("balsa-index")).isEqualTo(new byte[] {0, -1, 10, 13});
+                assertThat(received.fields.get("ctime"))
                         .asString(StandardCharsets.US_ASCII)
                         .isEqualTo("1700000000");
             }

@@ -118,9 +118,9 @@ class RedisInteropTest {
         Process process = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), file.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        assertThat(said).contains("RDB looks OK");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(output).contains("RDB looks OK");
     }
 
     private static void fill(Redis redis) throws IOException {

@@ -53,7 +53,7 @@ class PrefixTreeTest {
     }
 
     @Test
-    void of_very_many_prefixes_the_large_ones_stay_and_lack_no_more_than_is_said() {
+    void large_prefixes_stay_among_very_many_within_the_reported_error() {
         for (int i = 0; i < 20_000; i++) {
             add("tenant" + i + ":x", 10);
             add(i % 2 == 0 ? "large:" + i : "tenant7:y" + i, 100);

@@ -37,13 +37,13 @@ class ChangedPasswordTest {
         });
         // A node stopped right after the change has it only in its log, and must still report it.
         Files.delete(directory.resolve("users"));
-        ListAppender<ILoggingEvent> said = new ListAppender<>();
-        said.start();
-        ((Logger) LoggerFactory.getLogger("dev.balsa.node.NodeUsers")).addAppender(said);
+        ListAppender<ILoggingEvent> output = new ListAppender<>();
+        output.start();
+        ((Logger) LoggerFactory.getLogger("dev.balsa.node.NodeUsers")).addAppender(output);
         run(raftPort, "new", client -> {
             // The warning appears once the log is replayed; the ports open earlier.
-            Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !said.list.isEmpty());
-            assertThat(said.list).singleElement().asString().contains("is IGNORED");
+            Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !output.list.isEmpty());
+            assertThat(output.list).singleElement().asString().contains("is IGNORED");
             assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
             assertThat(ask(client, "AUTH", "old")).contains("OK");
             // The SHA-256 of "old": only the hash is stored.
@@ -54,7 +54,7 @@ class ChangedPasswordTest {
             assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("new");
             set(client, "default", "nopass");
             assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new", "#");
-            assertThat(said.list).hasSize(1);
+            assertThat(output.list).hasSize(1);
         });
     }
 

@@ -35,7 +35,7 @@ final class RecordedMetrics {
             Files.writeString(recorded, found);
         }
         assertThat(found)
-                .as("%s, which -Dbalsa.figures.rewrite=true writes anew", recorded)
+                .as("%s, which -Dbalsa.figures.rewrite=true regenerates", recorded)
                 .isEqualTo(Files.readString(recorded));
     }
 

@@ -62,13 +62,13 @@ public final class NodeRings {
             NodeImpl node, StateMachine machine, @Nullable LogThread logThread, Consumer<Throwable> lost) {
         try {
             LogManager logs = (LogManager) PrivateField.LOG_MANAGER.of(node);
-            Function<Object, @Nullable Object> nobody = event -> null;
+            Function<Object, @Nullable Object> noCallback = event -> null;
             RingGuard log = guard(PrivateField.LOG_QUEUE.of(logs), NodeRings::closureOf, thrown -> {});
-            RingGuard entries = guard(PrivateField.PROPOSAL_QUEUE.of(node), nobody, lost);
+            RingGuard entries = guard(PrivateField.PROPOSAL_QUEUE.of(node), noCallback, lost);
             FSMCaller applied = (FSMCaller) PrivateField.FSM_CALLER.of(node);
-            RingGuard commits = guard(PrivateField.COMMIT_QUEUE.of(applied), nobody, lost);
+            RingGuard commits = guard(PrivateField.COMMIT_QUEUE.of(applied), noCallback, lost);
             ReadOnlyServiceImpl reads = (ReadOnlyServiceImpl) PrivateField.READ_SERVICE.of(node);
-            guard(PrivateField.READ_QUEUE.of(reads), nobody, lost);
+            guard(PrivateField.READ_QUEUE.of(reads), noCallback, lost);
             ((ExecutorService) PrivateField.READ_TIMER.of(reads)).shutdown();
             var here = new CommittedHere(applied, logs, machine);
             signal(PrivateField.COMMIT_QUEUE.of(applied), () -> isHandled(commits, here));

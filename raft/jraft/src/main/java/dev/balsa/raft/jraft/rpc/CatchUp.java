@@ -5,9 +5,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 
 /*
- * The problem: JRaft builds a follower's next requests in the callback of a reply, under the lock of its replicator. For
- * a follower that is far behind, that means reading megabytes of old entries from disk. The event loop that received the
- * reply also carries the heartbeats of other followers and groups, so a slow read would cost the leader its quorum.
+ * The problem: JRaft builds a follower's next requests in the callback of a reply, under the lock of its replicator.
+ * For a follower that is far behind, that means reading megabytes of old entries from disk. The event loop that
+ * received the reply also carries the heartbeats of other followers and groups, so a slow read would cost the leader
+ * its quorum.
  */
 
 /** Keeps the replies of a follower that is catching up off the event loops. Stateless. */

@@ -25,7 +25,7 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
 
     private int frameMaxBytes = Frames.HANDSHAKE_MAX_BYTES;
     private final CRC32C crc = new CRC32C();
-    private boolean heard;
+    private boolean received;
 
     /**
      * Handles one complete frame.
@@ -42,8 +42,8 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
 
     /** Returns whether any data has arrived since the last call. */
     final boolean receivedSinceLastCall() {
-        boolean result = heard;
-        heard = false;
+        boolean result = received;
+        received = false;
         return result;
     }
 
@@ -55,7 +55,7 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
-        heard = true;
+        received = true;
         // Entries of different groups that arrive together share one fdatasync.
         try (Wakeups _ = Wakeups.hold()) {
             super.channelRead(ctx, msg);

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Thread pools for work that may block: elections, snapshot installations, file chunks and {@link CatchUp}. Each has
- * its own pool, so that a copy that takes minutes delays no vote. Idle threads exit. The queues of requests are bounded,
- * and excess tasks are rejected. Thread-safe.
+ * its own pool, so that a copy that takes minutes delays no vote. Idle threads exit. The queues of requests are
+ * bounded, and excess tasks are rejected. Thread-safe.
  */
 final class Lanes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);

@@ -203,11 +203,11 @@ class HostilePeerTest {
     void a_connection_that_says_nothing_is_closed() throws Exception {
         RpcConfig strict = CONFIG.withTimes(new RpcTimes(2_000, 10, 100, 400));
         try (RpcPair strictPair = new RpcPair(strict)) {
-            saysNothing(strictPair.server.boundPort());
+            staysSilent(strictPair.server.boundPort());
         }
     }
 
-    private static void saysNothing(int strictPort) throws IOException {
+    private static void staysSilent(int strictPort) throws IOException {
         try (RawPeer silent = new RawPeer(strictPort);
                 RawPeer halfway = new RawPeer(strictPort)) {
             halfway.send(RawPeer.hello(MAGIC, 2, "test"));

@@ -274,8 +274,8 @@ class RpcContractTest {
         CompletableFuture<Object> reply =
                 pair.send(GetLeaderRequest.newBuilder().setGroupId("g").build(), 20_000);
         assertThat(cause(reply)).isInstanceOf(RemotingException.class).hasMessageContaining("no processor");
-        var nobody = new NettyRpcClient.Waiting(new CompletableFuture<>());
-        assertThatThrownBy(() -> pair.client.invokeAsync(pair.endpoint, "text", nobody, 1))
+        var unused = new NettyRpcClient.Waiting(new CompletableFuture<>());
+        assertThatThrownBy(() -> pair.client.invokeAsync(pair.endpoint, "text", unused, 1))
                 .isInstanceOf(RemotingException.class);
         assertThat(pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS))
                 .isEqualTo(RpcPair.reply(1));
