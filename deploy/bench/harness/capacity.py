@@ -13,6 +13,7 @@ from harness.targets import BalsaServer, RedisTarget, Target
 from harness.waiting import is_saving, wait_until
 
 BATCH = 1_000
+WRITE_STEPS = 4
 # Each batch replaces this part of its keys with its number.
 PLACEHOLDER = b"#########"
 # The command for a key and its number, and the reply.
@@ -30,7 +31,10 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     for target in (BalsaServer(directory, given.balsa), RedisTarget(directory, 0, persistent=False)):
         print(f"Filling {target.name} with {given.keys:,} {given.capacity} ...", file=out, flush=True)
         with target:
-            rows.append({"server": target.name, **measure(target, given.capacity, given.keys, out), "error": None})
+            rows.append({"server": target.name, **measure(target, given.capacity, given.keys), "error": None})
+            if isinstance(target, BalsaServer):
+                used, resident = peak_of_snapshot(target, given.keys)
+                print(f"Peak of a snapshot under writes: used_memory {used / 1e6:,.0f} MB, resident {resident / 1e6:,.0f} MB", file=out, flush=True)
         shutil.rmtree(target.directory)
     return rows
 
@@ -45,16 +49,30 @@ def send_all(client: Client, keys: int, command: Callable[[bytes, int], list[Any
             raise ReplyError(f"after {number * BATCH:,} keys: {replies.replace(reply, b'')[:200]!r}")
 
 
-def measure(target: Target, shape: str, keys: int, out: TextIO) -> dict[str, float]:
+def measure(target: Target, shape: str, keys: int) -> dict[str, float]:
     with Client(target.load_port(), timeout=120) as client:
         began = time.monotonic()
         send_all(client, keys, *SHAPES[shape])
         seconds = time.monotonic() - began
-        if is_saving(client):
-            print(f"With a snapshot open: used_memory {used_memory(client) / 1e6:,.0f} MB, resident {target.rss_bytes() / 1e6:,.0f} MB", file=out, flush=True)
-            wait_until(lambda: not is_saving(client))
+        wait_until(lambda: not is_saving(client))
         target.finish()
         return {"keys": client.call("DBSIZE"), "seconds": seconds, "used_bytes": used_memory(client), "resident_bytes": target.rss_bytes()}
+
+
+def peak_of_snapshot(target: Target, keys: int) -> tuple[int, int]:
+    """Adds 1 % of the keys during a snapshot. Returns used_memory and the resident memory at the peak of the latter."""
+    samples: list[tuple[int, int]] = []
+    with Client(target.load_port(), timeout=120) as client:
+        def poll() -> bool:
+            if len(samples) < WRITE_STEPS:
+                send_all(client, keys // 100 // WRITE_STEPS, lambda key, _: ["SET", b"%d%s" % (len(samples), key), "x"], b"+OK\r\n")
+            samples.append((used_memory(client), target.rss_bytes()))
+            return not is_saving(client)
+
+        client.call("SET", "changed", 1)  # Balsa writes no second snapshot of the same state.
+        client.call("BGREWRITEAOF")
+        wait_until(poll)
+    return max(samples, key=lambda sample: sample[1])
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
