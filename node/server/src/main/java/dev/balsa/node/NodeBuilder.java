@@ -500,7 +500,9 @@ final class NodeBuilder {
     private List<AdminRow> clusterCommands(
             NodeView view, Replicas replicas, Routing routing, NodeView.Services services, PeerProbe probe) {
         AdminRouter changes = new AdminRouter(
-                routing.metadata, linksOver((address, query) -> routing.routes.askNow(loops.next(), address, query)), linksOver((address, command) -> routing.routes.command(loops.next(), address, command)));
+                routing.metadata,
+                linksOver((address, query) -> routing.routes.askNow(loops.next(), address, query)),
+                linksOver((address, command) -> routing.routes.command(loops.next(), address, command)));
         List<AdminRow> own = List.of(
                 new AdminRow(InternalCommand.AT, call -> {
                     call.later();

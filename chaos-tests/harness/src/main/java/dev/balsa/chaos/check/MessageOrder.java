@@ -144,8 +144,8 @@ public final class MessageOrder implements Checker {
                 }
                 Pair received = session.received.get(one.getKey());
                 boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex();
-                boolean late =
-                        calmNanos(breaks, publish.endNanos(), (received == null ? last : received).startNanos()) > LATE_NANOS;
+                boolean late = calmNanos(breaks, publish.endNanos(), (received == null ? last : received).startNanos())
+                        > LATE_NANOS;
                 due += received != null || passed || late ? 1 : 0;
                 if ((late || passed && received == null) && reported.add(one.getKey())) {
                     anomalies.add(new Verdict.Anomaly(

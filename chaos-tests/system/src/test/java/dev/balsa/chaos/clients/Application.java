@@ -81,7 +81,8 @@ abstract class Application implements AutoCloseable {
 
     /** Returns whether all instances have made progress since their marks, or one has failed. */
     final boolean hasWorkedOrFailed() {
-        return instances().stream().anyMatch(instance -> !instance.events("error").isEmpty())
+        return instances().stream()
+                        .anyMatch(instance -> !instance.events("error").isEmpty())
                 || instances().stream()
                         .allMatch(instance -> progress(instance).stream()
                                 .allMatch(word -> instance.eventsSinceMark(word).size() >= STEPS));

@@ -116,7 +116,8 @@ class MixedToolsTest {
                 echo "members$members, down$down, groups $groups $initial_groups, healthy $healthy, cause $cause"
                 """;
         Process hook = new ProcessBuilder("sh", "-c", script, launcher.toString(), options)
-                .directory(CURRENT.resolveSibling("deploy/helm/balsa/files/scripts").toFile())
+                .directory(CURRENT.resolveSibling("deploy/helm/balsa/files/scripts")
+                        .toFile())
                 .redirectErrorStream(true)
                 .start();
         return new String(hook.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
@@ -127,7 +128,8 @@ class MixedToolsTest {
         for (ClusterMap.Node member : members) {
             start(launcher, member);
         }
-        await().atMost(TIMEOUT).until(() -> run(launcher, "cluster lead 0 1 --wait 60").contains("leads group 0"));
+        await().atMost(TIMEOUT)
+                .until(() -> run(launcher, "cluster lead 0 1 --wait 60").contains("leads group 0"));
         ClusterMap.Node first = members.get(0);
         ClusterMap.Node second = members.get(1);
         List<String> replies = new ArrayList<>(List.of(error(first, "CLUSTER FORGET " + second.id())));
@@ -150,7 +152,9 @@ class MixedToolsTest {
     }
 
     private static String error(ClusterMap.Node node, String command) {
-        return command + ": " + assertThrows(UserError.class, () -> call(node, command), command).getMessage();
+        return command + ": "
+                + assertThrows(UserError.class, () -> call(node, command), command)
+                        .getMessage();
     }
 
     @Test
@@ -165,13 +169,16 @@ class MixedToolsTest {
         }
         String first = "--addr " + members.getFirst().clusterAddress();
         for (Path image : List.of(released, CURRENT)) {
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(hookStatus(image, first)).isEqualTo("members 0, down, groups 1 1, healthy yes, cause"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(hookStatus(image, first))
+                            .isEqualTo("members 0, down, groups 1 1, healthy yes, cause"));
         }
         nodes.removeLast().destroyForcibly().onExit().join();
         for (Path image : List.of(released, CURRENT)) {
             assertThat(hookStatus(image, first)).isEqualTo("members 0, down 0, groups 1 1, healthy no, cause");
             assertThat(hookStatus(image, first + " --user unknown -a wrong")).endsWith("cause denied");
-            assertThat(hookStatus(image, "--addr " + members.getLast().clusterAddress())).endsWith("cause absent");
+            assertThat(hookStatus(image, "--addr " + members.getLast().clusterAddress()))
+                    .endsWith("cause absent");
         }
     }
 

@@ -96,8 +96,8 @@ public final class CrossGroupRouter {
                 router.fail(
                         pending,
                         "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
-                                + " is not supported: the databases are spread over several groups, which cannot be changed"
-                                + " atomically");
+                                + " is not supported: the databases are spread over several groups, which cannot be"
+                                + " changed atomically");
             case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB, SEARCH -> submitToAdmin(pending, args);
         }
     }

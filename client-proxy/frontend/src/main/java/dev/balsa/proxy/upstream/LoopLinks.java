@@ -172,9 +172,12 @@ final class LoopLinks {
         return answer;
     }
 
-    CompletableFuture<byte[]> askNow(String address, Args args) { link(address, 0, 2, Lane.CONTROL, LinkKey.NO_GROUP).skipBackoff(); return ask(address, args, 2, Lane.CONTROL); }
+    CompletableFuture<byte[]> askNow(String address, Args args) {
+        link(address, 0, 2, Lane.CONTROL, LinkKey.NO_GROUP).skipBackoff();
+        return ask(address, args, 2, Lane.CONTROL);
+    }
 
- private NodeLink link(String address, int database, int protocol, Lane lane, int group) {
+    private NodeLink link(String address, int database, int protocol, Lane lane, int group) {
         NodeLink recent = last;
         if (recent != null) {
             LinkKey key = recent.key();

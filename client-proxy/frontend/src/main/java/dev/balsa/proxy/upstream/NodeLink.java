@@ -616,9 +616,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     /** Lets the next request connect at once. */
- void skipBackoff() { notBeforeNanos = System.nanoTime(); }
+    void skipBackoff() {
+        notBeforeNanos = System.nanoTime();
+    }
 
- private void pause() {
+    private void pause() {
         backoffMillis = Math.min(settings.backoffMaxMillis(), Math.max(BACKOFF_FIRST_MILLIS, backoffMillis * 2));
         notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
     }

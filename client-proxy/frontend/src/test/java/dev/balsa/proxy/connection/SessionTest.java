@@ -267,7 +267,9 @@ class SessionTest {
                 "-ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
                         + " OPTOUT mode enabled");
         assertReply("CLIENT TRACKING ON BCAST PREFIX b PREFIX a NOLOOP", "+OK");
-        assertReply("CLIENT TRACKINGINFO", "*6 $5 flags *3 $2 on $5 bcast $6 noloop $8 redirect :0 $8 prefixes *2 $1 a $1 b");
+        assertReply(
+                "CLIENT TRACKINGINFO",
+                "*6 $5 flags *3 $2 on $5 bcast $6 noloop $8 redirect :0 $8 prefixes *2 $1 a $1 b");
         assertReply(
                 "CLIENT TRACKING ON BCAST PREFIX ab",
                 "-ERR Prefix 'ab' overlaps with an existing prefix 'a'. Prefixes for a"

@@ -435,7 +435,10 @@ class NodeLinkTest {
             for (int i = 0; i < 10; i++) {
                 var reply = links.askNow(loop, "127.0.0.1:" + node.getLocalPort(), Args.of("PING"));
                 node.accept().close();
-                assertThat(reply).failsWithin(20, TimeUnit.SECONDS).withThrowableThat().withCauseInstanceOf(IOException.class);
+                assertThat(reply)
+                        .failsWithin(20, TimeUnit.SECONDS)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(IOException.class);
             }
         }
     }

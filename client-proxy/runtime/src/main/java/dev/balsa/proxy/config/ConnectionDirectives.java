@@ -30,31 +30,31 @@ public final class ConnectionDirectives {
                             "write-recovery-timeout-millis",
                             new Whole(0, 3_600_000),
                             "10000",
-                            "Timeout in milliseconds for finding out whether an in-flight write was applied before its leader"
-                                    + " failed. If the timeout expires, the client's connection is closed; 0"
-                                    + " closes it immediately.")
+                            "Timeout in milliseconds for finding out whether an in-flight write was applied before its"
+                                    + " leader failed. If the timeout expires, the client's connection is closed; 0 closes"
+                                    + " it immediately.")
                     .formerly("resume-writes-millis"),
             live(
                             "cross-group-commands",
                             new Flag(),
                             "yes",
-                            "Allow commands, transactions and scripts whose keys belong to several groups. With no, they fail"
-                                    + " with CROSSSLOT.")
+                            "Allow commands, transactions and scripts whose keys belong to several groups. With no,"
+                                    + " they fail with CROSSSLOT.")
                     .formerly("commands-span-groups"),
             live(
                             "cross-group-max-bytes",
                             new Kind.Bytes(0, 1 << 30),
                             "67108864",
-                            "Maximum size in bytes of the values that one cross-group command transfers between groups. The"
-                                    + " effective limit is the smaller of this value and 1/32 of the heap, which is 32 MB with"
-                                    + " the default heap.")
+                            "Maximum size in bytes of the values that one cross-group command transfers between"
+                                    + " groups. The effective limit is the smaller of this value and 1/32 of the heap,"
+                                    + " which is 32 MB with the default heap.")
                     .formerly("loan-max-bytes"),
             live(
                             "cross-group-atomicity",
                             new Kind.Choice(List.of("split", "atomic")),
                             "split",
-                            "Atomicity of MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL across groups: split is"
-                                    + " atomic within each group and faster; atomic is atomic across all groups.")
+                            "Atomicity of MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL across groups: split"
+                                    + " is atomic within each group and faster; atomic is atomic across all groups.")
                     .formerly("several-groups"),
             start(
                     "warm-up",
@@ -89,8 +89,8 @@ public final class ConnectionDirectives {
                             "http-allow-plaintext-auth",
                             new Flag(),
                             "no",
-                            "Allow remote console logins over plaintext HTTP. Enable this only behind a proxy that terminates"
-                                    + " TLS.")
+                            "Allow remote console logins over plaintext HTTP. Enable this only behind a proxy that"
+                                    + " terminates TLS.")
                     .formerly("http-plain"),
             start(
                     "http-hosts",

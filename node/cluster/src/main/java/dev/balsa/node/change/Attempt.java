@@ -41,8 +41,10 @@ record Attempt(ClusterAccess access, boolean dryRun) {
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.report() != null && answer.report().predates(ClusterVersion.V2)) {
                 String name = report.map().name(answer.node());
- throw new Refusal(Code.UPGRADE_NEEDED, name, name + " runs an older release, which cannot " + ability
-                                + ": upgrade it first");
+                throw new Refusal(
+                        Code.UPGRADE_NEEDED,
+                        name,
+                        name + " runs an older release, which cannot " + ability + ": upgrade it first");
             }
         }
         if (!report.lowestVersion().supports(Feature.CLUSTER_CHANGES)) {

@@ -131,8 +131,8 @@ record GroupRules(Attempt attempt) {
                         "",
                         "these scripts or functions access keys that they do not declare:\n",
                         "With several groups they are much slower, and can fail. Give all keys of each script the same"
-                                + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a script, and"
-                                + " SCRIPT FLUSH clears this list."));
+                                + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a script,"
+                                + " and SCRIPT FLUSH clears this list."));
     }
 
     /** Validates the migrations, and describes the change in one sentence for each step. */
@@ -191,7 +191,8 @@ record GroupRules(Attempt attempt) {
             throw new Refusal(
                     Code.CANCELED,
                     "resharding was canceled or abandoned before it was complete, and the cluster has " + groups
-                            + ": repeat the command to resume. The leader of group 0 logs the reason for abandoning it");
+                            + ": repeat the command to resume. The leader of group 0 logs the reason for abandoning"
+                            + " it");
         }
         // What remains to be moved is each group's surplus over its final share.
         int slots = 0;

@@ -50,7 +50,8 @@ record LeaderRules(Attempt attempt) {
                                 ? "cannot drain the only node: no other node could lead"
                                 : "no node would be left to lead group " + group.id() + ": "
                                         + map.names(group.members())
-                                        + " would all be drained. Undo the drain of one of them first: balsa cluster drain NODE --undo");
+                                        + " would all be drained. Undo the drain of one of them first: balsa cluster"
+                                        + " drain NODE --undo");
             }
         }
     }

@@ -24,7 +24,7 @@ record NodeAccess(MetadataStore metadata, NodeLinks links) implements ClusterAcc
     @Override
     public ClusterReport report() throws IOException, InterruptedException {
         ClusterMap map = metadata.map(metadata.readRetrying());
- return ClusterReport.of(map, new NodeStatusClient(links, scheduler()).status(map.nodes()));
+        return ClusterReport.of(map, new NodeStatusClient(links, scheduler()).status(map.nodes()));
     }
 
     @Override

@@ -51,7 +51,8 @@ record NodeRules(Attempt attempt) {
         requireNoOtherRemoval(report, node);
         Refusal objection = Quorum.removalObjection(report, node);
         if (objection != null) {
-            throw new Refusal(Code.QUORUM, objection.subject(), name + " cannot be removed now: " + objection.getMessage());
+            throw new Refusal(
+                    Code.QUORUM, objection.subject(), name + " cannot be removed now: " + objection.getMessage());
         }
         int others = map.nodes().size() - 1;
         return store(

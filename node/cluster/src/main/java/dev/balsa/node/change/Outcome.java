@@ -62,7 +62,8 @@ public sealed interface Outcome {
                     Stream.of(Refusal.Code.values())
                             .filter(known -> known.name().equals(code))
                             .findAny()
-                            .orElse(Refusal.Code.REJECTED), subject,
+                            .orElse(Refusal.Code.REJECTED),
+                    subject,
                     message);
         }
         return type.cast(this);

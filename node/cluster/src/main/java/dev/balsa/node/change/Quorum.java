@@ -28,7 +28,9 @@ final class Quorum {
             String group = "group " + lead.group().id();
             if (members.size() == 1) {
                 if (report.map().nodes().size() > 1 && members.contains(node.id())) {
-                    return new Refusal(Code.QUORUM, group + " has no replica on another node. First run: balsa cluster replicas 3");
+                    return new Refusal(
+                            Code.QUORUM,
+                            group + " has no replica on another node. First run: balsa cluster replicas 3");
                 }
                 continue;
             }
@@ -38,12 +40,19 @@ final class Quorum {
             List<String> others =
                     members.stream().filter(member -> !member.equals(node.id())).toList();
             List<String> faults = others.stream()
-                    .flatMap(member -> responds.test(member) ? report.fault(lead, member).stream() : Stream.of(report.map().name(member) + " is down"))
+                    .flatMap(member -> responds.test(member)
+                            ? report.fault(lead, member).stream()
+                            : Stream.of(report.map().name(member) + " is down"))
                     .toList();
             if (others.size() - faults.size() <= members.size() / 2) {
                 long running = others.stream().filter(responds).count();
- return new Refusal(Code.QUORUM, running <= members.size() / 2 ? group : "", group + " would lose its quorum: "
-                        + (faults.isEmpty() ? "it has only " + members.size() + " members" : String.join(", ", faults)));
+                return new Refusal(
+                        Code.QUORUM,
+                        running <= members.size() / 2 ? group : "",
+                        group + " would lose its quorum: "
+                                + (faults.isEmpty()
+                                        ? "it has only " + members.size() + " members"
+                                        : String.join(", ", faults)));
             }
         }
         return null;

@@ -61,7 +61,8 @@ record StopRules(Attempt attempt) {
                 !needsLease || hasLeases
                         ? List.of()
                         : List.of(
-                                "the leader of group 0 runs an older release without restart leases: make sure to stop only one node at a time."));
+                                "the leader of group 0 runs an older release without restart leases: make sure to stop"
+                                        + " only one node at a time."));
     }
 
     private void acquire(ClusterMap.Node node) throws IOException, InterruptedException {

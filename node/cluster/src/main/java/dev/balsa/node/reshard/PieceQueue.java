@@ -64,9 +64,11 @@ final class PieceQueue {
         return sent + 1;
     }
 
-    private long sendCommands(List<byte[]> piece) throws IOException, InterruptedException { return send(SlotMessages.run(source.id(), attempt, ++sent, piece), piece); }
+    private long sendCommands(List<byte[]> piece) throws IOException, InterruptedException {
+        return send(SlotMessages.run(source.id(), attempt, ++sent, piece), piece);
+    }
 
- private long send(List<byte[]> words, List<byte[]> piece) throws IOException, InterruptedException {
+    private long send(List<byte[]> words, List<byte[]> piece) throws IOException, InterruptedException {
         answers.add(source.ask(target, words));
         long bytes = piece.stream().mapToLong(word -> word.length).sum();
         sentBytes += bytes;

@@ -253,7 +253,8 @@ class ClusterAdminTest {
         Change change = request(Mode.APPLY, words).change();
         assertThat(ClusterAdmin.needsLeader(change, access.report())).isTrue();
         cluster.fields.put("db1", Map.of("groups", List.of()));
-        assertThat(ClusterAdmin.needsLeader(change, access.report())).isNotEqualTo(words.startsWith("finalize-upgrade"));
+        assertThat(ClusterAdmin.needsLeader(change, access.report()))
+                .isNotEqualTo(words.startsWith("finalize-upgrade"));
     }
 
     @Test

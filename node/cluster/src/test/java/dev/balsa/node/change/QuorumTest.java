@@ -61,16 +61,20 @@ final class QuorumTest {
 
     @Test
     void a_removal_does_not_count_on_a_member_whose_failure_the_leader_has_not_noticed() {
-        assertThat(Quorum.removalObjection(report(3, 0, 0), NODES.get(1))).hasMessage("group 2 would lose its quorum: db3 is down");
+        assertThat(Quorum.removalObjection(report(3, 0, 0), NODES.get(1)))
+                .hasMessage("group 2 would lose its quorum: db3 is down");
     }
 
     @Test
     void an_objection_names_the_group_and_the_missing_member() {
-        assertThat(Quorum.objection(report(3, 0, 41_000), NODES.get(1))).message()
+        assertThat(Quorum.objection(report(3, 0, 41_000), NODES.get(1)))
+                .message()
                 .isEqualTo("group 2 would lose its quorum: db3 is 41,000 entries behind");
-        assertThat(Quorum.objection(report(3, -1, 0), NODES.get(0))).message()
+        assertThat(Quorum.objection(report(3, -1, 0), NODES.get(0)))
+                .message()
                 .isEqualTo("group 2 would lose its quorum: db2 is down");
-        assertThat(Quorum.objection(report(2, 0), NODES.get(1))).message()
+        assertThat(Quorum.objection(report(2, 0), NODES.get(1)))
+                .message()
                 .isEqualTo("group 2 would lose its quorum: it has only 2 members");
     }
 

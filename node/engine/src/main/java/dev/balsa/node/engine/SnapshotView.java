@@ -95,7 +95,12 @@ final class SnapshotView implements Snapshot {
 
     /** The size of the {@link ListedKeys} that reading the view takes. */
     long listBytes() {
-        return closed ? 0 : Arrays.stream(sizes).filter(keys -> keys > 0).map(ListedKeys::bytes).sum();
+        return closed
+                ? 0
+                : Arrays.stream(sizes)
+                        .filter(keys -> keys > 0)
+                        .map(ListedKeys::bytes)
+                        .sum();
     }
 
     boolean isClosed() {

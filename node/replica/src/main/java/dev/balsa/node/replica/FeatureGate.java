@@ -192,8 +192,7 @@ final class FeatureGate {
         }
         boolean finalized = environment.version().supports(feature);
         return switch (feature) {
-            case CLUSTER_CHANGES ->
-                finalized ? "" : environment.version().unfinalizedError();
+            case CLUSTER_CHANGES -> finalized ? "" : environment.version().unfinalizedError();
             // Without transactions, a frontend splits MSET. A member that is merely down must not cause that.
             case TRANSACTIONS ->
                 !leads

@@ -27,7 +27,8 @@ import java.util.List;
 public record GroupStats(
         List<Keys> keys,
         long usedBytes,
-        long leavingBytes, long snapshotListBytes,
+        long leavingBytes,
+        long snapshotListBytes,
         long fragmentationBytes,
         boolean compacting,
         long movedBlobs,
@@ -108,7 +109,8 @@ public record GroupStats(
         return new GroupStats(
                 keys,
                 state.usedBytes(),
-                state.keyspace().leavingBytes(), state.keyspace().snapshotListBytes(),
+                state.keyspace().leavingBytes(),
+                state.keyspace().snapshotListBytes(),
                 state.keyspace().fragmentationBytes(),
                 state.keyspace().compaction().isRunning(),
                 state.keyspace().compaction().movedBlobs(),

@@ -25,8 +25,8 @@ record BackupCommands(NodeState node) {
                     .error(
                             node.backups().copying()
                                     ? "ERR a backup is already in progress"
-                                    : "ERR this node does not write backups: the leader of the metadata group does, if backup-to is"
-                                            + " set");
+                                    : "ERR this node does not write backups: the leader of the metadata group does, if"
+                                            + " backup-to is set");
         }
     }
 

@@ -45,7 +45,10 @@ public record ClusterAdminCommands(TopologyView view, AdminRouter admin) {
         } else if (followed.isEmpty()) {
             call.reply().error("ERR no leader to take over from: this node's groups elect one automatically");
         } else {
-            apply(call, new Change.PreferLeader(followed, view.nodeId()), refusal -> RedisWording.ofFailover(refusal, view.map().name(view.nodeId())));
+            apply(
+                    call,
+                    new Change.PreferLeader(followed, view.nodeId()),
+                    refusal -> RedisWording.ofFailover(refusal, view.map().name(view.nodeId())));
         }
     }
 

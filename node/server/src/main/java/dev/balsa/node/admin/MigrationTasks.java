@@ -96,7 +96,7 @@ final class MigrationTasks {
                     begun.add(task);
                 }
                 rollBack(begun, e);
- throw e;
+                throw e;
             }
         }
         tasks.addAll(begun);
@@ -236,8 +236,10 @@ final class MigrationTasks {
     }
 
     private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
-        if (unwanted.isEmpty()) { return; }
- for (Map.Entry<ClusterMap.Group, SlotReport> source : slotReports().entrySet()) {
+        if (unwanted.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<ClusterMap.Group, SlotReport> source : slotReports().entrySet()) {
             for (Task task : unwanted) {
                 if (source.getValue().requests().containsKey(task.group())) {
                     cluster.call(

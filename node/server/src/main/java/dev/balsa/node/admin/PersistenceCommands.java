@@ -36,8 +36,8 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
                 node.catchUp()
                         .exceptionally(_ -> {
                             throw new IllegalStateException(
-                                    "a group has no quorum, so the dump could lack acknowledged writes: retry,"
-                                            + " or see 'balsa status'. BGSAVE writes the data that this node has applied");
+                                    "a group has no quorum, so the dump could lack acknowledged writes: retry, or see"
+                                            + " 'balsa status'. BGSAVE writes the data that this node has applied");
                         })
                         .thenCompose(_ -> node.save()),
                 (reply, _) -> reply.ok());

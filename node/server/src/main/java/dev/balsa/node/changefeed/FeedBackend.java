@@ -162,8 +162,8 @@ final class FeedBackend implements Backend {
                         group.id(),
                         group.state().slots().handovers())) {
             return ErrorCode.FEED_MOVED.line("between groups, so this key no longer identifies a feed. Use the keys of"
- + " BALSA FEEDS GROUPS, which follow migrations, or copy the data again and use those of BALSA"
- + " FEEDS");
+                    + " BALSA FEEDS GROUPS, which follow migrations, or copy the data again and use those of BALSA"
+                    + " FEEDS");
         }
         return closed ? "TRYAGAIN this node has closed its replica of group " + group.id() : "";
     }

@@ -367,8 +367,8 @@ public final class Directives {
                             "backup-retention",
                             new Time(true),
                             "",
-                            "Period for which recovery points are kept, for example 7d; backups that are no longer needed are"
-                                    + " deleted. If empty, nothing is deleted.")
+                            "Period for which recovery points are kept, for example 7d; backups that are no longer"
+                                    + " needed are deleted. If empty, nothing is deleted.")
                     .formerly("backup-for"),
             live(
                     "backup-log",

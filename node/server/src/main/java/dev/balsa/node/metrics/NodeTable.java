@@ -155,8 +155,9 @@ public final class NodeTable {
                     .gauge(
                             "redis_mem_fragmentation_ratio",
                             "Ratio of the resident set size to the memory used by data."),
-            memory("mem_not_counted_for_evict").number(now -> now.sum(group -> group.leavingBytes() + group.snapshotListBytes())),
- memory("mem_fragmentation_bytes").number(now -> now.residentBytes() - now.usedBytes()),
+            memory("mem_not_counted_for_evict")
+                    .number(now -> now.sum(group -> group.leavingBytes() + group.snapshotListBytes())),
+            memory("mem_fragmentation_bytes").number(now -> now.residentBytes() - now.usedBytes()),
             memory("number_of_cached_scripts")
                     .number(now -> now.most(GroupStats.Scripts::cached))
                     .gauge("redis_number_of_cached_scripts", "Number of scripts in the script cache."),

@@ -160,8 +160,9 @@ public final class ConsistentCuts {
     }
 
     private static boolean isTorn(List<WriteHold.Position> positions) {
-        Set<Long> prepared =
-                positions.stream().flatMap(position -> position.prepared().stream()).collect(Collectors.toSet());
+        Set<Long> prepared = positions.stream()
+                .flatMap(position -> position.prepared().stream())
+                .collect(Collectors.toSet());
         return positions.stream().anyMatch(position -> !Collections.disjoint(prepared, position.committed()));
     }
 

@@ -43,7 +43,9 @@ final class WriteHold {
 
     /** Encodes {@link #hold(long, boolean)} for another node. */
     static Args request(long millis, boolean settlementsOnly) {
-        return settlementsOnly ? InternalCommand.PAUSE_WRITES.args(millis, "SETTLEMENTS") : InternalCommand.PAUSE_WRITES.args(millis);
+        return settlementsOnly
+                ? InternalCommand.PAUSE_WRITES.args(millis, "SETTLEMENTS")
+                : InternalCommand.PAUSE_WRITES.args(millis);
     }
 
     // BALSA HOLD millis [SETTLEMENTS]: pauses writes and returns the position of each locally led group. 0 resumes.

@@ -35,7 +35,8 @@ class ReadinessTest {
         GroupStatus raft = new GroupStatus(
                 "follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(), problem, null);
         GroupStats data = new GroupStats(
-                List.of(), 0,
+                List.of(),
+                0,
                 0,
                 0,
                 0,

@@ -46,19 +46,23 @@ public final class LocalNode {
     /** Returns the nodes of a cluster on free ports. Their IDs sort like their positions. */
     public static List<ClusterMap.Node> members(int count) {
         return IntStream.rangeClosed(1, count)
-                .mapToObj(i -> new ClusterMap.Node(Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
+                .mapToObj(i -> new ClusterMap.Node(
+                        Integer.toString(i).repeat(40), "127.0.0.1", Ports.free(), Ports.free(), Ports.free()))
                 .toList();
     }
 
     /** Starts all members, each in a subdirectory. */
     public static List<LocalNode> startCluster(Path directory, List<ClusterMap.Node> members, String... options) {
         String peers = members.stream()
-                .map(node -> " --cluster-node " + node.id() + " " + node.host() + " " + node.port() + " " + node.clusterPort() + " " + node.raftPort())
+                .map(node -> " --cluster-node " + node.id() + " " + node.host() + " " + node.port() + " "
+                        + node.clusterPort() + " " + node.raftPort())
                 .collect(Collectors.joining());
         List<LocalNode> nodes = new ArrayList<>();
         for (ClusterMap.Node self : members) {
-            String line = "--node-id " + self.id() + " --port " + self.port() + " --raft-port " + self.raftPort() + " --election-timeout-millis 3000 --warm-up no" + peers;
-            String[] all = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(options)).toArray(String[]::new);
+            String line = "--node-id " + self.id() + " --port " + self.port() + " --raft-port " + self.raftPort()
+                    + " --election-timeout-millis 3000 --warm-up no" + peers;
+            String[] all = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(options))
+                    .toArray(String[]::new);
             nodes.add(start(directory.resolve(self.id()), all));
         }
         return nodes;

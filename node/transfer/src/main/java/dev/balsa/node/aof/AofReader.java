@@ -68,7 +68,8 @@ public final class AofReader {
             throw problem(
                     offset() == 0
                             ? "not an RDB dump or an append-only file"
-                            : "expected the start of a command. 'redis-check-aof --fix' truncates the file before the damage");
+                            : "expected the start of a command. 'redis-check-aof --fix' truncates the file before the"
+                                    + " damage");
         }
         int count = number(ARGUMENTS_MAX);
         if (count == END) {

@@ -100,7 +100,8 @@ public final class BackupScheduler implements AutoCloseable {
                                     keep.isEmpty() ? null : Times.of(keep),
                                     plan.getOrDefault("backup-log", "").equals("yes"),
                                     spool),
-                            line -> LOG.info("backups: {}", line), line -> LOG.warn("backups: {}", line));
+                            line -> LOG.info("backups: {}", line),
+                            line -> LOG.warn("backups: {}", line));
                     report(now, ContinuousBackup.Stats.NONE);
                     now.run();
                 } catch (IOException | RuntimeException | Error e) {

@@ -34,7 +34,7 @@ public final class ContinuousBackup {
     private final Archive archive;
     private final Plan plan;
     private final Consumer<String> out;
- private final Consumer<String> warnings;
+    private final Consumer<String> warnings;
     private final AtomicBoolean copying = new AtomicBoolean();
     private volatile Instant next = Instant.MIN;
     private volatile List<Backup> backups = List.of();
@@ -81,12 +81,13 @@ public final class ContinuousBackup {
     }
 
     /** @param out receives progress messages */
-    public ContinuousBackup(Origin origin, Archive archive, Plan plan, Consumer<String> out, Consumer<String> warnings) {
+    public ContinuousBackup(
+            Origin origin, Archive archive, Plan plan, Consumer<String> out, Consumer<String> warnings) {
         this.origin = origin;
         this.archive = archive;
         this.plan = plan;
         this.out = out;
- this.warnings = warnings;
+        this.warnings = warnings;
     }
 
     /**

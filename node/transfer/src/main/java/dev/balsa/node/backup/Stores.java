@@ -13,7 +13,8 @@ public final class Stores {
     public static @Nullable String problem(String place) {
         return place.matches("(?is)(?!s3:)[a-z][a-z0-9+.-]*://.*")
                 ? "'" + place.replaceFirst("://.*", "://")
-                        + "' is not supported: use a directory or s3://bucket/name, with AWS_ENDPOINT_URL for other providers"
+                        + "' is not supported: use a directory or s3://bucket/name, with AWS_ENDPOINT_URL for other"
+                        + " providers"
                 : null;
     }
 

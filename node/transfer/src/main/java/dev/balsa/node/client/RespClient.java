@@ -138,9 +138,12 @@ public final class RespClient implements AutoCloseable {
     /** Sends a request and returns its reply, even if it is an error. */
     RespReply exchange(List<String> words) throws IOException {
         return exchange(words(words.toArray(String[]::new)));
-}
+    }
 
- RespReply exchange(byte[][] words) throws IOException { send(words); return receive(); }
+    RespReply exchange(byte[][] words) throws IOException {
+        send(words);
+        return receive();
+    }
 
     public void send(byte[]... arguments) throws IOException {
         send(List.<byte[][]>of(arguments));

@@ -49,7 +49,7 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
                 try {
                     report = StatusQuery.ask(ClusterReport.addressOf(answer.node()), options);
                 } catch (ConnectionFailure _) {
-// The node answered a moment ago, so it has just stopped.
+                    // The node answered a moment ago, so it has just stopped.
                 }
             }
         }

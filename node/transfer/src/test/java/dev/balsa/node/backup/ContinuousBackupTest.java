@@ -68,7 +68,9 @@ class ContinuousBackupTest {
         ContinuousBackup keeper = new ContinuousBackup(
                 new EmptyOrigin(whileCopying),
                 new Archive(store),
-                new ContinuousBackup.Plan(Duration.ofHours(6), Duration.ofDays(7), false, directory), lines::add, lines::add);
+                new ContinuousBackup.Plan(Duration.ofHours(6), Duration.ofDays(7), false, directory),
+                lines::add,
+                lines::add);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var running = threads.submit(() -> {
                 keeper.run();

@@ -58,7 +58,9 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
         new ContinuousBackup(
                         origin.originEvenIfDown(this::println),
                         archive,
-                        new ContinuousBackup.Plan(every, keep, true, spool), this::println, this::println)
+                        new ContinuousBackup.Plan(every, keep, true, spool),
+                        this::println,
+                        this::println)
                 .run();
         return 0;
     }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
         name = "log",
         sortOptions = false,
         description =
-                "Search the change log. The output has three columns: the preceding recovery point, the "
-                        + "database and the command. Pass that time to 'balsa restore --at' to get the state before the change.",
+                "Search the change log. The output has three columns: the preceding recovery point, the database and"
+                        + " the command. Pass that time to 'balsa restore --at' to get the state before the change.",
         footer = {
             "",
             "Exit status: 0 if a change was found, 1 if none was.",

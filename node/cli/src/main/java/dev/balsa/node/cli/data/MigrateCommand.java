@@ -75,7 +75,8 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
             if (scans) {
                 new ScanCopy(options.source(), options.sourceAccess(), target, replace, this::println).run();
             } else {
-                new Migration(options.source(), options.sourceAccess(), target, directory, replace, this::println).run();
+                new Migration(options.source(), options.sourceAccess(), target, directory, replace, this::println)
+                        .run();
             }
         } finally {
             Runtime.getRuntime().removeShutdownHook(interrupted);

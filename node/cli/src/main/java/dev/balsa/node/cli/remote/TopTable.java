@@ -272,7 +272,8 @@ public final class TopTable {
             for (Object item : answer.list(question)) {
                 if (item instanceof List<?> row && row.size() > 2) {
                     all.add(row.stream()
-                            .map(value -> value instanceof String sentence ? sentence.replace("this node", here) : value)
+                            .map(value ->
+                                    value instanceof String sentence ? sentence.replace("this node", here) : value)
                             .toList());
                 }
             }

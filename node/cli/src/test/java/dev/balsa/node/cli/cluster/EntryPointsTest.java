@@ -91,8 +91,9 @@ class EntryPointsTest {
     void a_removal_that_costs_the_quorum_is_refused() throws Exception {
         String reason = refusal(new Change.RemoveNode(DRAINED.id(), false), "QUORUM", "cluster remove 2");
         String cause = "group 0 would lose its quorum: ";
- assertThat(reason).contains(cause);
- assertThat(resp(LEADER, "CLUSTER", "FORGET", DRAINED.id())).isEqualTo(new RespReply.Error("ERR " + cause + "first start the nodes that are down, or add a node"));
+        assertThat(reason).contains(cause);
+        assertThat(resp(LEADER, "CLUSTER", "FORGET", DRAINED.id()))
+                .isEqualTo(new RespReply.Error("ERR " + cause + "first start the nodes that are down, or add a node"));
         assertThat(cli("cluster ok-to-stop 2")).isEqualTo("no: " + reason.replaceFirst(".* now: ", ""));
 
         assertThat(resp(LEADER, "ACL", "SETUSER", "watch", "on", ">secret", "+balsa"))

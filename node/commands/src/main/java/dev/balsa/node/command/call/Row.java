@@ -283,7 +283,8 @@ public final class Row {
         }
         String spoken = fullName.replace('|', ' ').toUpperCase(Locale.ROOT);
         String assertReply = refusal == null ? summary : "Refused: it" + refusal;
-        var doc = new CommandSpec.Doc(assertReply, since, group, complexity, deprecation, internal, Syntax.parse(syntax));
+        var doc =
+                new CommandSpec.Doc(assertReply, since, group, complexity, deprecation, internal, Syntax.parse(syntax));
         var spec = new CommandSpec(
                 fullName, arity, flagBits, first, last, step, keySpecs, shownCategories(), subSpecs, doc, tips);
         String error = refusal == null ? null : "ERR " + spoken + refusal;

@@ -44,8 +44,8 @@ public final class ClusterCommands {
                                     .doc(
                                             "3.0.0",
                                             "O(1)",
-                                            "Returns the number of failure reports for a node. Always 0, because there is no"
-                                                    + " gossip."),
+                                            "Returns the number of failure reports for a node. Always 0, because there"
+                                                    + " is no gossip."),
                             elsewhere("countkeysinslot", 3, STALE)
                                     .of("cluster")
                                     .syntax("slot:integer")
@@ -97,17 +97,17 @@ public final class ClusterCommands {
                                     .doc("3.0.0", "O(1)", "Makes an empty standalone server join a cluster."),
                             elsewhere("migrateslots", -7, ADMIN, STALE, NO_ASYNC_LOADING)
                                     .of("cluster")
-                                    .syntax(
-                                            "move=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE node-id)...")
+                                    .syntax("move=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE"
+                                            + " node-id)...")
                                     .doc(
                                             "9.0.0",
                                             "O(N), N = groups",
                                             "Migrates slots to a group that the given node leads."),
                             elsewhere("migration", -3, ADMIN, STALE, NO_ASYNC_LOADING)
                                     .of("cluster")
-                                    .syntax(
-                                            "subcommand=(IMPORT range=(start-slot:integer end-slot:integer)... | CANCEL "
-                                                    + "cancelled=(ID task-id | ALL) | STATUS shown=(ID task-id | ALL))")
+                                    .syntax("subcommand=(IMPORT range=(start-slot:integer end-slot:integer)... |"
+                                            + " CANCEL cancelled=(ID task-id | ALL) | STATUS shown=(ID task-id |"
+                                            + " ALL))")
                                     .doc(
                                             "8.4.0",
                                             "O(N), N = groups",

@@ -84,20 +84,21 @@ public final class ConnectionCommands {
                                     .doc("6.2.0", "O(1)", "Returns information about the connection."),
                             elsewhere("kill", -3, ADMIN, NOSCRIPT, LOADING, STALE)
                                     .of("connection")
-                                    .syntax("filter=(ip:port | new-format=([ID client-id:integer^2.8.12] | [TYPE "
-                                            + "normal_master_slave_pubsub=(NORMAL | MASTER^3.2.0 | SLAVE | REPLICA^5.0.0 | "
-                                            + "PUBSUB)^2.8.12] | [USER username] | [ADDR ip:port] | [LADDR ip:port^6.2.0] | "
-                                            + "[SKIPME skipme=(YES | NO)] | [MAXAGE maxage:integer^7.4.0] | "
+                                    .syntax("filter=(ip:port | new-format=([ID client-id:integer^2.8.12] | [TYPE"
+                                            + " normal_master_slave_pubsub=(NORMAL | MASTER^3.2.0 | SLAVE |"
+                                            + " REPLICA^5.0.0 | PUBSUB)^2.8.12] | [USER username] | [ADDR ip:port]"
+                                            + " | [LADDR ip:port^6.2.0] | [SKIPME skipme=(YES | NO)] | [MAXAGE"
+                                            + " maxage:integer^7.4.0] | "
                                             + filters(" | ") + ")...)")
                                     .doc("2.4.0", "O(N), N = connections", "Closes connections."),
                             elsewhere("list", -2, ADMIN, NOSCRIPT, LOADING, STALE)
                                     .of("connection")
                                     .tips("nondeterministic_output")
-                                    .syntax(
-                                            "[TYPE normal_master_replica_pubsub=(NORMAL | MASTER | REPLICA | PUBSUB)^5.0.0] "
-                                                    + "[ID id=(client-id:integer...)^6.2.0] [USER username^8.1.0] [ADDR ip:port^8.1.0] "
-                                                    + "[LADDR ip:port^8.1.0] [SKIPME skipme=(YES | NO)^8.1.0] "
-                                                    + "[MAXAGE maxage:integer^8.1.0] " + filters(" "))
+                                    .syntax("[TYPE normal_master_replica_pubsub=(NORMAL | MASTER | REPLICA |"
+                                            + " PUBSUB)^5.0.0] [ID id=(client-id:integer...)^6.2.0] [USER"
+                                            + " username^8.1.0] [ADDR ip:port^8.1.0] [LADDR ip:port^8.1.0] [SKIPME"
+                                            + " skipme=(YES | NO)^8.1.0] [MAXAGE"
+                                            + " maxage:integer^8.1.0] " + filters(" "))
                                     .doc("2.4.0", "O(N), N = connections", "Lists connections."),
                             elsewhere("no-evict", 3, ADMIN, NOSCRIPT, LOADING, STALE)
                                     .of("connection")
@@ -140,9 +141,8 @@ public final class ConnectionCommands {
                                     .doc("2.6.9", "O(1)", "Sets the name of the connection."),
                             elsewhere("tracking", -3, NOSCRIPT, LOADING, STALE)
                                     .of("connection")
-                                    .syntax(
-                                            "status=(ON | OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] "
-                                                    + "[OPTOUT] [NOLOOP]")
+                                    .syntax("status=(ON | OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST]"
+                                            + " [OPTIN] [OPTOUT] [NOLOOP]")
                                     .doc(
                                             "6.0.0",
                                             "O(1), plus the cost of the prefixes",

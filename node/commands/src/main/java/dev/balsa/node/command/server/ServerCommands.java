@@ -81,8 +81,8 @@ public final class ServerCommands {
                                     .of("server")
                                     .acl("connection")
                                     .tips("nondeterministic_output_order")
-                                    .syntax(
-                                            "[FILTERBY filterby=(MODULE module-name | ACLCAT category | PATTERN pattern)]")
+                                    .syntax("[FILTERBY filterby=(MODULE module-name | ACLCAT category | PATTERN"
+                                            + " pattern)]")
                                     .doc("7.0.0", "O(N), N = commands", "Lists the names of commands.")),
             elsewhere("info", -1, LOADING, STALE)
                     .of("server")

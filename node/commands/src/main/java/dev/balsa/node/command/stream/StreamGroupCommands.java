@@ -38,8 +38,8 @@ public final class StreamGroupCommands {
                                     .of("stream")
                                     .event("xgroup-create")
                                     .key("RW INSERT", 2)
-                                    .syntax(
-                                            "key groupname id=(id | new_id=$) [MKSTREAM] [ENTRIESREAD entries_read:integer]")
+                                    .syntax("key groupname id=(id | new_id=$) [MKSTREAM] [ENTRIESREAD"
+                                            + " entries_read:integer]")
                                     .doc("5.0.0", "O(1)", "Makes a consumer group."),
                             write("createconsumer", 5, StreamGroupCommands::createConsumer, DENYOOM)
                                     .of("stream")

@@ -155,7 +155,8 @@ public final class StringCommands {
                     .doc(
                             "1.0.1",
                             "O(N), N = keys",
-                            "Sets the string values of several keys. Atomic across groups up to cross-group-max-bytes."),
+                            "Sets the string values of several keys. Atomic across groups up to"
+                                    + " cross-group-max-bytes."),
             write("msetnx", -3, StringCommands::msetNx, DENYOOM)
                     .of("string")
                     .events(StringCommands::announceEachArgument)

@@ -126,7 +126,7 @@ final class VectorSearch {
     private boolean scanSlice(byte[] vector, Nearest nearest, RespWriter reply) {
         Nodes nodes = set.nodes();
         int limit = Math.ceilDiv(SLICE_BYTES, NODE_BYTES + vector.length);
- scanned = nodes.withVector(vector, at -> nodes.scan(at, scanned, limit, filter, nearest, count));
+        scanned = nodes.withVector(vector, at -> nodes.scan(at, scanned, limit, filter, nearest, count));
         if (scanned == nodes.size()) {
             reply(nearest, reply);
         }

@@ -97,7 +97,13 @@ public final class DumpPayload {
         return payload(code, Integer.MAX_VALUE, body);
     }
 
-    private static byte[] payload(int code, int most, Body body) { RdbOutput out = new RdbOutput(64, most); try { write(code, body, out); } catch (IOException e) { throw new UncheckedIOException("Memory cannot fail", e); }
+    private static byte[] payload(int code, int most, Body body) {
+        RdbOutput out = new RdbOutput(64, most);
+        try {
+            write(code, body, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Memory cannot fail", e);
+        }
         return out.toByteArray();
     }
 

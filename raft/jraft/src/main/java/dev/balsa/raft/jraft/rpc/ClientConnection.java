@@ -69,7 +69,8 @@ final class ClientConnection extends FrameDecoder {
                 fail(
                         ctx,
                         new IOException(
-                                "a different member responded: the host name still resolves to the member's previous address"));
+                                "a different member responded: the host name still resolves to the member's previous"
+                                        + " address"));
                 return;
             }
             up = true;
