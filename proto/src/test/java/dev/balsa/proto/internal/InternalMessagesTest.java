@@ -159,6 +159,9 @@ class InternalMessagesTest {
                         "LOST the reply",
                         "UNKNOWN The command may or may not take effect",
                         "ERR unknown subcommand",
+                        "ERR wrong number of arguments",
+                        "ERR the upgrade is not finalized",
+                        "ERR slots have moved",
                         "ERR the group does not follow that",
                         "TRYAGAIN");
         assertThat(ErrorCode.migratingSlot("TRYAGAIN slot 12 is moving to another group"))

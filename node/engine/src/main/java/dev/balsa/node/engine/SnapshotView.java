@@ -95,12 +95,11 @@ final class SnapshotView implements Snapshot {
 
     /** The size of the {@link ListedKeys} that reading the view takes. */
     long listBytes() {
-        return closed
-                ? 0
-                : Arrays.stream(sizes)
-                        .filter(keys -> keys > 0)
-                        .map(ListedKeys::bytes)
-                        .sum();
+        long bytes = 0;
+        for (long keys : sizes) {
+            bytes += keys == 0 ? 0 : ListedKeys.bytes(keys);
+        }
+        return closed ? 0 : bytes;
     }
 
     boolean isClosed() {
