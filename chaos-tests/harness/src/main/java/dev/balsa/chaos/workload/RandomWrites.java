@@ -65,8 +65,8 @@ public final class RandomWrites {
                 words(
                         "EVAL",
                         "local t = {} for _, v in ipairs(redis.call('lrange', KEYS[1], 0, 20)) do t[v] = (t[v] or 0) +"
-                                + " 1 end local n = 0 for k, v in pairs(t) do n = n + 1 redis.call('hset', KEYS[2], k, n *"
-                                + " v) end",
+                                + " 1 end local n = 0 for k, v in pairs(t) do n = n + 1 redis.call('hset', KEYS[2],"
+                                + " k, n * v) end",
                         "2",
                         list,
                         hash);

@@ -152,9 +152,12 @@ class MixedToolsTest {
     }
 
     private static String error(ClusterMap.Node node, String command) {
-        return command + ": "
-                + assertThrows(UserError.class, () -> call(node, command), command)
-                        .getMessage();
+        // A new leader refuses migrations until its followers have reported their versions.
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> assertThrows(UserError.class, () -> call(node, command), command)
+                                .getMessage(),
+                        line -> !line.contains("TRYAGAIN"));
     }
 
     @Test

@@ -24,8 +24,8 @@ final class Login {
                     + " user. Are you sure your configuration is correct?";
     private static final String HELLO_NOAUTH =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
-                    + " <user> <pass> option can be used to authenticate the client and select the RESP protocol version"
-                    + " at the same time";
+                    + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
+                    + " version at the same time";
     private static final int PROTOCOL_MIN = 2;
     private static final int PROTOCOL_MAX = 3;
 

@@ -65,8 +65,7 @@ public final class Upstreams implements AutoCloseable {
 
     /** Like {@link #ask(EventLoop, String, Args)}, but without backoff, so it finds a node that has just returned. */
     public CompletableFuture<byte[]> askNow(EventLoop loop, String address, Args args) {
-        return CompletableFuture.supplyAsync(() -> of(loop).askNow(address, args), loop)
-                .thenCompose(reply -> reply);
+        return CompletableFuture.completedFuture(args).thenComposeAsync(query -> of(loop).askNow(address, query), loop);
     }
 
     /** Like {@link #ask(EventLoop, String, Args)}, for commands that may be slow, in the given RESP version. */

@@ -31,8 +31,8 @@ public final class ConnectionDirectives {
                             new Whole(0, 3_600_000),
                             "10000",
                             "Timeout in milliseconds for finding out whether an in-flight write was applied before its"
-                                    + " leader failed. If the timeout expires, the client's connection is closed; 0 closes"
-                                    + " it immediately.")
+                                    + " leader failed. If the timeout expires, the client's connection is closed; 0"
+                                    + " closes it immediately.")
                     .formerly("resume-writes-millis"),
             live(
                             "cross-group-commands",

@@ -131,8 +131,8 @@ record GroupRules(Attempt attempt) {
                         "",
                         "these scripts or functions access keys that they do not declare:\n",
                         "With several groups they are much slower, and can fail. Give all keys of each script the same"
-                                + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a script,"
-                                + " and SCRIPT FLUSH clears this list."));
+                                + " hash tag, for example with the prefix {bull} in BullMQ. SCRIPT SHOW prints a"
+                                + " script, and SCRIPT FLUSH clears this list."));
     }
 
     /** Validates the migrations, and describes the change in one sentence for each step. */
