@@ -61,5 +61,13 @@ class TransactionRecoveryTest {
         commit();
         assertThat(isLockedAfter(1_500)).isFalse();
         assertThat(cluster.call(0, "GET", "b")).isEqualTo("2");
+        assertThat(cluster.replicas
+                        .find(1)
+                        .orElseThrow()
+                        .newest(state ->
+                                Set.copyOf(state.transactions().committed().keySet()))
+                        .join())
+                .as("the transactions that the coordinator still tracks")
+                .isEmpty();
     }
 }

@@ -47,7 +47,8 @@ class EntryPointsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        NODES.addAll(LocalNode.startCluster(directory, MEMBERS, "--cluster-secret", "a secret of the test cluster"));
+        NODES.addAll(LocalNode.startCluster(
+                directory, MEMBERS, "--cluster-secret", "a secret of the test cluster", "--zone", "Zürich"));
         await().atMost(TIMEOUT).until(() -> cli("cluster lead 0 1 --wait 30").contains("leads group 0"));
         assertThat(cli("cluster drain 2")).contains("is being drained");
         NODES.removeLast().stop();
@@ -124,5 +125,10 @@ class EntryPointsTest {
                         "node down 127.0.0.1 " + MEMBERS.getLast().id());
         assertThat(cli("status --porcelain --user unknown -a wrong")).startsWith("error denied\n");
         assertThat(Tool.at(MEMBERS.getLast().port(), "status", "--porcelain")).startsWith("error absent\n");
+    }
+
+    @Test
+    void the_status_keeps_text_outside_ascii() {
+        assertThat(cli("status --json")).contains("\"zone\": \"Zürich\"");
     }
 }
