@@ -496,36 +496,15 @@ public final class Directives {
                     "Minimum time in milliseconds that a node leads a group before Balsa may transfer the leadership to"
                             + " spread the leaders evenly over the nodes; 0 disables these transfers."),
             start(
-                    "batch-max-bytes",
-                    new Bytes(1024, 256 * MIB),
-                    Long.toString(MIB),
-                    "Maximum size in bytes of a batch of commands in one Raft log entry."),
-            start(
-                    "batch-max-commands",
-                    new Whole(1, 65_536),
-                    "4096",
-                    "Maximum number of commands in one Raft log entry."),
-            start(
                     "command-max-bytes",
                     new Bytes(MIB, Integer.MAX_VALUE),
                     Long.toString(512 * MIB),
                     "Maximum size of a write command in bytes; capped at an eighth of the heap."),
             start(
-                    "waiting-max-bytes",
-                    new Bytes(MIB, 16 * GIB),
-                    Long.toString(256 * MIB),
-                    "Maximum total size in bytes of the writes waiting to enter the Raft log, per group."),
-            start(
                     "blocked-clients-max",
                     new Whole(1, 1_000_000),
                     "100000",
                     "Maximum number of clients waiting in blocking commands, per group."),
-            start(
-                    "apply-queue-max-bytes",
-                    new Bytes(MIB, 16 * GIB),
-                    Long.toString(64 * MIB),
-                    "Maximum total size in bytes of the committed entries waiting to be applied, per group."
-                            + " The groups with which a node starts share at most 1/8 of its heap."),
             live(
                     "read-consistency",
                     new Choice(List.of("quorum", "leader-lease", "replica-lease")),
@@ -538,17 +517,6 @@ public final class Directives {
                     "250",
                     "Duration of a read lease in milliseconds. It should be at least five round trips between the"
                             + " nodes. A failed follower that holds a lease delays writes once by up to this time."),
-            start(
-                    "entries-in-flight-max",
-                    new Whole(0, 4096),
-                    "0",
-                    "Maximum number of Raft log entries that are proposed but not yet committed, per group; 0 derives"
-                            + " it from the round-trip time between the nodes."),
-            start(
-                    "log-memory-max-bytes",
-                    new Bytes(MIB, 16 * GIB),
-                    Long.toString(64 * MIB),
-                    "Maximum size in bytes of the tail of the Raft log that is cached in memory for followers."),
             live(
                     "feed-max-bytes",
                     SIZE,
@@ -583,6 +551,40 @@ public final class Directives {
                     new Whole(1, Integer.MAX_VALUE),
                     "10",
                     "Interval in seconds between PINGs to Redis replicas."));
+
+    private static final List<Directive> BATCHING = List.of(
+            start(
+                    "batch-max-bytes",
+                    new Bytes(1024, 256 * MIB),
+                    Long.toString(MIB),
+                    "Maximum size in bytes of a batch of commands in one Raft log entry."),
+            start(
+                    "batch-max-commands",
+                    new Whole(1, 65_536),
+                    "4096",
+                    "Maximum number of commands in one Raft log entry."),
+            start(
+                    "waiting-max-bytes",
+                    new Bytes(MIB, 16 * GIB),
+                    Long.toString(256 * MIB),
+                    "Maximum total size in bytes of the writes waiting to enter the Raft log, per group."),
+            start(
+                    "apply-queue-max-bytes",
+                    new Bytes(MIB, 16 * GIB),
+                    Long.toString(64 * MIB),
+                    "Maximum total size in bytes of the committed entries waiting to be applied, per group."
+                            + " The groups with which a node starts share at most 1/8 of its heap."),
+            start(
+                    "entries-in-flight-max",
+                    new Whole(0, 4096),
+                    "0",
+                    "Maximum number of Raft log entries that are proposed but not yet committed, per group; 0 derives"
+                            + " it from the round-trip time between the nodes."),
+            start(
+                    "log-memory-max-bytes",
+                    new Bytes(MIB, 16 * GIB),
+                    Long.toString(64 * MIB),
+                    "Maximum size in bytes of the tail of the Raft log that is cached in memory for followers."));
 
     private static final List<Directive> WATCHING = List.of(
             live(
@@ -673,6 +675,7 @@ public final class Directives {
             new Section("Logging and monitoring", WATCHING),
             new Section("Connections", ConnectionDirectives.ALL),
             new Section("TLS", TlsDirectives.ALL),
+            new Section("Advanced: batches and queues", BATCHING),
             new Section("Redis directives that accept only one value", RedisDirectives.ONE_MEANING),
             new Section("Redis directives with fixed behavior", RedisDirectives.ALWAYS),
             new Section("Redis directives without effect", RedisDirectives.NO_EFFECT),
