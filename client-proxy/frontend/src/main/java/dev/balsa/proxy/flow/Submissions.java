@@ -255,6 +255,10 @@ public final class Submissions implements Split.Owner {
     /** Resubmits refused requests in order. Those that have timed out get an error reply. */
     private void retryAll() {
         retryScheduled = false;
+        if (order.inFlight() > 0) {
+            // The previous round has set this timer and then submitted requests, which may overtake a refused one.
+            return;
+        }
         for (long i = ring.head(); i < ring.tail() && !closed; i++) {
             if (i >= ring.head() && !retry(i)) {
                 return;
