@@ -1,6 +1,7 @@
 package dev.balsa.proxy.frontend;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -54,7 +55,11 @@ public final class Pause {
 
     private synchronized void tick() {
         if (active() && span.endNanos - System.nanoTime() <= 0) {
-            stop();
+            try {
+                stop();
+            } catch (RejectedExecutionException _) {
+                // The process is stopping, and the listener's loops have already ended.
+            }
         }
     }
 
