@@ -37,7 +37,7 @@ public enum RareState {
     ORPHANED_PARTICIPANT_RESOLVED("TransactionRecovery.resolve"),
     ORPHANED_COMMIT_COMPLETED("TransactionRecovery.releaseParticipants"),
     COMMAND_WAITED_FOR_A_LOCK("SlotLockQueue.hold"),
-    LOCK_WAIT_TIMED_OUT("SlotLockQueue.goOn", ".notExecuted"),
+    LOCK_WAIT_TIMED_OUT("SlotLockQueue.resume", ".notExecuted"),
 
     MIGRATION_BEGUN("MigrationAttempt.begin"),
     MIGRATION_CATCHING_UP("MigrationAttempt.catchUp"),
