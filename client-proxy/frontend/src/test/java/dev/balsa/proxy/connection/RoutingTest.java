@@ -11,10 +11,14 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.frontend.FrontendStats;
 import dev.balsa.testkit.RawClient;
+import dev.balsa.testkit.Seed;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -325,6 +329,30 @@ class RoutingTest {
             client.send("GET", "a");
             List<String> replies = client.replies(51);
             assertThat(replies.get(50)).isEqualTo("$50 " + "0123456789".repeat(5));
+        }
+    }
+
+    @Test
+    void the_writes_of_a_pipeline_keep_their_order_whichever_are_refused() throws IOException {
+        Random random = new Random(Seed.of(RoutingTest.class));
+        try (FakeCluster slow = new FakeCluster(1, random);
+                RawClient client = new RawClient(slow.listen(Mode.PLAIN))) {
+            slow.groups.getFirst().refuse = (request, args) -> {
+                boolean refused = random.nextInt(3) > 0;
+                if (refused) {
+                    Args copy = RequestBytes.copy(args);
+                    request.loop().execute(() -> request.notExecuted(new Refusal.Busy("the log is full"), copy));
+                }
+                return refused;
+            };
+            List<Integer> lengths = new ArrayList<>();
+            for (int round = 0; round < 200; round++) {
+                client.send("APPEND a x\r\n".repeat(8).getBytes(StandardCharsets.US_ASCII));
+                client.replies(8).stream()
+                        .filter(reply -> !reply.startsWith("-TRYAGAIN "))
+                        .forEach(reply -> lengths.add(Integer.valueOf(reply.substring(1))));
+            }
+            assertThat(lengths).isSorted().last().isEqualTo(lengths.size());
         }
     }
 
