@@ -49,7 +49,7 @@ record NodeRules(Attempt attempt) {
             requireDrainedOrDown(report, node);
         }
         requireNoOtherRemoval(report, node);
-        Refusal objection = Quorum.removalObjection(report, node);
+        Refusal objection = Quorum.objection(report, node);
         if (objection != null) {
             throw new Refusal(
                     Code.QUORUM, objection.subject(), name + " cannot be removed now: " + objection.getMessage());

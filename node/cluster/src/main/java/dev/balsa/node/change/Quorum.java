@@ -12,17 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class Quorum {
     private Quorum() {}
 
-    /** Returns the reason why a node must not stop now, or null if it may. A standalone node may always stop. */
+    /**
+     * Returns the reason why a node must not stop or be removed now, or null if it may. A standalone node may always
+     * stop. A member counts only if it responds, because its leader notices a failure only after a timeout.
+     */
     static @Nullable Refusal objection(ClusterReport report, ClusterMap.Node node) {
-        return objection(report, node, _ -> true);
-    }
-
-    /** A removal cannot be undone, so the other members must also respond: a leader notices a failure only later. */
-    static @Nullable Refusal removalObjection(ClusterReport report, ClusterMap.Node node) {
-        return objection(report, node, member -> report.statusOf(member) != null);
-    }
-
-    private static @Nullable Refusal objection(ClusterReport report, ClusterMap.Node node, Predicate<String> responds) {
+        Predicate<String> responds = member -> report.statusOf(member) != null;
         for (ClusterReport.Lead lead : report.leads()) {
             List<String> members = lead.group().members();
             String group = "group " + lead.group().id();

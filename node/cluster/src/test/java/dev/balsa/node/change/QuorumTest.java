@@ -45,8 +45,9 @@ final class QuorumTest {
         ClusterMap map =
                 new ClusterMap(1, nodes, List.of(new ClusterMap.Group(2, List.of(new SlotRange(0, 16_383)), ids)));
         List<ClusterReport.Answer> answers = new ArrayList<>();
-        for (ClusterMap.Node node : nodes) {
-            answers.add(new ClusterReport.Answer(node, node.equals(NODES.getFirst()) ? leader : null, ""));
+        answers.add(new ClusterReport.Answer(nodes.getFirst(), leader, ""));
+        for (int i = 0; i < lags.length; i++) {
+            answers.add(new ClusterReport.Answer(nodes.get(i + 1), lags[i] < 0 ? null : Statuses.of(Map.of()), ""));
         }
         return new ClusterReport(map, answers);
     }
@@ -60,8 +61,11 @@ final class QuorumTest {
     }
 
     @Test
-    void a_removal_does_not_count_on_a_member_whose_failure_the_leader_has_not_noticed() {
-        assertThat(Quorum.removalObjection(report(3, 0, 0), NODES.get(1)))
+    void a_member_whose_failure_the_leader_has_not_noticed_does_not_count() {
+        ClusterReport before = report(3, 0, 0);
+        List<ClusterReport.Answer> answers = new ArrayList<>(before.answers());
+        answers.set(2, new ClusterReport.Answer(NODES.get(2), null, "connection refused"));
+        assertThat(Quorum.objection(new ClusterReport(before.map(), answers), NODES.get(1)))
                 .hasMessage("group 2 would lose its quorum: db3 is down");
     }
 
