@@ -1,7 +1,6 @@
 package dev.balsa.proxy.frontend;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -55,11 +54,7 @@ public final class Pause {
 
     private synchronized void tick() {
         if (active() && span.endNanos - System.nanoTime() <= 0) {
-            try {
-                stop();
-            } catch (RejectedExecutionException _) {
-                // The process is stopping, and the listener's loops have already ended.
-            }
+            stop();
         }
     }
 

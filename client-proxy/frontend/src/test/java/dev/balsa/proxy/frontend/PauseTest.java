@@ -6,13 +6,12 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PauseTest {
     @Test
-    void a_pause_ends_after_the_loop_of_its_listener_has_stopped() {
+    void a_pause_ends_by_its_timer_and_notifies_the_listener() {
         List<ScheduledFuture<?>> timers = new ArrayList<>();
         DefaultEventLoop clock = new DefaultEventLoop() {
             @Override
@@ -22,15 +21,13 @@ class PauseTest {
             }
         };
         Pause pause = new Pause();
-        pause.onChange(paused -> {
-            if (!paused) {
-                throw new RejectedExecutionException();
-            }
-        });
+        List<Boolean> changes = new ArrayList<>();
+        pause.onChange(changes::add);
         try {
             pause.start(1, true, false, clock);
             assertThat(timers.getFirst().awaitUninterruptibly().cause()).isNull();
             assertThat(pause.active()).isFalse();
+            assertThat(changes).containsExactly(true, false);
         } finally {
             clock.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
         }

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -262,7 +263,11 @@ public final class Replica implements AutoCloseable {
 
     /** Sets whether expired keys are removed from memory without being accessed. No reply depends on this. */
     public void expiry(Expiry when) {
-        loop().execute(() -> backend.housekeeping().expiry(when));
+        try {
+            loop().execute(() -> backend.housekeeping().expiry(when));
+        } catch (RejectedExecutionException _) {
+            // The process is stopping, so no more keys are removed.
+        }
     }
 
     private void publish() {
